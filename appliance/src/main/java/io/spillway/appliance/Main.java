@@ -22,7 +22,8 @@ public final class Main {
     private Main() {}
 
     static void main(String[] arguments) {
-        Optional.ofNullable(System.getProperty(PARENT_PID_PROPERTY)).map(Long::valueOf).ifPresent(Main::exitWithProcess);
+        Optional.ofNullable(System.getProperty(PARENT_PID_PROPERTY)).map(Long::valueOf)
+                .ifPresent(Main::exitWithProcess);
         PrintWriter out = new PrintWriter(
                 new PrintableWriter(new OutputStreamWriter(System.out, StandardCharsets.UTF_8)), true);
         PrintWriter err = new PrintWriter(

@@ -23,8 +23,8 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.dashboard.PageAccess.BeforeLogin;
 
 /**
- * Stylesheet, scripts and icon. Their address changes with their content, so browsers keep them for a year and yet never show
- * a new page with an old stylesheet.
+ * Stylesheet, scripts and icon. Their address changes with their content, so browsers keep them for a year and yet
+ * never show a new page with an old stylesheet.
  */
 @Controller("/assets")
 @ExecuteOn(TaskExecutors.BLOCKING)

@@ -109,7 +109,8 @@ class ExternalLoginPages {
                 : notConfigured();
     }
 
-    private MutableHttpResponse<?> openSession(HttpRequest<?> request, CredentialExchange proof) throws UnreachableException {
+    private MutableHttpResponse<?> openSession(HttpRequest<?> request, CredentialExchange proof)
+            throws UnreachableException {
         InetAddress client = request.getRemoteAddress().getAddress();
         Duration wait = throttle.remainingDelay(client);
         if (!wait.isZero()) {
@@ -122,7 +123,8 @@ class ExternalLoginPages {
             throttle.recordSuccess(client);
             LOG.info("{} logged in to the dashboard as {} from {}", person.name(), person.role(),
                     client.getHostAddress());
-            // Browsers withhold a SameSite=Strict cookie from a redirect that began at the provider, so a page leads on.
+            // Browsers withhold a SameSite=Strict cookie from a redirect that began at the provider, so a page leads
+            // on.
             return Visit.show(out -> JteloggedinGenerated.render(out, null))
                     .cookie(access.cookie(sessions.open(token, person.name(), person.role()).id()));
         } catch (IamException e) {
@@ -133,7 +135,8 @@ class ExternalLoginPages {
                     : HttpStatus.UNAUTHORIZED, e.text());
         } catch (RefusedException _) {
             return page(HttpStatus.BAD_GATEWAY,
-                    "The leader did not accept this login. All nodes need the same release and the same settings for single sign-on.");
+                    "The leader did not accept this login. All nodes need the same release and the same settings for"
+                            + " single sign-on.");
         }
     }
 

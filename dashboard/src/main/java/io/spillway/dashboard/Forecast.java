@@ -18,8 +18,8 @@ import io.spillway.admin.BillAnswer.Week;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What moves next and what it costs: a bar for what is due now, and one for each of the coming 13 weeks. Its colours say where
- * bytes will be; what is only expected is pale.
+ * What moves next and what it costs: a bar for what is due now, and one for each of the coming 13 weeks. Its colours
+ * say where bytes will be; what is only expected is pale.
  */
 public record Forecast(BillAnswer bill, Places places) {
     /** The chart's height in pixels. */
@@ -65,7 +65,8 @@ public record Forecast(BillAnswer bill, Places places) {
     public long scale() {
         long most = IntStream.rangeClosed(1, WEEKS).mapToLong(week -> bytes(week, Forecast::all)).max().orElse(0);
         long now = dueNow();
-        long half = Math.max(1, Math.ceilDiv(most > 0 && now > most * TRUNCATION_RATIO ? most : Math.max(most, now), 2));
+        long half = Math.max(1, Math.ceilDiv(most > 0 && now > most * TRUNCATION_RATIO ? most : Math.max(most, now),
+                2));
         long unit = 1L << (Long.SIZE - 1 - Long.numberOfLeadingZeros(half)) / 10 * 10;
         long step = half / unit >= 128 ? 64 * unit : half / unit >= 10 ? 5 * unit : Math.max(1, unit / 2);
         return 2 * step * Math.ceilDiv(half, step);
@@ -179,7 +180,8 @@ public record Forecast(BillAnswer bill, Places places) {
 
     /** Summarizes the chart in one sentence. */
     public String sentence() {
-        long out = bill.weeks().stream().filter(week -> !isRecall(week) && !isDeleted(week)).mapToLong(Week::bytes).sum();
+        long out = bill.weeks().stream().filter(week -> !isRecall(week) && !isDeleted(week)).mapToLong(Week::bytes)
+                .sum();
         long deleted = bill.weeks().stream().filter(Forecast::isDeleted).mapToLong(Week::bytes).sum();
         long back = bill.weeks().stream().filter(Forecast::isRecall).mapToLong(Week::bytes).sum();
         long expected = bill.weeks().stream().mapToLong(Week::expected).sum();

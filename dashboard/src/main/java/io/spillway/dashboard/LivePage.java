@@ -29,7 +29,8 @@ public class LivePage {
     @Produces(MediaType.TEXT_EVENT_STREAM)
     Publisher<Event<String>> changes(HttpRequest<?> request) {
         Visit visit = PageAccess.visit(request);
-        return Flux.interval(POLL_INTERVAL, Schedulers.boundedElastic()).onBackpressureLatest().map(_ -> statusHash(visit))
+        return Flux.interval(POLL_INTERVAL, Schedulers.boundedElastic()).onBackpressureLatest()
+                .map(_ -> statusHash(visit))
                 .distinctUntilChanged().map(state -> Event.of(state).name("news"));
     }
 

@@ -52,7 +52,8 @@ class LoginPages {
     private final LoginThrottle throttle;
     private final ExternalLogin providers;
 
-    LoginPages(Sessions sessions, PageAccess access, AdministrationApi api, LoginThrottle throttle, ExternalLogin providers) {
+    LoginPages(Sessions sessions, PageAccess access, AdministrationApi api, LoginThrottle throttle,
+            ExternalLogin providers) {
         this.providers = providers;
         this.sessions = sessions;
         this.access = access;

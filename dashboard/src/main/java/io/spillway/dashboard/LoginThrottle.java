@@ -45,7 +45,8 @@ final class LoginThrottle {
         int count = before == null ? 1 : before.count() + 1;
         Duration wait = count <= FAILURES_WITHOUT_DELAY
                 ? Duration.ZERO
-                : Duration.ofSeconds(Math.min(MAX_DELAY.toSeconds(), 1L << Math.min(count - FAILURES_WITHOUT_DELAY, 10)));
+                : Duration.ofSeconds(Math.min(MAX_DELAY.toSeconds(), 1L << Math.min(count - FAILURES_WITHOUT_DELAY,
+                        10)));
         failures.put(network, new Failures(count, clock.instant().plus(wait)));
         if (failures.size() > MAX_NETWORKS) {
             failures.remove(failures.keySet().iterator().next());

@@ -141,7 +141,8 @@ public class OverviewPage {
 
         public List<UsagePage.Held> largest() {
             return buckets.stream().map(UsagePage.Held::new)
-                    .sorted(Comparator.comparingLong(UsagePage.Held::bytes).reversed()).limit(MAX_BUCKETS_SHOWN).toList();
+                    .sorted(Comparator.comparingLong(UsagePage.Held::bytes).reversed()).limit(MAX_BUCKETS_SHOWN)
+                    .toList();
         }
 
         /** Returns the policies ordered by next run, with paused ones last. */

@@ -69,10 +69,14 @@ public final class PageAccess implements Ordered {
     public @interface ForTenants {
     }
 
-    /** Lets the page exchange data with the S3 endpoint and show its images and media. Scripts and frames stay forbidden. */
+    /**
+     * Lets the page exchange data with the S3 endpoint and show its images and media. Scripts and frames stay
+     * forbidden.
+     */
     public static void allowContentFrom(HttpRequest<?> request, URI s3) {
         // A content security policy cannot name an IPv6 address.
-        request.setAttribute(CONTENT_ORIGIN_ATTRIBUTE, " " + s3.getScheme() + "://" + s3.getAuthority().replaceFirst("^\\[.*]", "*"));
+        request.setAttribute(CONTENT_ORIGIN_ATTRIBUTE, " " + s3.getScheme() + "://" + s3.getAuthority()
+                .replaceFirst("^\\[.*]", "*"));
     }
 
     /** Whether the request is for a page, so that this filter and no other decides about it. */

@@ -80,7 +80,8 @@ public final class Sessions {
         List<SessionEntry> peers = open.values().stream().filter(one -> one.session().isTenant() == session.isTenant())
                 .toList();
         if (peers.size() > MAX_SESSIONS) {
-            Map<String, Long> held = peers.stream().collect(Collectors.groupingBy(SessionEntry::owner, Collectors.counting()));
+            Map<String, Long> held = peers.stream().collect(Collectors.groupingBy(SessionEntry::owner,
+                    Collectors.counting()));
             long most = Collections.max(held.values());
             peers.stream().filter(one -> held.getOrDefault(one.owner(), 0L) == most).findFirst()
                     .ifPresent(idlest -> open.remove(idlest.session().id()));

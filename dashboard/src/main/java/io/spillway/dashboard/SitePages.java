@@ -256,7 +256,8 @@ public class SitePages {
                                     + " not been fully replicated, and cannot be read.",
                     unfinished.isEmpty()
                             ? null
-                            : "These buckets were not fully replicated, and are read-only until the other site is back: "
+                            : "These buckets were not fully replicated, and are read-only until the other"
+                                    + " site is back: "
                                     + Words.list(unfinished) + ".")
                     .filter(Objects::nonNull).toList();
         }

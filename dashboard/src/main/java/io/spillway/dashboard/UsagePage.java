@@ -91,7 +91,8 @@ public class UsagePage {
 
     /** Describes the correction made to a bucket's usage figures. */
     public static String correction(UsageAnswer wrong) {
-        return Words.list(Stream.of(formatDifference(wrong.objects(), "object"), formatDifference(wrong.oldVersions(), "old version"),
+        return Words.list(Stream.of(formatDifference(wrong.objects(), "object"), formatDifference(wrong.oldVersions(),
+                "old version"),
                 size(wrong.bytes() + wrong.oldBytes())).filter(text -> !text.isEmpty()).toList());
     }
 

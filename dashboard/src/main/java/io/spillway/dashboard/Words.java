@@ -14,7 +14,9 @@ import io.spillway.cluster.api.text.DataSize;
 import io.spillway.policy.price.Money;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers and times as all pages write them; sizes as the command line does. Times are those of the appliance's zone. */
+/**
+ * Numbers and times as all pages write them; sizes as the command line does. Times are those of the appliance's zone.
+ */
 public final class Words {
     private static final long COUNTED_IN_FULL = 9_999_999;
     /** Matches ISO instants, except as the argument of --to, which must stay exact. */
@@ -90,7 +92,9 @@ public final class Words {
         return there.toLocalDate().equals(LocalDate.now(ZoneId.systemDefault())) ? SECOND.format(there) : when(at);
     }
 
-    /** A length of time in its largest unit: {@code 0.4 s}, {@code 12 s}, {@code 5 min}, {@code 3 h}, {@code 2 days}. */
+    /**
+     * A length of time in its largest unit: {@code 0.4 s}, {@code 12 s}, {@code 5 min}, {@code 3 h}, {@code 2 days}.
+     */
     public static String duration(Duration time) {
         long seconds = Math.max(0, time.toSeconds());
         if (seconds < 10) {

@@ -57,7 +57,8 @@ public class WorkPage {
     /** Returns the running transfers and the last few others. Finished backups have their own table. */
     private static List<ActivityAnswer> shown(List<ActivityAnswer> all) {
         return Stream.concat(all.stream().filter(ActivityAnswer::running),
-                all.stream().filter(one -> !one.running() && !one.kind().equals("backup")).limit(MAX_FINISHED_SHOWN)).toList();
+                all.stream().filter(one -> !one.running() && !one.kind().equals("backup")).limit(MAX_FINISHED_SHOWN))
+                .toList();
     }
 
     /** How far the moves of a rule are, those of earlier runs included. */

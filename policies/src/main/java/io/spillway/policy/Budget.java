@@ -33,7 +33,10 @@ public record Budget(List<Limit> limits, ZoneId zone) {
      * @param written the policy's text, such as {@code 200 USD}
      */
     public record Limit(Period period, double max, Optional<String> currency, String written) {
-        /** How many more moves of one amount fit. One that exceeds the whole limit goes as a period's first, or it would never go. */
+        /**
+         * How many more moves of one amount fit. One that exceeds the whole limit goes as a period's first, or it would
+         * never go.
+         */
         public double remainingMoves(double used, double each) {
             return used + each > max
                     ? (used == 0 ? 1 : 0)

@@ -11,8 +11,8 @@ import io.spillway.policy.scope.Glob;
 import io.spillway.policy.scope.QualifiedName;
 import io.spillway.policy.scope.Scope;
 /**
- * A capacity policy for all accounts. It yields to the buckets' own policies by borrowing, as holds, whatever keeps an object local
- * there. So plans, bills, runs and commits need to know only one policy.
+ * A capacity policy for all accounts. It yields to the buckets' own policies by borrowing, as holds, whatever keeps an
+ * object local there. So plans, bills, runs and commits need to know only one policy.
  */
 public final class CapacityPolicy {
     private CapacityPolicy() {}

@@ -29,7 +29,8 @@ import io.spillway.policy.scope.Scope;
  * @param run when it runs by the clock
  * @param window when its moves may begin
  * @param budget for the moves out
- * @param minStay how long an object stays here at least, after it was written or a rule brought it back; its rules say so too
+ * @param minStay how long an object stays here at least, after it was written or a rule brought it back; its rules say
+ *     so too
  * @param brake the percentage of a bucket that may expire within 24 hours before a person is asked
  * @param rules in the order of the file; at least one, unless it protects
  */
@@ -60,7 +61,8 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
     public static Policy holdAll(String name, Scope applies, Optional<String> replicate, boolean strict) {
         return new Policy(name, applies, replicate, strict, new Schedule.Every(Duration.ofDays(1)), Window.ALWAYS,
                 Budget.NONE,
-                Duration.ZERO, DEFAULT_BRAKE_PERCENT, List.of(new Rule("frozen", Predicate.always(), new Action.Hold())));
+                Duration.ZERO, DEFAULT_BRAKE_PERCENT, List.of(new Rule("frozen", Predicate.always(),
+                        new Action.Hold())));
     }
 
     /** The policy with a namespace's prefix on its name, its account and its targets. */
@@ -69,7 +71,8 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
                 ? new Rule(rule.name(), rule.when(), new Action.Tier(QualifiedName.of(prefix, target), keep),
                         rule.pressure())
                 : rule).toList();
-        return new Policy(prefix + name, new Scope(prefix + applies.account(), applies.containers(), applies.capacityOverlay()),
+        return new Policy(prefix + name, new Scope(prefix + applies.account(), applies.containers(),
+                applies.capacityOverlay()),
                 replicate, strict,
                 run, window, budget, minStay, brake, protect.qualified(prefix), moved);
     }
@@ -208,7 +211,8 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
     /**
      * Whether it may do something with versions that are not current.
      *
-     * @param markers whether to think of delete markers that stand alone, which every rule about current versions may expire
+     * @param markers whether to think of delete markers that stand alone, which every rule about current versions may
+     *     expire
      */
     public boolean appliesToNoncurrent(boolean markers) {
         return rules.stream().filter(rule -> !rule.isHold())

@@ -38,7 +38,10 @@ public record Rule(String name, Predicate when, Action then, @Nullable CapacityT
         return then instanceof Action.Hold;
     }
 
-    /** A rule that retains never decides over an object: it acts beside the rule that does, and no rule expires what it retains. */
+    /**
+     * A rule that retains never decides over an object: it acts beside the rule that does, and no rule expires what it
+     * retains.
+     */
     public boolean retains() {
         return then instanceof Action.Retain;
     }
@@ -53,8 +56,8 @@ public record Rule(String name, Predicate when, Action then, @Nullable CapacityT
     }
 
     /**
-     * The kinds of rules in the order in which they are asked: the first kind with a rule that matches decides, and in it the
-     * first rule of the file.
+     * The kinds of rules in the order in which they are asked: the first kind with a rule that matches decides, and in
+     * it the first rule of the file.
      */
     public enum Precedence {
         /** Decides nothing; see {@link Rule#retains}. */
@@ -78,7 +81,10 @@ public record Rule(String name, Predicate when, Action then, @Nullable CapacityT
         return place.isCurrent() || isHold() || retains() || when.dependsOnVersionPosition();
     }
 
-    /** Whether it matches an object. One that waits for a version to be replaced is false for a current one, not unknown. */
+    /**
+     * Whether it matches an object. One that waits for a version to be replaced is false for a current one, not
+     * unknown.
+     */
     public Truth matches(MemoryEvaluation object) {
         Facts.Place place = object.facts().place();
         Truth truth = appliesTo(place) ? when.accept(object) : Truth.FALSE;
@@ -112,8 +118,10 @@ public record Rule(String name, Predicate when, Action then, @Nullable CapacityT
         Predicate stayed = new Predicate.ElapsedIs(ElapsedFact.AGE, Relation.GREATER_OR_EQUAL, minStay);
         return pressure == null
                 ? new Rule(name, Predicate.and(List.of(when, stayed)), then)
-                : capacityRule(name, new CapacityTrigger(pressure.from(), pressure.until(), Predicate.and(List.of(pressure
-                        .objects(), stayed))), then);
+                : capacityRule(name, new CapacityTrigger(pressure.from(), pressure.until(),
+                        Predicate.and(List.of(pressure
+                                .objects(), stayed))),
+                        then);
     }
 
     /** What a rule does to the objects that it matches. Its text is for people. */
@@ -129,7 +137,8 @@ public record Rule(String name, Predicate when, Action then, @Nullable CapacityT
         /**
          * Moves the object's bytes to a target, or to both of a pair.
          *
-         * @param target its name; that of a pair has those of both, in the order of the alphabet and with a plus between them
+         * @param target its name; that of a pair has those of both, in the order of the alphabet and with a plus
+         *     between them
          * @param keepLocal how long the local bytes stay after the commit; zero when the rule says nothing
          */
         record Tier(String target, Duration keepLocal) implements Action {
@@ -151,8 +160,8 @@ public record Rule(String name, Predicate when, Action then, @Nullable CapacityT
         }
 
         /**
-         * Keeps the object's local bytes by another storage policy, for instance on disks instead of flash. Bytes that are in a
-         * target only stay there; when they come back, they come to where this policy says.
+         * Keeps the object's local bytes by another storage policy, for instance on disks instead of flash. Bytes that
+         * are in a target only stay there; when they come back, they come to where this policy says.
          */
         record Store(String storagePolicy) implements Action {
             @Override
@@ -162,8 +171,8 @@ public record Rule(String name, Predicate when, Action then, @Nullable CapacityT
         }
 
         /**
-         * Deletes the object by S3's rules: a current version gets a delete marker where the bucket has versions, all else goes for
-         * good. It can be brought back for some days.
+         * Deletes the object by S3's rules: a current version gets a delete marker where the bucket has versions, all
+         * else goes for good. It can be brought back for some days.
          *
          * @param requires the site that must have the object first, and keeps it
          */
@@ -180,8 +189,8 @@ public record Rule(String name, Predicate when, Action then, @Nullable CapacityT
         }
 
         /**
-         * Leaves the bytes where they are, and lets the object expire. No policy says this: it stands in that of a bucket's
-         * lifecycle configuration, for what the bucket's own policy moves.
+         * Leaves the bytes where they are, and lets the object expire. No policy says this: it stands in that of a
+         * bucket's lifecycle configuration, for what the bucket's own policy moves.
          */
         record Leave() implements Action {
             @Override
@@ -201,7 +210,10 @@ public record Rule(String name, Predicate when, Action then, @Nullable CapacityT
                 }
             }
 
-            /** Clients choose a file's time, so one that lies after the upload counts as the upload. A delete marker has no lock. */
+            /**
+             * Clients choose a file's time, so one that lies after the upload counts as the upload. A delete marker has
+             * no lock.
+             */
             public Optional<Instant> until(Facts facts) {
                 return date.start(facts).filter(_ -> !facts.place().marker())
                         .map(start -> date.from(facts.createdKnown().filter(start::isAfter).orElse(start))

@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 /** When a policy's scheduled runs happen. A schedule has no state. */
 public sealed interface Schedule {
     /**
-     * The first run after an instant. Asked with the instant of the last run, it says what is due; an answer in the past is a
-     * run that was missed.
+     * The first run after an instant. Asked with the instant of the last run, it says what is due; an answer in the
+     * past is a run that was missed.
      */
     Instant next(Instant after);
 
     /**
-     * Runs at whole multiples of the interval since 1970 in UTC: {@code 6h} is at 0, 6, 12 and 18 o'clock. So neither a restart nor a
-     * late run shifts the ones that follow.
+     * Runs at whole multiples of the interval since 1970 in UTC: {@code 6h} is at 0, 6, 12 and 18 o'clock. So neither a
+     * restart nor a late run shifts the ones that follow.
      *
      * @param interval whole seconds, at least one
      */
@@ -60,8 +60,8 @@ public sealed interface Schedule {
     }
 
     /**
-     * When a clock on the wall first shows the time, or passes it: a time that is skipped when summer time begins is the instant of
-     * the change, and one that comes twice when it ends is the first of the two.
+     * When a clock on the wall first shows the time, or passes it: a time that is skipped when summer time begins is
+     * the instant of the change, and one that comes twice when it ends is the first of the two.
      */
     static Instant instant(LocalDate date, LocalTime time, ZoneId zone) {
         LocalDateTime local = date.atTime(time);

@@ -25,7 +25,9 @@ public record Window(Weekdays days, LocalTime from, LocalTime to, ZoneId zone) {
         return nextOpenTime(instant).equals(instant);
     }
 
-    /** The first instant, from the given one on, at which the window is open: the given one itself if it is open then. */
+    /**
+     * The first instant, from the given one on, at which the window is open: the given one itself if it is open then.
+     */
     public Instant nextOpenTime(Instant instant) {
         // Start two days early: one for a window that spans midnight, and one for a clock that is set back over it.
         return Stream.iterate(instant.atZone(zone).toLocalDate().minusDays(2), date -> date.plusDays(1)).filter(

@@ -54,7 +54,8 @@ final class PeerOutageAlarm {
             return work.run();
         } catch (IOException e) {
             if (lastContact().isBefore(asked)) {
-                throw new IOException("site " + site.name() + " " + describeOutage(site, Optional.ofNullable(e.getMessage())), e);
+                throw new IOException("site " + site.name() + " " + describeOutage(site,
+                        Optional.ofNullable(e.getMessage())), e);
             }
             throw e;
         }
@@ -77,7 +78,8 @@ final class PeerOutageAlarm {
     }
 
     private String describeOutage(Site site, Optional<String> reason) {
-        String since = "has not answered since " + SiteRoles.truncateToSeconds(lastContact()) + reason.map(why -> ": " + why).orElse("");
+        String since = "has not answered since " + SiteRoles.truncateToSeconds(lastContact()) + reason.map(why -> ": "
+                + why).orElse("");
         return switch (site.role()) {
             case WRITES ->
                 since + ". Clients write here as before, and changes are queued for it. Check whether it runs and "

@@ -104,7 +104,8 @@ final class ReplicationSession implements AutoCloseable {
     private Predicate<AccountName> replicatedAccounts = _ -> false;
 
     /** @param confirmationTimeout how long the stored roles count as unconfirmed */
-    ReplicationSession(SiteContext siteContext, Site site, ChangeSender.Timeouts timeouts, Duration confirmationTimeout) {
+    ReplicationSession(SiteContext siteContext, Site site, ChangeSender.Timeouts timeouts,
+            Duration confirmationTimeout) {
         this.siteContext = siteContext;
         this.sites = siteContext.sites();
         this.key = new PairKey(site.secret(), siteContext.random());
@@ -114,7 +115,8 @@ final class ReplicationSession implements AutoCloseable {
         this.awaited = new LongPollLink(siteContext.random().nextLong());
         this.bulk = new BulkPolls(awaited, threads, siteContext.random().nextLong());
         this.pollers = peerClient
-                .map(peer -> new BulkPollers(peer, PeerCall.path(BULK_POLL_PATH, siteContext.namespace()), this::handleRequest, threads));
+                .map(peer -> new BulkPollers(peer, PeerCall.path(BULK_POLL_PATH, siteContext.namespace()),
+                        this::handleRequest, threads));
         this.timeline = new SiteTimeline(siteContext);
         Link link = timeline.guard(peerClient.isPresent() ? said -> call(said, timeouts.answer()) : bulk);
         siteContext.node().arriving().discardUncommitted(container -> !siteContext.isForeign(container));
@@ -125,7 +127,8 @@ final class ReplicationSession implements AutoCloseable {
         this.claims = new TargetClaims(siteContext, replica);
         this.replicator = new Replicator(siteContext, link, receiver, settings, timeouts, threads);
         this.leftBehind = new DivergentWrites(siteContext, this::sendAfterSettings, replicator::hasPeerRolledBack);
-        this.roles = new SiteRoles(siteContext, site, replicator, leftBehind, claims, timeline, timeouts.silence(), confirmationTimeout);
+        this.roles = new SiteRoles(siteContext, site, replicator, leftBehind, claims, timeline, timeouts.silence(),
+                confirmationTimeout);
         this.link = link;
         this.copies = new RetainedReplicas(siteContext, link, roles, replicator);
         this.drill = new FailoverDrill(siteContext, replica, threads);
@@ -197,7 +200,6 @@ final class ReplicationSession implements AutoCloseable {
         }
     }
 
-
     /** Runs one round, and returns whether there is nothing to send until the next local change. */
     private boolean runRound(Link link) throws IOException, ObjectStoreException {
         siteContext.node().arriving().expireIdle();
@@ -225,7 +227,8 @@ final class ReplicationSession implements AutoCloseable {
             });
             replicator.setPeerTargets(other.readable());
             lastBeat = now;
-            if (switchoverCheck.allows(other.wish(), finding) && replicator.isReadyForSwitchover(roles.recoveryPoint())) {
+            if (switchoverCheck.allows(other.wish(), finding)
+                    && replicator.isReadyForSwitchover(roles.recoveryPoint())) {
                 roles.beginSwitchover();
             }
         }
@@ -238,7 +241,6 @@ final class ReplicationSession implements AutoCloseable {
         }
         return replicator.isIdle();
     }
-
 
     DivergentWrites leftBehind() {
         return leftBehind;
@@ -272,7 +274,8 @@ final class ReplicationSession implements AutoCloseable {
                             .encode(System.nanoTime() - awaited < 0 ? reply : Optional.empty());
                     long before = polledRequests.get();
                     Optional<Numbered<Said>> heard = MessageFormat
-                            .decodeNumbered(peerClient.orElseThrow().call(PeerCall.path(POLL_PATH, siteContext.namespace()),
+                            .decodeNumbered(peerClient.orElseThrow().call(PeerCall.path(POLL_PATH,
+                                    siteContext.namespace()),
                                     RESPONSE_TIMEOUT, last), Said.class);
                     roles.recordContact();
                     if (heard.isPresent()) {
@@ -336,9 +339,11 @@ final class ReplicationSession implements AutoCloseable {
                     yield new Message.Here(0);
                 }
                 case Message.Lend wanted -> receiver.readForBackfill(wanted);
-                case Message.LendBytes wanted when receiver.isShared(wanted.container()) -> replicator.readForBackfill(wanted);
+                case Message.LendBytes wanted when receiver.isShared(wanted.container()) -> replicator.readForBackfill(
+                        wanted);
                 case Message.LendBytes _ -> new Message.Failed("the bucket is not shared");
-                case Message.BeginDrill(long number) -> new Message.Drilled(drill.startOrPoll(number, roles.recoveryPoint()));
+                case Message.BeginDrill(long number) -> new Message.Drilled(drill.startOrPoll(number,
+                        roles.recoveryPoint()));
                 case Message.LookAtCopies asked -> copies.verifyReplicas(asked);
                 case Message.ListLeft wanted -> leftBehind.handle(wanted);
                 case Message.ListChanges(var wanted, var after) ->
@@ -397,12 +402,14 @@ final class ReplicationSession implements AutoCloseable {
         List<ContainerName> uncompared = new ArrayList<>();
         DirectoryStream stream = siteContext.directory().stream();
         // A site that has just started may not know yet that the peer was promoted.
-        boolean unsure = roles.site().role() == Role.WRITES && roles.effectiveSite().orElseThrow().role() != Role.WRITES;
+        boolean unsure = roles.site().role() == Role.WRITES && roles.effectiveSite().orElseThrow()
+                .role() != Role.WRITES;
         try {
             for (ContainerEntry container : replicator.replicatedBuckets().containers()) {
                 if (unsure
                         ? stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)
-                        : roles.site().role() == Role.FOLLOWS && !replicator.replicatedBuckets().isReplicaRetained(container)
+                        : roles.site().role() == Role.FOLLOWS && !replicator.replicatedBuckets()
+                                .isReplicaRetained(container)
                                 && (!stream.isWriting(container.ref())
                                         || stream.isFollowed(container.ref(), ChangeSender.FOLLOWER))
                                 && roles.wasLastWriter(stream.replicationState(container.ref()))) {
@@ -430,12 +437,14 @@ final class ReplicationSession implements AutoCloseable {
 
     Site replicate(List<String> patterns, List<String> strict, List<String> again, Predicate<ContainerRef> concerned)
             throws IOException {
-        replicator.replicatedBuckets().replicate(roles.site().withBuckets(patterns).withStrictOrder(strict), again, concerned);
+        replicator.replicatedBuckets().replicate(roles.site().withBuckets(patterns).withStrictOrder(strict), again,
+                concerned);
         return roles.site();
     }
 
     List<String> bucketsDroppedBy(List<String> patterns) throws IOException {
-        return replicator.replicatedBuckets().bucketsDroppedBy(roles.site(), patterns).stream().map(container -> container.name().value())
+        return replicator.replicatedBuckets().bucketsDroppedBy(roles.site(), patterns).stream()
+                .map(container -> container.name().value())
                 .toList();
     }
 
@@ -519,7 +528,8 @@ final class ReplicationSession implements AutoCloseable {
     /** Runs a failover drill at the secondary, whichever site that is. */
     DrillReport drill() throws IOException {
         if (roles.site().role() == Role.FOLLOWS) {
-            return settings.addDifferencesTo(drill.run(roles.recoveryPoint())).withProblems(receiver.missingBuckets().problems())
+            return settings.addDifferencesTo(drill.run(roles.recoveryPoint())).withProblems(receiver.missingBuckets()
+                    .problems())
                     .withProblems(roles.divergence().stream());
         }
         if (roles.site().role() == Role.WRITES) {

@@ -57,7 +57,6 @@ final class RetainedReplicas {
         this.replicator = replicator;
     }
 
-
     /** Implements {@link SiteReplicaVerifier#verifyReplicas} at the primary. */
     Answer checkReplicas(String name, ContainerRef ref, List<Generation> versions, long read) {
         Optional<Site> site = siteContext.sites().find().filter(other -> other.name().equals(name));
@@ -97,7 +96,8 @@ final class RetainedReplicas {
             // A delete marker has nothing that could be lost.
             claims.add(directory.marker(container, version.key(), Optional.of(version.version())).isPresent()
                     ? Optional.empty()
-                    : Optional.of(new CopyClaim(version, directory.findIncludingExpired(container, version.key(), version.version())
+                    : Optional.of(new CopyClaim(version, directory.findIncludingExpired(container, version.key(),
+                            version.version())
                             .map(ObjectVersion::modified).orElse(Instant.EPOCH))));
         }
         List<CopyClaim> asked = claims.stream().flatMap(Optional::stream).toList();
@@ -115,7 +115,6 @@ final class RetainedReplicas {
         }
         return new Answer.Checked(ChangeSender.FOLLOWER, copies, more);
     }
-
 
     /** Runs at the secondary: verifies replicas in order for a few seconds, resuming the first at its last offset. */
     Message.Answered verifyReplicas(Message.LookAtCopies asked) throws ObjectStoreException {
@@ -147,7 +146,8 @@ final class RetainedReplicas {
                     damaged = true;
                     siteContext.alarms().raise(subject, claim.version().key() + " cannot be read completely here ("
                             + e.getMessage()
-                            + "), so the other site does not delete its own. To keep the object there, upload it there again");
+                            + "), so the other site does not delete its own. To keep the object there, upload it"
+                            + " there again");
                 }
             }
             copies.add(copy);

@@ -114,7 +114,9 @@ final class SiteAlarms {
     private void checkLateObjects(Site site, Instant rpoCutoff) {
         long waiting = replicator.countLateSince(rpoCutoff);
         if (waiting > 0) {
-            alarms.raise(lateObjectsSubject(site), waiting + " or more objects are missing their data at the secondary; spillway site status lists them and the reasons");
+            alarms.raise(lateObjectsSubject(site),
+                    waiting + " or more objects are missing their data at the secondary; spillway site status lists"
+                            + " them and the reasons");
         } else {
             alarms.clear(lateObjectsSubject(site));
         }
@@ -141,16 +143,19 @@ final class SiteAlarms {
         } else {
             alarms.raise(targetsSubject(site), "this site is the primary but has read-only access to "
                     + String.join(", ", names)
-                    + ", so nothing moves there and deleted objects are not removed. Take over each with: spillway target take-over "
+                    + ", so nothing moves there and deleted objects are not removed. Take over each with: spillway"
+                    + " target take-over "
                     + names.getFirst());
         }
     }
 
     private void checkFunctions(Site site) {
         if (site.role() == Role.WRITES && replicator.withholdsFunctions()) {
-            alarms.raise(functionsSubject(site), "the standby is below format level 24 and runs no functions, so it serves"
-                    + " objects that a get: function would redact or refuse; keep clients away from it, upgrade it,"
-                    + " and run there: spillway cluster upgrade finish");
+            alarms.raise(functionsSubject(site),
+                    "the standby is below format level 24 and runs no functions, so it serves"
+                            + " objects that a get: function would redact or refuse; keep clients away from it,"
+                            + " upgrade it,"
+                            + " and run there: spillway cluster upgrade finish");
         } else {
             alarms.clear(functionsSubject(site));
         }

@@ -104,7 +104,8 @@ public final class SitePair implements AutoCloseable {
         this.roles = new FollowerRoleView(siteContext.node().member(), sites);
         this.forwarder = new LeaderForwarder(siteContext);
         siteContext.keys().setPrimarySiteLookup(
-                namespace -> sites.forNamespace(namespace).find().filter(site -> site.role() != Role.WRITES).map(Site::name));
+                namespace -> sites.forNamespace(namespace).find().filter(site -> site.role() != Role.WRITES)
+                        .map(Site::name));
         trackLeadership();
         this.watch = PeriodicTask.of("site-leader", LEADER_POLL_INTERVAL, this::watch).start();
     }
@@ -113,7 +114,8 @@ public final class SitePair implements AutoCloseable {
         try {
             trackLeadership();
         } catch (RuntimeException e) {
-            LOG.warn("the replication session could not be updated for the current leader; retrying: {}", e.getMessage());
+            LOG.warn("the replication session could not be updated for the current leader; retrying: {}",
+                    e.getMessage());
         }
     }
 
@@ -138,7 +140,9 @@ public final class SitePair implements AutoCloseable {
             }
         } else {
             // After a long time without a leader, the peer may have been promoted.
-            restartSession(confirmedAt.plus(timeouts.silence()).isAfter(siteContext.clock().instant()) ? MIN_CONFIRMATION_TIMEOUT : timeouts.silence());
+            restartSession(confirmedAt.plus(timeouts.silence()).isAfter(siteContext.clock().instant())
+                    ? MIN_CONFIRMATION_TIMEOUT
+                    : timeouts.silence());
             term = now;
         }
     }
@@ -158,7 +162,8 @@ public final class SitePair implements AutoCloseable {
         }
         session = closed
                 ? null
-                : sites.find().map(site -> new ReplicationSession(siteContext, site, timeouts, confirmationTimeout)).orElse(null);
+                : sites.find().map(site -> new ReplicationSession(siteContext, site, timeouts, confirmationTimeout))
+                        .orElse(null);
     }
 
     /**
@@ -245,7 +250,8 @@ public final class SitePair implements AutoCloseable {
         try (PeerSiteClient link = new PeerSiteClient(endpoints, keyOf(token))) {
             Pairing.Greeting theirs = Cbor.decode(
                     link.call(PeerCall.path(PeerCall.PAIR, siteContext.namespace()), RESPONSE_TIMEOUT,
-                            ByteBuffer.wrap(Cbor.encode(new Pairing.Greeting(siteContext.self(), self, pairing.key())))),
+                            ByteBuffer.wrap(Cbor.encode(new Pairing.Greeting(siteContext.self(), self,
+                                    pairing.key())))),
                     Pairing.Greeting.class);
             forgetFormerPeer();
             sites.put(new Site(name, theirs.id(), endpoints, pairing.secretWith(theirs.key()), Role.WRITES,
@@ -268,8 +274,9 @@ public final class SitePair implements AutoCloseable {
      *
      * @param strict buckets whose changes must stay in order, as in a backup repository whose small files point to
      *     large ones. There, one object that cannot be sent blocks all later ones.
-     * @param again buckets to resume that were excluded by {@link #stopReplicating}, or from which objects expired because the peer
-     *     has them. Patterns never match those, because resuming makes the peer delete what is missing here.
+     * @param again buckets to resume that were excluded by {@link #stopReplicating}, or from which objects expired
+     *     because the peer has them. Patterns never match those, because resuming makes the peer delete what is missing
+     *     here.
      */
     public Site replicate(List<String> patterns, List<String> strict, List<String> again) throws IOException {
         return requireSession().replicate(patterns, strict, again, _ -> true);
@@ -304,7 +311,8 @@ public final class SitePair implements AutoCloseable {
     public Set<ContainerRef> selectedBuckets() {
         return sites.find().map(site -> siteContext.accounts().stream()
                 .flatMap(account -> siteContext.directory().containersOf(account).stream())
-                .filter(container -> siteContext.selector().isSelected(site.name(), container.account(), container.name()))
+                .filter(container -> siteContext.selector().isSelected(site.name(), container.account(),
+                        container.name()))
                 .map(ContainerEntry::ref).collect(Collectors.toSet())).orElse(Set.of());
     }
 
@@ -476,9 +484,10 @@ public final class SitePair implements AutoCloseable {
             }
             try {
                 ByteBuffer message = key.openCall(head, call);
-                return key.sealAnswer(head, PeerSiteClient.successResponse(PeerCall.operation(path).equals(PeerCall.PAIR)
-                        ? new ByteBuffer[]{pair(greeting(message))}
-                        : requireSession().handleCall(path, message)));
+                return key.sealAnswer(head, PeerSiteClient.successResponse(PeerCall.operation(path)
+                        .equals(PeerCall.PAIR)
+                                ? new ByteBuffer[]{pair(greeting(message))}
+                                : requireSession().handleCall(path, message)));
             } catch (SealException e) {
                 throw new IOException(e.getMessage(), e);
             } catch (RuntimeException e) {

@@ -16,7 +16,9 @@ import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.transport.LeaderForwarder;
 import io.spillway.replication.transport.PeerCall;
 
-/** One {@link SitePair} for each namespace, with its own peer, role and epoch. A pair starts when it is first needed. */
+/**
+ * One {@link SitePair} for each namespace, with its own peer, role and epoch. A pair starts when it is first needed.
+ */
 public final class SitePairs implements AutoCloseable {
     private static final Duration RECONCILE_INTERVAL = Duration.ofSeconds(1);
 
@@ -63,7 +65,8 @@ public final class SitePairs implements AutoCloseable {
 
     /** Like {@link #of}, but starts nothing for a namespace that has no peer. */
     public Optional<SitePair> find(NamespaceName namespace) {
-        return Optional.ofNullable(pairs.get(namespace)).or(() -> sites.forNamespace(namespace).find().map(_ -> of(namespace)));
+        return Optional.ofNullable(pairs.get(namespace)).or(() -> sites.forNamespace(namespace).find()
+                .map(_ -> of(namespace)));
     }
 
     public Map<NamespaceName, SitePair> running() {

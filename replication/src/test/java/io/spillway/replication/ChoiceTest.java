@@ -134,7 +134,8 @@ class ChoiceTest {
             awaitEqual(a, b, "news");
             assertThat(b.read("archive", "kept")).isEqualTo(BODY);
             assertThat(a.pair().status().orElseThrow().kept()).containsExactly("archive");
-            assertThat(a.pair().bucketsDroppedBy(List.of("archive", "raw"))).as("a policy chooses the others").isEmpty();
+            assertThat(a.pair().bucketsDroppedBy(List.of("archive", "raw"))).as("a policy chooses the others")
+                    .isEmpty();
 
             a.pair().replicate(List.of("*"), List.of(), List.of("archive"));
             awaitEqual(a, b, "archive");

@@ -69,7 +69,8 @@ class DivergentBucketsTest extends TwoSites {
         a.store().configure(context(), SOLO, BucketAccess.POLICY, deny(SOLO));
         a.put("solo", "k", text("k"));
         ObjectRef held = ObjectRef.current(SOLO, KEY);
-        a.store().changeLock(context(), held, new ObjectLock.Change.Hold(ObjectLock.LegalHold.ON), ObjectLock.Bypass.NONE);
+        a.store().changeLock(context(), held, new ObjectLock.Change.Hold(ObjectLock.LegalHold.ON),
+                ObjectLock.Bypass.NONE);
         b.pair().promote(true);
         DivergentWrites left = rejoin(1);
 

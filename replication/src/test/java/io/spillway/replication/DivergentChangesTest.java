@@ -58,7 +58,8 @@ class DivergentChangesTest extends TwoSites {
         }
         await("the alarm does not wait",
                 () -> b.alarms().getOrDefault("site a, left behind", "").contains("1 objects and 4 metadata changes;"));
-        assertThat(b.pair().leftBehind().recover(named("deleted"), Optional.empty(), Optional.empty()).done()).hasSize(1);
+        assertThat(b.pair().leftBehind().recover(named("deleted"), Optional.empty(), Optional.empty()).done())
+                .hasSize(1);
         assertThat(stat(b, "deleted").lock().hold()).contains(LegalHold.ON);
 
         hold(b, "held", LegalHold.OFF);

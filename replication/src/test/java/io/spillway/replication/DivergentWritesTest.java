@@ -43,7 +43,8 @@ class DivergentWritesTest extends TwoSites {
         b.pair().promote(true);
         b.put(BUCKET, "more", text("b"));
         b.fail(SiteOnDisk.Fault.NONE);
-        await("it is left behind", () -> !behind(a).isEmpty() && b.pair().leftBehind().unreportedBuckets(ALL_LEFT).isEmpty());
+        await("it is left behind",
+                () -> !behind(a).isEmpty() && b.pair().leftBehind().unreportedBuckets(ALL_LEFT).isEmpty());
 
         assertThat(b.pair().leftBehind().drop(ALL_LEFT, Optional.empty()).kept()).singleElement()
                 .satisfies(kept -> assertThat(kept.reason()).contains("locked"));
@@ -153,7 +154,8 @@ class DivergentWritesTest extends TwoSites {
         DivergentWrites.PageResult taken = b.pair().leftBehind().recover(ALL_LEFT, Optional.empty(), Optional.empty());
         assertThat(taken.done()).extracting(left -> left.key().value()).containsExactly("again");
         assertThat(taken.kept()).singleElement()
-                .satisfies(kept -> assertThat(kept.reason()).contains("clients may have changed it since the failover"));
+                .satisfies(
+                        kept -> assertThat(kept.reason()).contains("clients may have changed it since the failover"));
         assertThat(holds(b, "first")).isFalse();
     }
 

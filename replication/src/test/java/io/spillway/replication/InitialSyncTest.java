@@ -52,8 +52,10 @@ class InitialSyncTest extends TwoSites {
     }
 
     private Section next(Standing there) throws Exception {
-        return a.node().directory().stream().nextSection(bucket, new Section.Ask(Section.SITE, there, List.of(), Map.of(),
-                Map.of(), SECTION_BYTES, 0, Optional.of(true))).orElseThrow();
+        return a.node().directory().stream()
+                .nextSection(bucket, new Section.Ask(Section.SITE, there, List.of(), Map.of(),
+                        Map.of(), SECTION_BYTES, 0, Optional.of(true)))
+                .orElseThrow();
     }
 
     private Standing take(Section section) throws Exception {

@@ -215,7 +215,8 @@ class LostSiteTest extends TwoSites {
         Files.write(chunk, new byte[sound.length]);
         a.pairWith(b, "none");
         a.pair().replicate(List.of("*"), List.of("*"), List.of());
-        await("all waits for it", () -> a.pair().status().orElseThrow().problem().orElse("").contains("replicated in strict order"));
+        await("all waits for it",
+                () -> a.pair().status().orElseThrow().problem().orElse("").contains("replicated in strict order"));
         b.cutOff();
         b.pair().promote(true);
         assertThat(b.pair().status().orElseThrow().problem().orElse("")).contains(

@@ -208,7 +208,8 @@ class ObjectUploaderTest extends TwoSites {
 
     private Section unsent() throws Exception {
         return a.node().directory().stream().nextSection(bucket(), new Section.Ask(Section.SITE,
-                b.node().directory().stream().replicationState(bucket()), List.of(), Map.of(), Map.of(), MIB, Long.MAX_VALUE,
+                b.node().directory().stream().replicationState(bucket()), List.of(), Map.of(), Map.of(), MIB,
+                Long.MAX_VALUE,
                 Optional.empty()))
                 .orElseThrow();
     }
@@ -216,7 +217,8 @@ class ObjectUploaderTest extends TwoSites {
     private boolean deliver(Item.Version item, byte[] body, int piece, TransferMemory memory) throws Exception {
         int from = piece * MIB;
         Metachunk of = a.node().directory().metachunks(bucket(), item.version(), from, 1).getFirst();
-        return b.node().arriving().receivePiece(b.node().directory().findContainer(bucket()).orElseThrow(), item.version(),
+        return b.node().arriving().receivePiece(b.node().directory().findContainer(bucket()).orElseThrow(),
+                item.version(),
                 new ArrivingChunks.Piece(item.key(), body.length, item.head().storagePolicy(), of.index(), of.offset(),
                         of.length(), of.blocks(), from - of.offset()),
                 ByteBuffer.wrap(body, from, Math.min(MIB, body.length - from)), memory);

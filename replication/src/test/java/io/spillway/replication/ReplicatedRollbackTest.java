@@ -73,7 +73,8 @@ class ReplicatedRollbackTest extends TwoSites {
             primary.put(BUCKET, "k1", bytes(100_000, ++seed));
             primary.put(BUCKET, "new" + seed, bytes(10, seed));
             primary.delete(BUCKET, "k" + (seed - 9), Optional.empty());
-            primary.store().setTags(SiteOnDisk.context(), ObjectRef.current(new ContainerName(BUCKET), new ObjectKey("k0")),
+            primary.store().setTags(SiteOnDisk.context(),
+                    ObjectRef.current(new ContainerName(BUCKET), new ObjectKey("k0")),
                     new Tags(Map.of("n", "v" + seed)));
             awaitEqual(primary, secondary, BUCKET);
             if (!versioned) {
@@ -96,7 +97,8 @@ class ReplicatedRollbackTest extends TwoSites {
     private void sendSection(int mostBytes) throws Exception {
         DirectoryStream there = b.node().directory().stream();
         there.applySection(bucket, a.node().directory().stream().nextSection(bucket, new Section.Ask(Section.SITE,
-                there.replicationState(bucket), List.of(), Map.of(), Map.of(), mostBytes, 0, Optional.empty())).orElseThrow(),
+                there.replicationState(bucket), List.of(), Map.of(), Map.of(), mostBytes, 0, Optional.empty()))
+                .orElseThrow(),
                 List.of());
     }
 
@@ -192,7 +194,8 @@ class ReplicatedRollbackTest extends TwoSites {
                 () -> b.node().directory().findContainer(new ContainerName(BUCKET)).isPresent());
         awaitEqual(a, b, BUCKET);
         assertThat(b.contents(BUCKET)).isEqualTo(before);
-        assertThat(b.node().arriving().findUncommitted(bucket, uncommitted)).as("its file may have been swept").isEmpty();
+        assertThat(b.node().arriving().findUncommitted(bucket, uncommitted)).as("its file may have been swept")
+                .isEmpty();
     }
 
     /** Leaves the secondary with the bytes of a version that no section commits. */

@@ -255,7 +255,8 @@ class RetainedCopiesTest extends TwoSites {
         // It was heard a moment ago, and is cut off in the middle of what it says.
         b.fail(SiteOnDisk.Fault.NONE);
         await("b is heard",
-                () -> a.pair().copies().verifyReplicas("b", bucket(a), List.of(), 0) instanceof SiteReplicaVerifier.Answer.Checked);
+                () -> a.pair().copies().verifyReplicas("b", bucket(a), List.of(),
+                        0) instanceof SiteReplicaVerifier.Answer.Checked);
         b.fail((call, _) -> {
             byte[] _ = call.run();
             throw new IOException("cut off");

@@ -279,7 +279,8 @@ class SettingsSyncTest extends TwoSites {
 
         assertThat(a.pair().leftBehind().list(ALL_LEFT, Optional.empty()).objects()).hasSize(1);
         await("the primary hears of it", () -> b.pair().leftBehind().peerCount() == 1);
-        assertThat(b.pair().leftBehind().recover(named(KEY.value()), Optional.empty(), Optional.empty()).kept()).isEmpty();
+        assertThat(b.pair().leftBehind().recover(named(KEY.value()), Optional.empty(), Optional.empty()).kept())
+                .isEmpty();
         assertThat(b.read(BUCKET, KEY.value())).isEqualTo(text("one"));
     }
 

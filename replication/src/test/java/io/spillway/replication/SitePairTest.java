@@ -504,7 +504,8 @@ class SitePairTest extends TwoSites {
         a.pairWith(b, "*");
         awaitEqual(a, b, BUCKET);
         await("a knows that b has it",
-                () -> a.pair().status().orElseThrow().buckets().getOrDefault(BUCKET, BucketProgress.NOT_STARTED).whole());
+                () -> a.pair().status().orElseThrow().buckets().getOrDefault(BUCKET, BucketProgress.NOT_STARTED)
+                        .whole());
         b.cutOff();
         await("a has noticed", () -> !problem(a).isEmpty());
         a.skip(Duration.ofMinutes(1));

@@ -25,8 +25,8 @@ import io.spillway.demo.Children.ChildProcess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The appliance as a process of its own, started as this one was (the same Java, its flags, the same jars), with clients of
- * its two ports.
+ * The appliance as a process of its own, started as this one was (the same Java, its flags, the same jars), with
+ * clients of its two ports.
  */
 final class ApplianceChild implements AutoCloseable {
     private static final String HOST = "127.0.0.1";

@@ -21,7 +21,8 @@ import io.spillway.transfer.folder.FileNames;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 /**
- * Compares the demo's bucket and its export with the source, as an S3 client and without relying on the appliance's own reports.
+ * Compares the demo's bucket and its export with the source, as an S3 client and without relying on the appliance's own
+ * reports.
  *
  * @param objects how many the import has copied
  */
@@ -142,7 +143,8 @@ record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, lon
         }
     }
 
-    private static void compare(Comparison comparison, Map.Entry<ObjectName, ObjectSummary> object) throws DemoException {
+    private static void compare(Comparison comparison, Map.Entry<ObjectName, ObjectSummary> object)
+            throws DemoException {
         try {
             if (!comparison.agrees(object.getKey(), object.getValue())) {
                 throw new DemoException(object.getKey() + " differs from its source file");

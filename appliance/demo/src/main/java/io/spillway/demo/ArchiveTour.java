@@ -36,7 +36,8 @@ record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPo
         narration.step("Start tiering, and kill the node in the middle of the run",
                 () -> new KilledRun(terminal, node).perform(due));
         narration.step("Finish the run", () -> finishRun(due));
-        narration.step("Read every file back over S3", () -> narration.printParagraph(check(objects).readBack(Set.of())));
+        narration.step("Read every file back over S3", () -> narration.printParagraph(check(objects)
+                .readBack(Set.of())));
         narration.step("Protect the files that stayed local", this::protect);
         narration.step("Lose the node, with its disk and its keys", node::destroy);
         narration.step("Restore it from the target and the recovery key", node::restore);
@@ -70,7 +71,8 @@ record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPo
         printOffers("SCALED to " + SCALED_SIZE + " of such files",
                 new ScaledEstimate(policy, place, READ_PERCENT / 100.0).price(source, SCALED_SIZE));
         narration.line("\n");
-        narration.printParagraph("These are each provider's cheapest classes if " + READ_PERCENT + "% of the data is read each"
+        narration.printParagraph("These are each provider's cheapest classes if " + READ_PERCENT
+                + "% of the data is read each"
                 + " month, without tax, audits, backups and protection. Prices: "
                 + String.join("; ", bill.comparison().stream().map(BillAnswer.Offer::prices).distinct().toList())
                 + ".");

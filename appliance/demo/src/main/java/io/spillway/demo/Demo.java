@@ -189,7 +189,8 @@ public final class Demo implements Callable<Integer> {
         if (files.files().isEmpty()) {
             throw new DemoException("there is no file to upload under " + source + "; name another folder with --from");
         }
-        narration.printParagraph("The demo reads %,d files from %s. Skipped: %s.".formatted(files.files().size(), source,
+        narration.printParagraph("The demo reads %,d files from %s. Skipped: %s.".formatted(files.files().size(),
+                source,
                 files.describeSkipped(limits)));
         return files;
     }

@@ -24,7 +24,8 @@ record KilledRun(Terminal terminal, SingleNode node) {
         limit("512KiB/s", "1");
         RunAnswer run = terminal.showAndRead(RunAnswer.class, "policy", "run", DemoPolicy.NAME);
         long moved = awaitProgress(run, Math.clamp(due.bytes() / 2, 1, BYTES_BEFORE_KILL));
-        narration.printParagraph("The run has transferred %s of %s.".formatted(new DataSize(moved), new DataSize(due.bytes())));
+        narration.printParagraph("The run has transferred %s of %s.".formatted(new DataSize(moved),
+                new DataSize(due.bytes())));
         node.appliance().kill(narration);
         node.start();
         // The limit has survived the restart, so the journal is still close to its state at the kill.

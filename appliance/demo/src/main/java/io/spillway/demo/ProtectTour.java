@@ -14,8 +14,9 @@ import io.spillway.demo.ObjectReader.StoredObject;
 import io.spillway.demo.SourceFiles.Limits;
 
 /**
- * One node and one target outlive a client that destroys files, and then the loss of the node. Each step runs the commands that it
- * prints. The tour fails unless every file is intact, and every write before the published recovery point.
+ * One node and one target outlive a client that destroys files, and then the loss of the node. Each step runs the
+ * commands that it prints. The tour fails unless every file is intact, and every write before the published recovery
+ * point.
  */
 record ProtectTour(Terminal terminal, SingleNode node, SourceFiles source) implements Tour {
     /** Enough files to raise the alarm for mass overwrites, and few enough to be copied in one round. */
@@ -56,7 +57,8 @@ record ProtectTour(Terminal terminal, SingleNode node, SourceFiles source) imple
 
     private List<StoredObject> protect() throws Exception {
         List<StoredObject> files = appliance().s3().putAll(BUCKET, source.files(), terminal.narration());
-        terminal.narration().printParagraph("Uploaded %s to s3://%s.".formatted(Plural.count(files.size(), "file"), BUCKET));
+        terminal.narration().printParagraph("Uploaded %s to s3://%s.".formatted(Plural.count(files.size(), "file"),
+                BUCKET));
         node.addEncryptedTarget();
         terminal.writePolicy(POLICY);
         terminal.show("policy", "apply", terminal.folder().policy(), "--yes");
@@ -76,7 +78,8 @@ record ProtectTour(Terminal terminal, SingleNode node, SourceFiles source) imple
             }
         });
         s3.put(new ObjectName(BUCKET, "PAY-TO-GET-YOUR-FILES-BACK"), JournalLoad.noise(0));
-        terminal.narration().printParagraph("A client deleted a third of the files, overwrote the rest, and left a ransom note.");
+        terminal.narration()
+                .printParagraph("A client deleted a third of the files, overwrote the rest, and left a ransom note.");
         terminal.show("bucket", "history", "activity", BUCKET);
         return intact;
     }
@@ -98,7 +101,8 @@ record ProtectTour(Terminal terminal, SingleNode node, SourceFiles source) imple
     private Instant destroy(JournalLoad load) throws Exception {
         try (load) {
             Instant busy = load.start(appliance().s3());
-            terminal.narration().printParagraph("The client keeps writing until a recovery point covers some of its writes.");
+            terminal.narration()
+                    .printParagraph("The client keeps writing until a recovery point covers some of its writes.");
             node.awaitProtection(BUCKET, "a recovery point after " + busy,
                     bucket -> bucket.recoveryPoint() != null && bucket.recoveryPoint().isAfter(busy));
             terminal.show("bucket", "protection", BUCKET);

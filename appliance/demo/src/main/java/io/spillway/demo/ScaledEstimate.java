@@ -10,8 +10,8 @@ import java.util.Set;
 import io.spillway.admin.BillAnswer;
 import io.spillway.appliance.admin.BillAnswers;
 import io.spillway.cluster.api.text.DataSize;
-import io.spillway.policy.bill.Simulation;
 import io.spillway.policy.bill.BillingTerms;
+import io.spillway.policy.bill.Simulation;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
 import io.spillway.policy.fact.Facts;
@@ -32,7 +32,8 @@ record ScaledEstimate(DemoPolicy policy, String place, double readShare) {
         PriceBooks books = PriceBooks.builtIn();
         var request = new BillRequest(Map.of(DemoPolicy.TARGET, place), Optional.empty(), readShare,
                 new BillingTerms.Growth.None(), Optional.empty(), Optional.empty(), 0);
-        BillingTerms terms = request.terms(now, books, Map.of(), Map.of(), BillRequest.DEFAULT_LAYOUT).withMarket(request.providerTariffs(books));
+        BillingTerms terms = request.terms(now, books, Map.of(), Map.of(), BillRequest.DEFAULT_LAYOUT)
+                .withMarket(request.providerTariffs(books));
         CheckResult checked = new PolicyChecker().check(policy.text(), Set.of(DemoPolicy.TARGET));
         if (!(checked instanceof CheckResult.Accepted accepted)) {
             throw new IllegalStateException("the demo's policy is invalid: " + checked);

@@ -14,7 +14,10 @@ import io.spillway.admin.GroupsAnswer;
 import io.spillway.cli.text.TextTable;
 import io.spillway.demo.SourceFiles.SourceFile;
 
-/** Three nodes grow to six and lose one, while a client writes. Every acknowledged object is then compared on every node. */
+/**
+ * Three nodes grow to six and lose one, while a client writes. Every acknowledged object is then compared on every
+ * node.
+ */
 final class SixNodes extends ClusterTour {
     private static final int NODES = 6;
     private static final int OBJECTS = 240;

@@ -230,7 +230,8 @@ final class TwoSites implements Tour {
         if (!broken.isEmpty()) {
             throw new DemoException("lyon's recovery point was %s, but %d objects are missing or changed: %s"
                     .formatted(complete, broken.size(),
-                            broken.stream().limit(MAX_REPORTED_DIFFERENCES).map(Difference::toString).collect(Collectors.joining("; "))));
+                            broken.stream().limit(MAX_REPORTED_DIFFERENCES).map(Difference::toString)
+                                    .collect(Collectors.joining("; "))));
         }
         narration.line("%,d objects, %d missing, 0 changed".formatted(acknowledged.size(), missing.size()));
         narration.printParagraph("Lyon's recovery point was %s, %s before the kill (RPO).%s".formatted(

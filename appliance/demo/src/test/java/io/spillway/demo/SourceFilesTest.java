@@ -78,7 +78,8 @@ class SourceFilesTest {
         assertThat(keys(byNumber)).containsExactly("file-0", "file-1", "file-2");
         assertThat(byNumber.full()).isTrue();
         assertThat(keys(byBytes)).containsExactly("file-0", "file-1");
-        assertThat(byBytes.describeSkipped(ROOMY)).contains("the remaining files (the limit is 100 files, 1000 B in total");
+        assertThat(byBytes.describeSkipped(ROOMY))
+                .contains("the remaining files (the limit is 100 files, 1000 B in total");
         assertThat(all.files()).hasSize(5);
         assertThat(all.full()).isFalse();
         assertThat(all.describeSkipped(ROOMY)).isEqualTo("nothing");

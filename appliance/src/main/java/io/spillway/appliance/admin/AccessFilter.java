@@ -52,7 +52,8 @@ public final class AccessFilter implements Ordered {
     static final String CALLER = "spillway.caller";
     private static final String KEY = "spillway.key";
     /** The request and response fields that are audited. All others, including secrets, are omitted. */
-    private static final Set<String> AUDITED_FIELDS = Set.of("name", "id", "account", "accessKeyId", "role", "bucket", "prefix",
+    private static final Set<String> AUDITED_FIELDS = Set.of("name", "id", "account", "accessKeyId", "role", "bucket",
+            "prefix",
             "key",
             "method", "query", "seconds", "versions", "deleted",
             "target", "type", "policy", "rule", "version", "next", "remove", "run", "backup", "recall", "dryRun",
@@ -104,20 +105,23 @@ public final class AccessFilter implements Ordered {
         if (caller.isEmpty()) {
             return refused(request, "without a valid token",
                     HttpResponse.unauthorized().header("WWW-Authenticate", "Bearer"),
-                    "the token is missing or wrong; send Authorization: Bearer with the text of the file admin-token, or"
+                    "the token is missing or wrong; send Authorization: Bearer with the text of the file"
+                            + " admin-token, or"
                             + " with the token of an administration key");
         }
         String name = caller.get().name();
         if (!caller.get().role().includes(needed)) {
             return refused(request, "with the key " + name, HttpResponse.status(HttpStatus.FORBIDDEN),
-                    "the key %s has the role %s, and this needs %s; ask an operator, who makes keys with: spillway key admin create"
+                    ("the key %s has the role %s, and this needs %s; ask an operator, who makes keys with: spillway"
+                            + " key admin create")
                             .formatted(name, caller.get().role(), needed));
         }
         request.setAttribute(KEY, caller.get());
         if (needed.compareTo(Role.VIEWER) > 0 && request.getMethod() != HttpMethod.GET) {
             if (!AuditLog.hasCapacity()) {
                 return refused(request, "with the key " + name, HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE),
-                        "the audit log cannot be written fast enough, so changes have to wait; try again, and if it stays"
+                        "the audit log cannot be written fast enough, so changes have to wait; try again, and"
+                                + " if it stays"
                                 + " so, look at the disk of log.folder");
             }
             request.setAttribute(CALLER, name);

@@ -32,7 +32,9 @@ import io.swagger.v3.oas.annotations.security.SecurityScheme;
 import org.jspecify.annotations.Nullable;
 
 /** The administration API while it listens. */
-@OpenAPIDefinition(info = @Info(title = "Spillway administration", version = "v1", description = "Every /v1 route takes the query parameter namespace, which selects a namespace other than default."), security = @SecurityRequirement(name = "token"))
+@OpenAPIDefinition(info = @Info(title = "Spillway administration", version = "v1",
+        description = "Every /v1 route takes the query parameter namespace, which selects a namespace other"
+        + " than default."), security = @SecurityRequirement(name = "token"))
 @SecurityScheme(name = "token", type = SecuritySchemeType.HTTP, scheme = "bearer")
 public final class AdminServer implements AutoCloseable {
     private final ApplicationContext context;

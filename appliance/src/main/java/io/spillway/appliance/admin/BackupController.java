@@ -61,7 +61,8 @@ public class BackupController {
 
     private static BackupAnswer answer(BackupRun run) {
         boolean done = run.state() == JobState.DONE;
-        // This route has no state for a pause. Its clients wait while a backup is running, and a paused one may never end.
+        // This route has no state for a pause. Its clients wait while a backup is running, and a paused one may never
+        // end.
         Optional<String> problem = switch (run.state()) {
             case CANCELLED -> Optional.of("it was cancelled");
             case PAUSED -> Optional.of("it was paused; continue it with: spillway job resume " + run.id());

@@ -17,12 +17,12 @@ import io.spillway.admin.BillAnswer.Week;
 import io.spillway.admin.Caveat;
 import io.spillway.admin.PromiseAnswer;
 import io.spillway.policy.bill.Bill;
-import io.spillway.policy.bill.Bill.RuleBill;
 import io.spillway.policy.bill.Bill.CostSummary;
-import io.spillway.policy.bill.MovePrice;
-import io.spillway.policy.bill.Prognosis;
+import io.spillway.policy.bill.Bill.RuleBill;
 import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.bill.BillingTerms.TargetUsage;
+import io.spillway.policy.bill.MovePrice;
+import io.spillway.policy.bill.Prognosis;
 import io.spillway.policy.price.Money;
 import io.spillway.policy.price.Tariff;
 import io.spillway.tiering.cost.promise.Promise;
@@ -45,7 +45,8 @@ public final class BillAnswers {
         return of(stage, bill, terms, room, 0);
     }
 
-    private static BillAnswer of(Stage stage, Bill bill, BillingTerms terms, BillAnswer.@Nullable Room room, long unreadRows) {
+    private static BillAnswer of(Stage stage, Bill bill, BillingTerms terms, BillAnswer.@Nullable Room room,
+            long unreadRows) {
         List<Tariff> tariffs = Stream.concat(terms.targets().values().stream(), terms.sourceTariff().stream()).toList();
         return new BillAnswer(stage.id(), stage.state(), stage.problem(), stage.looked(), bill.objects(), bill.bytes(),
                 terms.from(),
@@ -129,8 +130,9 @@ public final class BillAnswers {
     private static Standing standing(String name, TargetUsage stored, BillingTerms terms) {
         Optional<Tariff> prices = Optional.ofNullable(terms.targets().get(name));
         return new Standing(name, prices.map(tariff -> tariff.place().toString()).orElse(null), stored.bytes(),
-                prices.map(tariff -> new MovePrice(tariff, terms.layout().forTarget(name)).existingStorageCost(stored.objects(),
-                        stored.bytes()))
+                prices.map(tariff -> new MovePrice(tariff, terms.layout().forTarget(name))
+                        .existingStorageCost(stored.objects(),
+                                stored.bytes()))
                         .filter(Money::complete).map(month -> round(month.amount())).orElse(null));
     }
 

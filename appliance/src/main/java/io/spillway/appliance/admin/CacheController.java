@@ -77,19 +77,22 @@ public class CacheController {
         Map<String, HitStatistics> uses = new TreeMap<>();
         all.stream().flatMap(node -> node.targets().stream()).filter(reads -> RequestNamespace.contains(reads.target()))
                 .forEach(reads -> uses.merge(reads.target(),
-                        new HitStatistics(reads.hits(), reads.hitBytes(), reads.misses(), reads.missBytes(), reads.savedBytes()),
+                        new HitStatistics(reads.hits(), reads.hitBytes(), reads.misses(), reads.missBytes(),
+                                reads.savedBytes()),
                         HitStatistics::plus));
         return new CacheAnswer(all.stream().mapToLong(CacheAnswer::bytes).sum(),
                 all.stream().mapToLong(CacheAnswer::capacityBytes).sum(),
                 Math.max(0, nodes.cluster().member().members().size() - all.size()),
                 uses.entrySet().stream()
-                        .map(use -> reads(NamespaceName.local(use.getKey()), use.getValue(), prices.tariffOf(use.getKey())))
+                        .map(use -> reads(NamespaceName.local(use.getKey()), use.getValue(),
+                                prices.tariffOf(use.getKey())))
                         .toList());
     }
 
     private static TargetReads reads(String target, HitStatistics use, Optional<Tariff> tariff) {
         return new TargetReads(target, use.hits(), use.hitBytes(), use.misses(), use.missBytes(), use.savedBytes(),
-                tariff.map(known -> known.singleReadCost(use.savedBytes() / Math.max(1, use.hits())).amount() * use.hits())
+                tariff.map(known -> known.singleReadCost(use.savedBytes() / Math.max(1, use.hits()))
+                        .amount() * use.hits())
                         .orElse(null),
                 tariff.map(known -> known.book().currency()).orElse(null));
     }

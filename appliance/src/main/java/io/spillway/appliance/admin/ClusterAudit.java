@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the audit entries of all nodes on every node. A node sends each entry to the others, and fetches what it has missed. Raft is
- * not used, because entries matter most when there is no quorum. Below format level 25, each node has only its own.
+ * Keeps the audit entries of all nodes on every node. A node sends each entry to the others, and fetches what it has
+ * missed. Raft is not used, because entries matter most when there is no quorum. Below format level 25, each node has
+ * only its own.
  */
 public final class ClusterAudit {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterAudit.class);
@@ -81,7 +82,10 @@ public final class ClusterAudit {
         return isCluster() && nodes.cluster().member().levels().current().isAtLeast(FormatLevel.V25);
     }
 
-    /** Returns when this node and one other have stored the entry, or none could in time. The others then fetch it later. */
+    /**
+     * Returns when this node and one other have stored the entry, or none could in time. The others then fetch it
+     * later.
+     */
     public void replicate(Change change) {
         if (!isReplicated()) {
             return;

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 public final class Connections implements BeanCreatedEventListener<NettyServerCustomizer.Registry> {
     static final int MAX_CONNECTIONS = 256;
     /**
-     * A request that meets the closing of its connection fails, so clients must close idle ones first: Java's does after 30 seconds
-     * and Go's after 90. Micronaut closes all after five minutes.
+     * A request that meets the closing of its connection fails, so clients must close idle ones first: Java's does
+     * after 30 seconds and Go's after 90. Micronaut closes all after five minutes.
      */
     private static final Duration TRUSTED_IDLE = Duration.ofSeconds(270);
     /** Extra loopback connections, for when remote administrators occupy all others. */
@@ -73,7 +73,10 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
         open.stream().filter(each -> each.client.equals(client)).forEach(each -> each.trusted = token);
     }
 
-    /** Closes a response's body when its connection ends. Micronaut does not, if the client leaves before the response begins. */
+    /**
+     * Closes a response's body when its connection ends. Micronaut does not, if the client leaves before the response
+     * begins.
+     */
     public void closeWith(InetSocketAddress client, Closeable body) throws IOException {
         Optional<Connection> connection;
         synchronized (this) {

@@ -63,7 +63,8 @@ public class EncryptionController {
         Changed<RecoveryPublicKey> confirmed = changes.confirm(half.parse())
                 .orElseThrow(() -> new TierException(
                         "this is not the newest recovery key of this node. That one was shown by"
-                                + " the last \"spillway key recovery rotate\", or with the first encrypted target. If it is lost, make"
+                                + " the last \"spillway key recovery rotate\", or with the first encrypted target. If"
+                                + " it is lost, make"
                                 + " another: spillway key recovery rotate"));
         return new RecoveryAnswer(null, true, confirmed.problems());
     }
@@ -122,7 +123,10 @@ public class EncryptionController {
                 .filter(target -> !targets.encrypts(target)).toList());
     }
 
-    /** The public half of a recovery key. A client that cannot derive it sends the whole {@code recoveryKey}, which is not stored. */
+    /**
+     * The public half of a recovery key. A client that cannot derive it sends the whole {@code recoveryKey}, which is
+     * not stored.
+     */
     @Serdeable
     record Half(@Nullable String publicHalf, @Nullable String recoveryKey) {
 

@@ -187,7 +187,8 @@ public class ExpiredController {
     }
 
     private Duration pastNextRuns(ContainerRef container, Instant now) throws ObjectStoreException {
-        return expiry.brakedPolicies(container).stream().flatMap(held -> runs.nextRunTime(held.policy().split(":")[0]).stream())
+        return expiry.brakedPolicies(container).stream().flatMap(held -> runs.nextRunTime(held.policy().split(":")[0])
+                .stream())
                 .map(next -> Duration.between(now, next)).filter(Duration::isPositive)
                 .max(Comparator.naturalOrder()).orElse(Duration.ZERO).plus(Expiry.BRAKE_WINDOW);
     }

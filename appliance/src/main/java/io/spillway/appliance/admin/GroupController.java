@@ -71,7 +71,8 @@ class GroupController {
             return new MetadataGroup(group.id(), state(group, survey), load.getCount(), load.getSum(),
                     group.replicas().stream().sorted(Comparator.comparing(Replica::address))
                             .map(replica -> new GroupReplica(replica.node(),
-                                    replica.address(), state(group, replica, survey), survey.entriesBehind(group, replica)))
+                                    replica.address(), state(group, replica, survey), survey.entriesBehind(group,
+                                            replica)))
                             .toList());
         }).toList(),
                 pending.stream().limit(LISTED_MOVES).map(move -> answer(move.bucket(), Optional.of(move))).toList(),

@@ -27,7 +27,8 @@ class HealthController {
     private final Optional<ClusterMembership> nodes;
     private final Optional<Bootstrap> bootstrap;
 
-    HealthController(ClusterView view, NodeDescription facts, Optional<ClusterMembership> nodes, Optional<Bootstrap> bootstrap) {
+    HealthController(ClusterView view, NodeDescription facts, Optional<ClusterMembership> nodes,
+            Optional<Bootstrap> bootstrap) {
         this.bootstrap = bootstrap;
         this.facts = facts;
         this.view = view;

@@ -96,7 +96,9 @@ public class HistoryController {
             case TransitionState.Verified verified -> Optional.of(verified.evidence());
             case TransitionState.Committed committed -> Optional.of(committed.evidence());
             case TransitionState.Released released -> Optional.of(released.evidence());
-            case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,TransitionState.Fetching _,TransitionState.Fetched _,TransitionState.Recalled _,TransitionState.Abandoned _ ->
+            case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,
+                    TransitionState.Fetching _,TransitionState.Fetched _,TransitionState.Recalled _,
+                    TransitionState.Abandoned _ ->
                 Optional.empty();
         };
     }
@@ -115,7 +117,8 @@ public class HistoryController {
                 prospect.ruleNow().orElse(null), prospect.next().map(Due::rule).orElse(null),
                 prospect.next().map(HistoryController::dueAt).orElse(null),
                 prospect.next().map(due -> due.then().toString()).orElse(null), prospect.alreadyApplied(),
-                prospect.waits().flatMap(WaitReason::until).orElse(null), prospect.waits().map(WaitReason::reason).orElse(null),
+                prospect.waits().flatMap(WaitReason::until).orElse(null), prospect.waits().map(WaitReason::reason)
+                        .orElse(null),
                 prospect.reasons().stream().map(reason -> new HistoryAnswer.Reason(reason.rule().name(),
                         reason.rule().then().toString(), reason.condition().render())).toList(),
                 prospect.policy().policy().protect().target().orElse(null));

@@ -37,7 +37,10 @@ public class InsightsController {
         this.quotas = quotas;
     }
 
-    /** Current objects of one bucket or all, by age, idle time, size, type and prefix. Repeat the request while the scan is running. */
+    /**
+     * Current objects of one bucket or all, by age, idle time, size, type and prefix. Repeat the request while the scan
+     * is running.
+     */
     @Get
     @Needs(Role.VIEWER)
     InsightsAnswer insights(@Nullable @QueryValue String bucket) throws ObjectStoreException {

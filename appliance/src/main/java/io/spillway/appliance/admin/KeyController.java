@@ -70,7 +70,9 @@ public class KeyController {
         return toNewKeyAnswer(key);
     }
 
-    /** Makes a successor with the same rights, which expires when this one would; the key works beside it for a time. */
+    /**
+     * Makes a successor with the same rights, which expires when this one would; the key works beside it for a time.
+     */
     @Post("/{id}/rotate")
     @Needs(Role.OPERATOR)
     NewKeyAnswer rotate(String id, @Body Rotation request) throws ObjectStoreException {
@@ -148,7 +150,8 @@ public class KeyController {
 
     private Instant timeAfter(@Nullable String duration) {
         Duration length = Parameter.read(text -> DurationText.parse(text).orElseThrow(
-                () -> new IllegalArgumentException("\"" + text + "\" is not a valid duration; " + DurationText.SYNTAX_HINT)),
+                () -> new IllegalArgumentException("\"" + text + "\" is not a valid duration; "
+                        + DurationText.SYNTAX_HINT)),
                 duration);
         return clock.instant().plus(length);
     }
@@ -168,7 +171,8 @@ public class KeyController {
      * Whose key to make, and what it may do.
      *
      * @param readOnly true for a key that changes nothing
-     * @param bypassGovernance true for a key that may shorten governance retention, remove what is under it, and take legal holds away
+     * @param bypassGovernance true for a key that may shorten governance retention, remove what is under it, and take
+     *     legal holds away
      * @param bucket the only one that the key may touch
      * @param prefix of the only keys that it may touch in the bucket
      * @param expires after how long the key stops working, such as 90d

@@ -56,7 +56,8 @@ final class LeaderFilter implements Ordered {
                 .ifPresent(value -> headers.put(name, value)));
         try {
             return nodes.forwarding().forwardAdminRequest(new AdminRequestHandler.Request(request.getMethodName(),
-                    uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery(), api.clientAddress(request), headers,
+                    uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery(), api.clientAddress(request),
+                    headers,
                     body == null ? new byte[0] : body)).map(answer -> {
                         AccessFilter.skipAudit(request);
                         return answer(answer);

@@ -81,7 +81,10 @@ public class LeftBehindController {
     LeftBehindAnswer.Decided take(@Body Chosen chosen) throws TierException {
         Optional<ObjectKey> as = Optional.ofNullable(chosen.as()).map(text -> Parameter.read(ObjectKey::new, text));
         Work<PageResult> objects = left -> left.recover(toQuery(chosen), as, parseCursor(chosen.from()));
-        return as.isPresent() ? answer(withDivergentWrites(objects)) : decide(chosen, objects, DivergentChanges::recover);
+        return as.isPresent()
+                ? answer(withDivergentWrites(objects))
+                : decide(chosen, objects,
+                        DivergentChanges::recover);
     }
 
     /** Permanently deletes a page of unreplicated writes. */
@@ -109,7 +112,8 @@ public class LeftBehindController {
         return objects.next() != null
                 ? objects
                 : DivergentChangeAnswers.append(objects,
-                        withDivergentWrites(left -> ofChanges.on(left.changes(), toQuery(chosen), cursor.orElse(Cursor.START))));
+                        withDivergentWrites(left -> ofChanges.on(left.changes(), toQuery(chosen),
+                                cursor.orElse(Cursor.START))));
     }
 
     /**

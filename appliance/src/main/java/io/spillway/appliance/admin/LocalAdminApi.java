@@ -82,7 +82,8 @@ public final class LocalAdminApi implements AdministrationApi, AdminRequestHandl
         try {
             HttpResponse<byte[]> answer = plain().send(own.build(), BodyHandlers.ofByteArray());
             Map<String, String> headers = new HashMap<>();
-            RESPONSE_HEADERS.forEach(name -> answer.headers().firstValue(name).ifPresent(value -> headers.put(name, value)));
+            RESPONSE_HEADERS.forEach(name -> answer.headers().firstValue(name).ifPresent(value -> headers.put(name,
+                    value)));
             return new Answer(answer.statusCode(), headers, answer.body());
         } catch (UnreachableException e) {
             throw new IOException(e.getMessage(), e);

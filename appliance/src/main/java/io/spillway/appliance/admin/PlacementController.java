@@ -64,7 +64,8 @@ public class PlacementController {
     private final AccountKeys encryption;
     private final TieringEngine engine;
 
-    PlacementController(ClusterView view, AccessKeyRegister keys, NodeDescription facts, Clock clock, AccountKeys encryption,
+    PlacementController(ClusterView view, AccessKeyRegister keys, NodeDescription facts, Clock clock,
+            AccountKeys encryption,
             TieringEngine engine) {
         this.encryption = encryption;
         this.engine = engine;
@@ -74,7 +75,9 @@ public class PlacementController {
         this.clock = clock;
     }
 
-    /** Every slice of the object's current version, or of the one named, with the chunks and the remote copy of each. */
+    /**
+     * Every slice of the object's current version, or of the one named, with the chunks and the remote copy of each.
+     */
     @Get
     @Needs(Role.VIEWER)
     PlacementAnswer placement(@QueryValue String bucket, @QueryValue String key, @Nullable @QueryValue String version)

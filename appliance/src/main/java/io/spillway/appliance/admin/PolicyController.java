@@ -130,8 +130,9 @@ public class PolicyController {
                 problem = policies.lifecycles().accessWarning(bucket).orElse(null);
                 policies.lifecycles().of(bucket, next).map(known -> known.policy().rules()).orElse(List.of())
                         .forEach(rule -> rules.add(new LifecycleAnswer.Rule(rule.name(), rule.then().toString())));
-                policies.lifecycles().abortDaysByRule(bucket).forEach((rule, days) -> rules.add(new LifecycleAnswer.Rule(
-                        rule + ": abort", "abort uploads after " + days + (days == 1 ? " day" : " days"))));
+                policies.lifecycles().abortDaysByRule(bucket).forEach((rule,
+                        days) -> rules.add(new LifecycleAnswer.Rule(
+                                rule + ": abort", "abort uploads after " + days + (days == 1 ? " day" : " days"))));
             } catch (ObjectStoreException e) {
                 problem = e.getMessage();
             }
@@ -183,8 +184,8 @@ public class PolicyController {
     }
 
     /**
-     * Writes a policy that does what an S3 lifecycle configuration does, and puts nothing in force. Storage classes become the
-     * targets that have them; those that none has keep their own names.
+     * Writes a policy that does what an S3 lifecycle configuration does, and puts nothing in force. Storage classes
+     * become the targets that have them; those that none has keep their own names.
      */
     @Post("/from-lifecycle")
     @Needs(Role.VIEWER)
@@ -228,7 +229,8 @@ public class PolicyController {
     @Post("/{policy}/runs")
     @Needs(Role.AUTHOR)
     AskedAnswer run(@PathVariable String policy, @Body NewRun request) throws TierException {
-        PolicyScheduler.RequestedRun asked = runs.requestRun(RequestNamespace.policy(policy), Parameter.instant(request.at()));
+        PolicyScheduler.RequestedRun asked = runs.requestRun(RequestNamespace.policy(policy),
+                Parameter.instant(request.at()));
         String note = asked.behind().map(before -> "run " + before.number() + " of the policy is still running; run "
                 + asked.run().number() + " follows it").orElse(asked.joined()
                         ? "run " + asked.run().number() + " was already queued and covers this request"
@@ -275,7 +277,8 @@ public class PolicyController {
             times.add("its window, which opens at " + policy.window().nextOpenTime(now));
         }
         policy.rules().stream().map(Rule::then).filter(Rule.Action.Tier.class::isInstance)
-                .map(action -> ((Rule.Action.Tier) action).target()).distinct().flatMap(to -> engine.waitReason(to).stream())
+                .map(action -> ((Rule.Action.Tier) action).target()).distinct().flatMap(to -> engine.waitReason(to)
+                        .stream())
                 .forEach(wait -> times.add(wait.reason() + wait.until().map(until -> " until " + until).orElse("")));
         return times;
     }
@@ -371,7 +374,10 @@ public class PolicyController {
         return new CheckAnswer.Finding(problem.line(), problem.column(), problem.message(), problem.remedy());
     }
 
-    /** The {@code xml} of a lifecycle configuration, the name of the {@code policy} to be, and the {@code buckets} for it. */
+    /**
+     * The {@code xml} of a lifecycle configuration, the name of the {@code policy} to be, and the {@code buckets} for
+     * it.
+     */
     @Serdeable
     record Lifecycle(@Nullable String xml, @Nullable String policy, @Nullable List<String> buckets) {}
 

@@ -120,7 +120,8 @@ public class PolicyPlanController {
         Planned planned = find(plan);
         if (seen != null && seen.text() != null && !planned.change().text().equals(Optional.of(seen.text()))) {
             throw new TierException(
-                    "nothing was changed, because the text was edited after it was planned; wait until it is planned again");
+                    "nothing was changed, because the text was edited after it was planned; wait until it is"
+                            + " planned again");
         }
         Optional<String> cut = plans.historyCut(planned);
         if (cut.isPresent() && !AccessFilter.key(request).role().includes(Role.OPERATOR)) {
@@ -149,11 +150,13 @@ public class PolicyPlanController {
     private static void requireConsent(HttpRequest<?> request, @Nullable Seen seen) throws TierException {
         if (!AccessFilter.key(request).role().includes(Role.OPERATOR)) {
             throw new HttpStatusException(HttpStatus.FORBIDDEN,
-                    "nothing was changed, because this policy locks objects, which needs the role operator; ask an operator");
+                    "nothing was changed, because this policy locks objects, which needs the role operator; ask"
+                            + " an operator");
         }
         if (seen == null || !Boolean.TRUE.equals(seen.confirmRetention())) {
             throw new TierException(
-                    "nothing was changed, because this policy sets locks that outlast it; read the plan's warnings, and apply it with"
+                    "nothing was changed, because this policy sets locks that outlast it; read the plan's warnings,"
+                            + " and apply it with"
                             + " \"confirmRetention\": true");
         }
     }
@@ -202,7 +205,8 @@ public class PolicyPlanController {
                         .map(rule -> answer(rule, found)).toList())
                         .orElse(List.of()),
                 answer(found.map(PlanResult::holdsEnding)), answer(found.map(PlanResult::movesEnding)),
-                found.map(PlanResult::examples).orElse(List.of()).stream().map(effect -> answer(planned, effect)).toList(),
+                found.map(PlanResult::examples).orElse(List.of()).stream().map(effect -> answer(planned, effect))
+                        .toList(),
                 found.stream().flatMap(done -> problems(done, next)).toList(), plans.warnings(planned),
                 found.flatMap(PlanResult::bill).map(BillAnswers::finish).orElse(null),
                 found.flatMap(PlanResult::bill).map(BillAnswers::caveats).orElse(List.of()).stream()
@@ -253,7 +257,9 @@ public class PolicyPlanController {
                 + due.rule() + "\"";
     }
 
-    /** Either the {@code text} of a policy, or the name of one to {@code remove}. {@code at} decides; now without it. */
+    /**
+     * Either the {@code text} of a policy, or the name of one to {@code remove}. {@code at} decides; now without it.
+     */
     @Serdeable
     record Change(@Nullable String text, @Nullable String remove, @Nullable String at) {}
 }

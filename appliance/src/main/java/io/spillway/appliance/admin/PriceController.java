@@ -35,7 +35,10 @@ public class PriceController {
         this.prices = prices;
     }
 
-    /** Decimals: {@code storage} per GB and month, {@code download} per GB, {@code put} and {@code get} per 1,000 requests. */
+    /**
+     * Decimals: {@code storage} per GB and month, {@code download} per GB, {@code put} and {@code get} per 1,000
+     * requests.
+     */
     @Serdeable
     public record NewPrice(@Nullable String currency, @Nullable String storage, @Nullable String download,
             @Nullable String put, @Nullable String get) {}
@@ -79,7 +82,8 @@ public class PriceController {
 
     private PriceAnswer answer(String target) {
         return new PriceAnswer(target,
-                prices.tariffOf(target).map(tariff -> tariff.book().source() + ", " + tariff.book().date()).orElse(null),
+                prices.tariffOf(target).map(tariff -> tariff.book().source() + ", " + tariff.book().date())
+                        .orElse(null),
                 prices.entered().find(target).map(EnteredPrice::settings).orElse(Map.of()));
     }
 }

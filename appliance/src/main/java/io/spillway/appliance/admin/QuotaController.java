@@ -75,7 +75,8 @@ public class QuotaController {
         Optional<Map<ContainerName, Map<String, Long>>> removalKeyword = census.latest().map(Count::buckets);
         return quotas.usages().stream()
                 .filter(bucket -> RequestNamespace.contains(bucket.account()))
-                .map(bucket -> answer(bucket, removalKeyword.map(all -> all.getOrDefault(bucket.bucket(), Map.of())))).toList();
+                .map(bucket -> answer(bucket, removalKeyword.map(all -> all.getOrDefault(bucket.bucket(), Map.of()))))
+                .toList();
     }
 
     /** Recounts every bucket, corrects its usage, and returns the differences. */
@@ -107,7 +108,9 @@ public class QuotaController {
     private static Map<Limit, Optional<Long>> changes(Map<String, String> limits, String removalKeyword) {
         Map<Limit, Optional<Long>> changes = new EnumMap<>(Limit.class);
         limits.forEach((limit, most) -> changes.put(Parameter.read(QuotaController::limit, limit),
-                most.equals(removalKeyword) ? Optional.empty() : Optional.of(Parameter.read(QuotaController::parseLimitValue, most))));
+                most.equals(removalKeyword)
+                        ? Optional.empty()
+                        : Optional.of(Parameter.read(QuotaController::parseLimitValue, most))));
         return changes;
     }
 

@@ -47,7 +47,8 @@ public class RecallController {
         ObjectKey key = Parameter.read(ObjectKey::new, wanted.key());
         Optional<Instant> stays = Parameter.stay(wanted.stays());
         var speed = RecallJobController.speed(wanted.speed());
-        Recalls.RecallOutcome whole = recalls.recallWithSegments(bucket, key, stays, UUID.randomUUID().toString(), speed);
+        Recalls.RecallOutcome whole = recalls.recallWithSegments(bucket, key, stays, UUID.randomUUID().toString(),
+                speed);
         Answer answer = whole.answer();
         return new RecallAnswer(count(answer == Answer.LOCAL), count(answer == Answer.PLANNED),
                 count(answer == Answer.BUSY), count(answer == Answer.LOST), null,
@@ -63,7 +64,8 @@ public class RecallController {
         List<Answer> answers = new ArrayList<>();
         for (ObjectKey key : keys) {
             try {
-                answers.add(recalls.recallWithSegments(bucket, key, stays, request, RecallJobController.speed(wanted.speed()))
+                answers.add(recalls.recallWithSegments(bucket, key, stays, request,
+                        RecallJobController.speed(wanted.speed()))
                         .answer());
             } catch (ObjectStoreException.NoSuchKey _) {
                 // Deleted since it was listed.
@@ -80,9 +82,9 @@ public class RecallController {
     }
 
     /**
-     * What to bring back. Rules leave it here until {@code stays}, an instant or {@code forever}. Without one it is
-     * 30 days, unless the object has a longer stay. If it is in an archive
-     * class, {@code speed} says how fast it is restored: {@code bulk} (as without one), {@code standard} or {@code expedited}.
+     * What to bring back. Rules leave it here until {@code stays}, an instant or {@code forever}. Without one it is 30
+     * days, unless the object has a longer stay. If it is in an archive class, {@code speed} says how fast it is
+     * restored: {@code bulk} (as without one), {@code standard} or {@code expedited}.
      */
     @Serdeable
     record Wanted(@Nullable String bucket, @Nullable String key, @Nullable String stays, @Nullable String speed,

@@ -142,7 +142,12 @@ public class RecallJobController {
                 job.problem().orElse(null), recalls.estimates(job).stream().map(RecallJobController::part).toList());
     }
 
-    /** Which objects (each of the {@code tags} is {@code project=apollo} or {@code project}), until when rules leave them here (an instant or {@code forever}; 30 days if nothing is said), and how fast archives are to be read. If {@code stays} is given, objects that are here with a stay get it too. With {@code rollbackTo}, a version of the policy, only what later versions have moved and that one would keep local. */
+    /**
+     * Which objects (each of the {@code tags} is {@code project=apollo} or {@code project}), until when rules leave
+     * them here (an instant or {@code forever}; 30 days if nothing is said), and how fast archives are to be read. If
+     * {@code stays} is given, objects that are here with a stay get it too. With {@code rollbackTo}, a version of the
+     * policy, only what later versions have moved and that one would keep local.
+     */
     @Serdeable
     record Wanted(@Nullable String bucket, @Nullable String prefix, @Nullable String policy, @Nullable String rule,
             @Nullable String since, @Nullable String before, @Nullable List<String> tags, @Nullable String stays,

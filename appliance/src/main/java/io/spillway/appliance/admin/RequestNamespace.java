@@ -18,7 +18,10 @@ import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.tiering.policy.BucketLifecycles;
 import org.jspecify.annotations.Nullable;
 
-/** Selects the namespace of an API request: that of a tenant's key, else the query parameter {@code namespace}, else the default one. */
+/**
+ * Selects the namespace of an API request: that of a tenant's key, else the query parameter {@code namespace}, else the
+ * default one.
+ */
 @ServerFilter({"/v1/**", "/health/primary"})
 public final class RequestNamespace implements Ordered {
     private static final String ATTRIBUTE = "spillway.namespace";

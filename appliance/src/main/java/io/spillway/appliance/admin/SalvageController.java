@@ -90,9 +90,11 @@ class SalvageController {
         List<String> unknown = status.state() != SalvageStatus.State.DONE
                 ? List.of()
                 : List.of(since
-                        + ", deletes, renames, metadata, tags and locks are unknown, and empty and inline objects leave no trace.",
+                        + ", deletes, renames, metadata, tags and locks are unknown, and empty and inline objects"
+                        + " leave no trace.",
                         "A rebuilt version may be a write that was never acknowledged.",
-                        "The new bucket has versioning enabled. Of the bucket's settings, only the storage policy, object lock and encryption are copied.");
+                        "The new bucket has versioning enabled. Of the bucket's settings, only the storage policy,"
+                                + " object lock and encryption are copied.");
         return new SalvageAnswer(status.bucket().value(), status.into().map(ContainerName::value).orElse(null),
                 status.state().name().toLowerCase(Locale.ROOT), status.problem().orElse(null),
                 status.backup().orElse(null), counts,

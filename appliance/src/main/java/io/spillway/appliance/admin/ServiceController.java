@@ -125,7 +125,8 @@ class ServiceController {
             throw refused(
                     (found.isEmpty() ? "there is no node or volume " : "more than one node or volume begins with ")
                             + name
-                            + "; \"spillway node list\" and \"spillway volume list\" show them. A volume that is not mounted needs its full ID");
+                            + "; \"spillway node list\" and \"spillway volume list\" show them. A volume that is not"
+                            + " mounted needs its full ID");
         }
         return found.getFirst();
     }

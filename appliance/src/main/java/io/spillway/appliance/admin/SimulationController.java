@@ -22,9 +22,9 @@ import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.BillAnswers.Stage;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.policy.bill.Bill;
-import io.spillway.policy.bill.DiskFullForecast;
 import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.bill.BillingTerms.Growth;
+import io.spillway.policy.bill.DiskFullForecast;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.cost.CostEstimates;
 import io.spillway.tiering.cost.price.BillRequest;
@@ -59,8 +59,8 @@ public class SimulationController {
     }
 
     /**
-     * What the policies in force will move and cost, if data comes as it did in the last 28 days. A bill older than a quarter
-     * of an hour, or a minute below 100,000 objects, is made again in the background.
+     * What the policies in force will move and cost, if data comes as it did in the last 28 days. A bill older than a
+     * quarter of an hour, or a minute below 100,000 objects, is made again in the background.
      */
     @Get("/outlook")
     @Needs(Role.VIEWER)
@@ -71,7 +71,8 @@ public class SimulationController {
         }
         DiskFullForecast room = bills.capacityForecast(made, bill);
         return BillAnswers.of(new Stage(made.id(), "done", null, bill.objects()), bill, made.subject().terms(),
-                new BillAnswer.Room(room.weeklyIngestBytes(), room.fullWithoutMoves().orElse(null), room.fullWithMoves().orElse(null)));
+                new BillAnswer.Room(room.weeklyIngestBytes(), room.fullWithoutMoves().orElse(null),
+                        room.fullWithMoves().orElse(null)));
     }
 
     private static BillAnswer answer(CostEstimates.EstimateJob made) {
@@ -95,9 +96,9 @@ public class SimulationController {
     }
 
     /**
-     * The {@code text} of a policy, and what is supposed. {@code targets} have places such as aws:us-east-1:GLACIER_IR by
-     * name; {@code staying} is such a place or an amount for a TiB and a month. {@code readRate} and {@code growth} are
-     * parts of 1 a month; {@code until} is when the objects are deleted; {@code prices} the text of a price book;
+     * The {@code text} of a policy, and what is supposed. {@code targets} have places such as aws:us-east-1:GLACIER_IR
+     * by name; {@code staying} is such a place or an amount for a TiB and a month. {@code readRate} and {@code growth}
+     * are parts of 1 a month; {@code until} is when the objects are deleted; {@code prices} the text of a price book;
      * {@code speed} the bytes a second that moves may take.
      */
     @Serdeable

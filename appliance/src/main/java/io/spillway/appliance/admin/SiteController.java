@@ -158,7 +158,8 @@ public class SiteController {
     @Needs(Role.OPERATOR)
     SiteAnswer end(@Body Ended ended) throws TierException {
         withPair(pair -> {
-            pair.stopReplicating(Optional.ofNullable(ended.buckets()).orElse(List.of()).stream().map(RequestNamespace::qualify)
+            pair.stopReplicating(Optional.ofNullable(ended.buckets()).orElse(List.of()).stream()
+                    .map(RequestNamespace::qualify)
                     .toList());
             return true;
         });

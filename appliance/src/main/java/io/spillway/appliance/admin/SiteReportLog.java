@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 import io.micronaut.serde.ObjectMapper;
-import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.ReplicatedFile;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -23,6 +23,8 @@ import io.spillway.appliance.admin.AdminServer.NodeDescription;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.protect.ProtectionSurvey;
 import io.spillway.cluster.api.account.AccountUsage;
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.cluster.api.name.Namespace;
 import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -30,8 +32,6 @@ import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.keys.AccountKeys;
 import io.spillway.policy.Policy.PolicyVersion;
-import io.spillway.cluster.api.alarm.Alarm;
-import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.targets.Targets;
 import io.spillway.tiering.alarm.ActiveAlarms;
@@ -139,7 +139,8 @@ public class StatusController {
             List<AlarmNotice> alarms) {
         String name = target.record().name();
         BackupSchedule.BackupTimes backup = backups.backupTimes(name);
-        TierStatistics.TargetTotals there = count.map(counted -> counted.of(name)).orElse(TierStatistics.TargetTotals.NONE);
+        TierStatistics.TargetTotals there = count.map(counted -> counted.of(name))
+                .orElse(TierStatistics.TargetTotals.NONE);
         Moves moved = MeteredTransitions.totalFor(today, name);
         boolean alarmed = alarms.stream().anyMatch(notice -> notice.alarm().subject().equals("target " + name));
         return new Target(name, there.objects(), there.bytes(), there.bytesOnlyThere(), moved.moved(), moved.bytes(),

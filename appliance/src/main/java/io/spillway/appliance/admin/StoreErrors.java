@@ -63,12 +63,16 @@ class StoreErrors {
             case Unavailable _,OutcomeUnknown _,Damaged _ -> HttpStatus.SERVICE_UNAVAILABLE;
             case ObjectStoreException.AclsDisabled _,ObjectStoreException.PublicAccessBlocked _ -> HttpStatus.FORBIDDEN;
             case ObjectStoreException.CopyRequired _ -> HttpStatus.CONFLICT;
-            case ObjectStoreException.FunctionRefused _,ObjectStoreException.TokenReused _,ObjectStoreException.KeyTooLong _ ->
+            case ObjectStoreException.FunctionRefused _,ObjectStoreException.TokenReused _,
+                    ObjectStoreException.KeyTooLong _ ->
                 HttpStatus.BAD_REQUEST;
             case InsufficientStorage _ -> HttpStatus.INSUFFICIENT_STORAGE;
-            case ContainerExists _,ContainerNotEmpty _,PreconditionFailed _,Archived _,NotArchived _,ObjectStoreException.KeyRefused _,WrongVersioning _,ObjectStoreException.UpgradeUnfinished _ ->
+            case ContainerExists _,ContainerNotEmpty _,PreconditionFailed _,Archived _,NotArchived _,
+                    ObjectStoreException.KeyRefused _,WrongVersioning _,ObjectStoreException.UpgradeUnfinished _ ->
                 HttpStatus.CONFLICT;
-            case ChecksumMismatch _,WrongLength _,WrongClaim _,InvalidPart _,InvalidPartOrder _,PartTooSmall _,RangeOutsideObject _,TooLarge _,UnknownStoragePolicy _,NotLocking _,RetentionOver _,RetentionTooLong _,ChecksumMissing _,NoSuchWebhook _ ->
+            case ChecksumMismatch _,WrongLength _,WrongClaim _,InvalidPart _,InvalidPartOrder _,PartTooSmall _,
+                    RangeOutsideObject _,TooLarge _,UnknownStoragePolicy _,NotLocking _,RetentionOver _,
+                    RetentionTooLong _,ChecksumMissing _,NoSuchWebhook _ ->
                 HttpStatus.BAD_REQUEST;
         };
     }

@@ -9,7 +9,9 @@ import io.micronaut.serde.Decoder;
 import io.micronaut.serde.Deserializer;
 import jakarta.inject.Singleton;
 
-/** Micronaut reads every string but "true" as false, so that {@code "readOnly": "True"} would create a key that writes. */
+/**
+ * Micronaut reads every string but "true" as false, so that {@code "readOnly": "True"} would create a key that writes.
+ */
 @Singleton
 @Primary
 final class StrictBooleans implements Deserializer<Boolean> {

@@ -43,7 +43,10 @@ public class SuggestionController {
         this.policies = policies;
     }
 
-    /** Writes three policies from a bucket's ages, sizes and reads, and changes nothing. Repeat the request while the scan is running. */
+    /**
+     * Writes three policies from a bucket's ages, sizes and reads, and changes nothing. Repeat the request while the
+     * scan is running.
+     */
     @Get
     @Needs(Role.VIEWER)
     SuggestionAnswer suggest(@QueryValue String bucket, @Nullable @QueryValue String target)

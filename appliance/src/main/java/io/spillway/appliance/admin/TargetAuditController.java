@@ -51,7 +51,8 @@ public class TargetAuditController {
         return answer(engine.auditor().requestAudit(target).orElseThrow(() -> new TierException(
                 TargetRecords.members(target).size() > 1
                         ? target + " is a pair of targets; each has an audit of its own, so name one of them"
-                        : "there is no target \"" + target + "\" that is in service here; spillway target list shows why. A read-only target belongs to another site: audit it there")));
+                        : "there is no target \"" + target + "\" that is in service here; spillway target list shows"
+                                + " why. A read-only target belongs to another site: audit it there")));
     }
 
     private static TargetAuditAnswer answer(AuditReport report) {

@@ -29,6 +29,7 @@ import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cloud.api.MeteredCloudStore.CloudOperation;
 import io.spillway.cloud.api.MeteredCloudStore.CloudUsage;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.SealedSite;
@@ -36,7 +37,6 @@ import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.keys.RecoveryKey;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
-import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.targets.Compression;
 import io.spillway.tier.targets.Targets;
@@ -100,7 +100,8 @@ public class TargetController {
     @Post("/paces")
     @Needs(Role.OPERATOR)
     TargetAnswer pace(@Body NewPace pace) throws TierException {
-        return answer(targets.setRateLimit(RequestNamespace.qualify(pace.name() == null ? "" : pace.name()), pace.given()));
+        return answer(targets.setRateLimit(RequestNamespace.qualify(pace.name() == null ? "" : pace.name()),
+                pace.given()));
     }
 
     /** Changes whose S3 lifecycle rules may move objects to a target; the operator's policies always may. */
@@ -219,7 +220,8 @@ public class TargetController {
                 .map(Alarm::message).findFirst();
         return new TargetAnswer(target.record().name(), target.record().kind(), target.where(), target.shownClass(),
                 target.record().fingerprint(), target.record().ownerEpoch(), target.owner(),
-                alarm.or(() -> engine.watch().unresponsiveSince(target.record().name()).map(StatusController::describeOutage))
+                alarm.or(() -> engine.watch().unresponsiveSince(target.record().name())
+                        .map(StatusController::describeOutage))
                         .or(target::evacuationText).orElse(target.readOnly() ? "read only" : "in service"),
                 target.layout(),
                 target.packs().bytes(), target.packs().objects(),
@@ -234,8 +236,9 @@ public class TargetController {
     }
 
     /**
-     * How fast the appliance may use a target: {@code bandwidth} such as {@code 20MiB/s}, with the {@code zone} of its hours,
-     * {@code calls} a second, and a {@code budget} such as {@code 500GiB/day, 100000 calls/month}. What is left out stays; the word none lifts it.
+     * How fast the appliance may use a target: {@code bandwidth} such as {@code 20MiB/s}, with the {@code zone} of its
+     * hours, {@code calls} a second, and a {@code budget} such as {@code 500GiB/day, 100000 calls/month}. What is left
+     * out stays; the word none lifts it.
      */
     @Serdeable
     record NewPace(@Nullable String name, @Nullable String bandwidth, @Nullable String zone, @Nullable String calls,

@@ -49,7 +49,10 @@ public class TargetProbeController {
         this.probes = new TargetProbes(targets, engine, lines);
     }
 
-    /** Begins to put, read, list and delete an object of the probe's own in a target, and to ask what it can do. A full probe makes every call that the appliance ever makes. */
+    /**
+     * Begins to put, read, list and delete an object of the probe's own in a target, and to ask what it can do. A full
+     * probe makes every call that the appliance ever makes.
+     */
     @Post("/target-probes")
     @Needs(Role.OPERATOR)
     ProbeAnswer begin(@Body NewProbe probe) throws TierException, ObjectStoreException {
@@ -59,7 +62,10 @@ public class TargetProbeController {
                 Boolean.TRUE.equals(probe.line()) ? probes.beginWithLine(name, depth) : probes.begin(name, depth));
     }
 
-    /** Which target is to be probed, whether in {@code full}, and whether to measure the {@code line} with up to 256 MiB each way. */
+    /**
+     * Which target is to be probed, whether in {@code full}, and whether to measure the {@code line} with up to 256 MiB
+     * each way.
+     */
     @Serdeable
     record NewProbe(@Nullable String name, @Nullable Boolean full, @Nullable Boolean line) {}
 

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 /**
- * Authenticates tenants, whose bearer token is an S3 key. Only the object browser's routes and those {@link ForOwners} come here: on all others,
- * {@link AccessFilter} treats such a token as a wrong one.
+ * Authenticates tenants, whose bearer token is an S3 key. Only the object browser's routes and those {@link ForOwners}
+ * come here: on all others, {@link AccessFilter} treats such a token as a wrong one.
  */
 @ServerFilter({TenantFilter.ROUTES + "/**", "/v1/function*", "/v1/functions/**"})
 public final class TenantFilter implements Ordered {
@@ -81,7 +81,8 @@ public final class TenantFilter implements Ordered {
         if (!(key.identity() instanceof Identity.Account) || key.rights().container().isPresent()
                 || key.rights().access() == KeyRights.Access.READ_ONLY || credentials.expires(key)) {
             return HttpResponse.status(HttpStatus.FORBIDDEN).body(new ErrorAnswer(
-                    "this access key is restricted; use a read-write key of the account itself, without a bucket or an expiry"));
+                    "this access key is restricted; use a read-write key of the account itself, without a bucket"
+                            + " or an expiry"));
         }
         if (request.getMethod() != HttpMethod.GET) {
             if (!AuditLog.hasCapacity()) {
@@ -124,7 +125,8 @@ public final class TenantFilter implements Ordered {
             if (refused > 0) {
                 // The key ID is left out: it may be a secret in the wrong field.
                 LOG.warn(
-                        "refused a request without a valid access key: {} {} from {}, answered 401; refused since the last such line: {}",
+                        "refused a request without a valid access key: {} {} from {}, answered 401; refused since the"
+                                + " last such line: {}",
                         request.getMethod(), request.getPath(), own.clientAddress(request), refused);
             }
             return key.isPresent()
@@ -141,7 +143,10 @@ public final class TenantFilter implements Ordered {
         return HIGHEST_PRECEDENCE;
     }
 
-    /** Opens a route to an account's own unrestricted key. The route takes its account from {@link TenantFilter#account}. */
+    /**
+     * Opens a route to an account's own unrestricted key. The route takes its account from
+     * {@link TenantFilter#account}.
+     */
     @Retention(RetentionPolicy.RUNTIME)
     @Target(ElementType.METHOD)
     public @interface ForOwners {

@@ -90,7 +90,10 @@ public class TransferController {
                         HttpStatus.NOT_FOUND, "there is no transfer " + id + "; spillway job list shows them"));
     }
 
-    /** How long a planned export needs at most for tiered objects, over the slowest measured line. No target's limit applies to it. */
+    /**
+     * How long a planned export needs at most for tiered objects, over the slowest measured line. No target's limit
+     * applies to it.
+     */
     private Optional<LineSpeeds.Estimate> download(TransferJob job) {
         if (!job.request().isExport() || job.state() != JobState.READY || lines.isEmpty()) {
             return Optional.empty();
@@ -141,7 +144,8 @@ public class TransferController {
         if (wanted.rate() == null) {
             throw new Refused("the request needs a \"rate\" in bytes a second; 0 removes the limit");
         }
-        return TransferAnswers.of(requests.jobs().setRateLimit(find(id).transfer(), TransferRequests.rate(wanted.rate())));
+        return TransferAnswers.of(requests.jobs().setRateLimit(find(id).transfer(),
+                TransferRequests.rate(wanted.rate())));
     }
 
     @Error

@@ -31,10 +31,10 @@ import io.spillway.cli.tiering.PolicyPlanCommand;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.policy.Policy;
-import io.spillway.policy.bill.Simulation;
 import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.bill.BillingTerms.Growth;
 import io.spillway.policy.bill.BreakEven;
+import io.spillway.policy.bill.Simulation;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
 import io.spillway.policy.fact.Facts;
@@ -59,36 +59,48 @@ final class BillOptions {
     private static final int BATCH_SIZE = 5_000;
     private static final int MAX_QUEUED_BATCHES = 8;
 
-    @Option(names = "--inventory", paramLabel = "FILE", description = "Work offline from another system's listing: a table with the columns key,size,modified, an S3 inventory"
+    @Option(names = "--inventory", paramLabel = "FILE",
+            description = "Work offline from another system's listing: a table with the columns key,size,modified, an"
+            + " S3 inventory"
             + " or its manifest.json, or the output of aws s3 ls, list-objects-v2, rclone, mc or find.")
     private Optional<Path> inventory = Optional.empty();
 
-    @Option(names = "--encoding", paramLabel = "NAME", description = "The inventory's encoding, if it is neither Unicode nor Windows-1252, such as Shift_JIS.")
+    @Option(names = "--encoding", paramLabel = "NAME",
+            description = "The inventory's encoding, if it is neither Unicode nor Windows-1252, such as Shift_JIS.")
     private Optional<Charset> encoding = Optional.empty();
 
-    @Option(names = "--date-order", paramLabel = "dmy|mdy|ymd", converter = OrderConverter.class, description = "Whether 3/4/2019 in the inventory has the day or the month first, if no row shows it.")
+    @Option(names = "--date-order", paramLabel = "dmy|mdy|ymd", converter = OrderConverter.class,
+            description = "Whether 3/4/2019 in the inventory has the day or the month first, if no row shows it.")
     private Optional<DateOrder> dateOrder = Optional.empty();
 
-    @Option(names = "--strip-prefix", paramLabel = "FOLDER", description = "The folder of the inventory's paths that will be the root of the bucket, such as /mnt/share.")
+    @Option(names = "--strip-prefix", paramLabel = "FOLDER", description =
+            "The folder of the inventory's paths that will be the root of the bucket, such as /mnt/share.")
     private Optional<String> prefix = Optional.empty();
 
-    @Option(names = "--target", paramLabel = "NAME=PLACE", description = "The location of a target that has not been added yet: PROVIDER:REGION:CLASS, such as cold=aws:us-east-1:GLACIER_IR.")
+    @Option(names = "--target", paramLabel = "NAME=PLACE",
+            description = "The location of a target that has not been added yet: PROVIDER:REGION:CLASS, such as"
+            + " cold=aws:us-east-1:GLACIER_IR.")
     private Map<String, String> targets = new HashMap<>();
 
-    @Option(names = "--local-cost", paramLabel = "PRICE", description = "The cost of the current storage: an amount per TiB-month, or a location as in --target.")
+    @Option(names = "--local-cost", paramLabel = "PRICE",
+            description = "The cost of the current storage: an amount per TiB-month, or a location as in --target.")
     private Optional<String> staying = Optional.empty();
 
-    @Option(names = "--read-rate", paramLabel = "PERCENT", defaultValue = "0%", converter = ShareConverter.class, description = "The share of tiered data that is downloaded each month.")
+    @Option(names = "--read-rate", paramLabel = "PERCENT", defaultValue = "0%", converter = ShareConverter.class,
+            description = "The share of tiered data that is downloaded each month.")
     private double readRate;
 
-    @Option(names = "--growth", paramLabel = "PERCENT", defaultValue = "0%", converter = ShareConverter.class, description = "The monthly data growth.")
+    @Option(names = "--growth", paramLabel = "PERCENT", defaultValue = "0%", converter = ShareConverter.class,
+            description = "The monthly data growth.")
     private double growth;
 
-    @Option(names = "--until", paramLabel = "INSTANT", converter = InstantConverter.class, description = "When the objects are deleted: "
+    @Option(names = "--until", paramLabel = "INSTANT", converter = InstantConverter.class,
+            description = "When the objects are deleted: "
             + InstantConverter.FORMATS_HELP + ".")
     private Optional<Instant> until = Optional.empty();
 
-    @Option(names = "--speed", paramLabel = "SIZE", converter = SizeConverter.class, description = "The bandwidth for moves, in bytes per second, such as 50MB.")
+    @Option(names = "--speed", paramLabel = "SIZE", converter = SizeConverter.class,
+            description = "The bandwidth for moves, in bytes per second, such as 50MB.")
     private Optional<DataSize> speed = Optional.empty();
 
     @Option(names = "--prices", paramLabel = "FILE", description = "A price book that adds or overrides prices.")
@@ -99,7 +111,10 @@ final class BillOptions {
 
     /** Computes the estimate, and reports progress and omissions on the error stream. */
     BillAnswer estimate(PolicyFile policy, PrintWriter err) throws Exception {
-        return inventory.isPresent() ? estimateFromInventory(policy, inventory.get(), err) : estimateOnAppliance(policy, err);
+        return inventory.isPresent()
+                ? estimateFromInventory(policy, inventory.get(), err)
+                : estimateOnAppliance(policy,
+                        err);
     }
 
     private BillAnswer estimateOnAppliance(PolicyFile policy, PrintWriter err) throws Exception {
@@ -156,13 +171,16 @@ final class BillOptions {
         warnings.addAll(left.notes());
         if (left.files() && simulation.dependsOnAge()) {
             warnings.add(
-                    "object.age counts from the inventory's times here. If those are times of files, only spillway bucket import"
-                            + " keeps them; after rclone or another S3 client, object.age counts from the upload, and rules need object.fileAge");
+                    "object.age counts from the inventory's times here. If those are times of files, only spillway"
+                            + " bucket import"
+                            + " keeps them; after rclone or another S3 client, object.age counts from the upload, and"
+                            + " rules need object.fileAge");
         }
         if (left.uploads() && policy.rules().stream().anyMatch(rule -> rule.when().dependsOnMtime())) {
             warnings.add(
                     "an S3 listing has upload times, not the file times that object.fileAge and object.mtime ask for;"
-                            + " list with rclone lsjson -R, which reads them from the metadata, or list the original files");
+                            + " list with rclone lsjson -R, which reads them from the metadata, or list the"
+                            + " original files");
         }
         if (policy.rules().stream().anyMatch(rule -> rule.when().dependsOn(ElapsedFact.IDLE))) {
             warnings.add(
@@ -171,7 +189,8 @@ final class BillOptions {
                                     ? ", and so do object.reads and a folder's idle time"
                                     : ""));
         }
-        return BillAnswers.of(Simulation.bill(List.of(simulation)).withWarnings(warnings).withUnreadReasons(left.reasons()), terms,
+        return BillAnswers.of(Simulation.bill(List.of(simulation)).withWarnings(warnings)
+                .withUnreadReasons(left.reasons()), terms,
                 left.unread());
     }
 
@@ -200,7 +219,8 @@ final class BillOptions {
             Future<Inventory.ReadSummary> reading = reader.submit(() -> {
                 try {
                     var batch = new Batch(batches);
-                    Inventory.ReadSummary left = Inventory.read(list, new Hints(encoding, dateOrder, prefix), batch::add);
+                    Inventory.ReadSummary left = Inventory.read(list, new Hints(encoding, dateOrder, prefix),
+                            batch::add);
                     batch.flush();
                     return left;
                 } finally {

@@ -22,8 +22,8 @@ import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 import io.spillway.cluster.datadirectory.NodeIdentity;
-import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
 import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.membership.QuorumRecovery;
@@ -44,7 +44,8 @@ record ClusterRecovery(NodeConfiguration node, Confirmation confirmation, PrintW
                             recovery.otherMembers(), recovery.keepsNodes()));
             out.flush();
             confirmation.requireWord(
-                    "This node will be the only member. If enough other nodes can still be started, do that instead: it loses nothing.",
+                    "This node will be the only member. If enough other nodes can still be started, do that instead:"
+                            + " it loses nothing.",
                     "recover");
             recovery.run(new SecureRandom());
             AdoptedVolumes.add(data, identity.node(), volumes);

@@ -62,8 +62,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
- * Where each command stands: a noun, then a verb. What Spillway holds is created and deleted; what exists outside it, such as a target or
- * a node, is added and removed.
+ * Where each command stands: a noun, then a verb. What Spillway holds is created and deleted; what exists outside it,
+ * such as a target or a node, is added and removed.
  */
 final class CommandTree {
     private static final List<HelpSection> SECTIONS = List.of(
@@ -167,7 +167,10 @@ final class CommandTree {
 
     private CommandTree() {}
 
-    /** Adds the commands that these words need, because making all takes longer than most of them run. Without words, adds all. */
+    /**
+     * Adds the commands that these words need, because making all takes longer than most of them run. Without words,
+     * adds all.
+     */
     static void addTo(CommandLine root, List<String> words) {
         List<Branch> nouns = SECTIONS.stream().flatMap(section -> section.nouns.stream()).toList();
         add(root, named(OldSpellings.LEGACY_COMMANDS, words).map(List::of).orElse(nouns), words);

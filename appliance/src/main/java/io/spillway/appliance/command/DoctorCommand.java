@@ -94,7 +94,8 @@ final class DoctorCommand extends ConsoleCommand implements Callable<Integer> {
                     .of(client.call(TargetCalls.retentionGaps()))
                     .map(gap -> new Finding(Severity.WARNING, gap.what(), gap.remedy())).toList();
         } catch (RefusedException e) {
-            return List.of(new Finding(Severity.WARNING, "the object lock of targets was not checked: " + e.getMessage(),
+            return List.of(new Finding(Severity.WARNING, "the object lock of targets was not checked: "
+                    + e.getMessage(),
                     "run this again; if the appliance runs an older release, restart it first"));
         }
     }

@@ -12,8 +12,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /**
- * Refuses an empty argument before a command runs: an unset shell variable must not turn "this prefix" into "everything". Commands that
- * are not listed here count as ones that delete or grant.
+ * Refuses an empty argument before a command runs: an unset shell variable must not turn "this prefix" into
+ * "everything". Commands that are not listed here count as ones that delete or grant.
  */
 final class EmptyArguments implements IExecutionStrategy {
     /** Commands, groups and verbs that neither delete nor grant. */

@@ -16,15 +16,19 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "export", description = {
         "Copies the current objects of a bucket into a folder, with their times, modes and owners.",
-        "Tiered objects are read from their target, and stay there. Nothing in the folder is deleted, and newer files are kept."
-                + " Like an import, an export is planned, runs in the background, and copies only changes the second time."}, footer = {
+        "Tiered objects are read from their target, and stay there. Nothing in the folder is deleted, and newer"
+                + " files are kept."
+                + " Like an import, an export is planned, runs in the background, and copies only changes the"
+                + " second time."}, footer = {
                         "%nExamples:", "  spillway bucket export archive/share /mnt/restored --wait",
                         "  spillway bucket export archive /mnt/restored --plan"})
 final class ExportCommand extends ConsoleCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "BUCKET[/PREFIX]", description = "The objects to export. The prefix does not become part of the paths.")
+    @Parameters(index = "0", paramLabel = "BUCKET[/PREFIX]",
+            description = "The objects to export. The prefix does not become part of the paths.")
     private String source = "";
 
-    @Parameters(index = "1", paramLabel = "DIR", description = "A folder on the appliance's machine. It is created if it does not exist.")
+    @Parameters(index = "1", paramLabel = "DIR",
+            description = "A folder on the appliance's machine. It is created if it does not exist.")
     private String destination = "";
 
     @Mixin

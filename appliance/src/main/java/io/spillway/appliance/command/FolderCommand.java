@@ -30,7 +30,8 @@ final class FolderCommand extends ConsoleCommand {
         @Option(names = "--export", description = "For exports, which write to it, instead of imports.")
         private boolean export;
 
-        @Option(names = "--data", paramLabel = "DIR", defaultValue = "${env:SPILLWAY_DATA:-spillway-data}", description = "This node's data directory (default: ${DEFAULT-VALUE}).")
+        @Option(names = "--data", paramLabel = "DIR", defaultValue = "${env:SPILLWAY_DATA:-spillway-data}",
+                description = "This node's data directory (default: ${DEFAULT-VALUE}).")
         private Path data = Path.of("");
 
         private String setting() {
@@ -40,7 +41,8 @@ final class FolderCommand extends ConsoleCommand {
         private boolean change(BiPredicate<Set<Path>, Path> edit) throws RefusedException {
             if (!Files.exists(data.resolve("identity"))) {
                 throw new RefusedException(data
-                        + " is not a data directory that you may open; name it with --data, as root or the service's user");
+                        + " is not a data directory that you may open; name it with --data, as root or the"
+                        + " service's user");
             }
             var list = new FolderList(data.resolve(setting()));
             try {

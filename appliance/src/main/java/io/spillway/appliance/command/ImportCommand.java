@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "import", description = {
         "Copies a folder, or a bucket of another S3 service, into a bucket. Objects keep their age.",
-        "Files keep their owner, mode and times as metadata. From S3, all versions come with their delete markers, ETags, metadata, tags and locks.",
+        "Files keep their owner, mode and times as metadata. From S3, all versions come with their delete markers,"
+                + " ETags, metadata, tags and locks.",
         "The plan comes first, with what the active rules would move or expire on arrival. The appliance"
                 + " then copies in the background, also after a restart, and compares the copy with the source; see"
                 + " \"spillway job list\". A second run copies only changes. The source is never changed."}, footer = {
@@ -28,34 +29,46 @@ import picocli.CommandLine.Parameters;
                         "  spillway bucket import /mnt/share archive/share --rate 50MB --wait",
                         "  spillway bucket import s3://old new --endpoint https://minio:9000 --credentials keys"})
 final class ImportCommand extends ConsoleCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "SOURCE", description = "A folder on the appliance's machine, or s3://BUCKET[/PREFIX].")
+    @Parameters(index = "0", paramLabel = "SOURCE",
+            description = "A folder on the appliance's machine, or s3://BUCKET[/PREFIX].")
     private String source = "";
 
-    @Parameters(index = "1", paramLabel = "BUCKET[/PREFIX]", description = "Where the objects go. A bucket that does not exist is created.")
+    @Parameters(index = "1", paramLabel = "BUCKET[/PREFIX]",
+            description = "Where the objects go. A bucket that does not exist is created.")
     private String destination = "";
 
-    @Option(names = "--account", paramLabel = "ACCOUNT", description = "The account that owns a new bucket (default: default).")
+    @Option(names = "--account", paramLabel = "ACCOUNT",
+            description = "The account that owns a new bucket (default: default).")
     private Optional<String> account = Optional.empty();
 
-    @Option(names = "--all-folders", description = "Store an object for every folder, so that export restores its owner, mode and time. By default only empty folders get one.")
+    @Option(names = "--all-folders",
+            description = "Store an object for every folder, so that export restores its owner, mode and time. By"
+            + " default only empty folders get one.")
     private boolean allFolders;
 
     @Option(names = "--endpoint", paramLabel = "URL", description = "The S3 service of the source, if it is not AWS.")
     private Optional<String> endpoint = Optional.empty();
 
-    @Option(names = "--region", paramLabel = "REGION", description = "The region of an S3 source (default: the credentials file's, or us-east-1).")
+    @Option(names = "--region", paramLabel = "REGION",
+            description = "The region of an S3 source (default: the credentials file's, or us-east-1).")
     private Optional<String> region = Optional.empty();
 
-    @Option(names = "--credentials", paramLabel = "FILE", description = "A file with an access key for the S3 source: INI, CSV or JSON. FILE#NAME selects a profile. A public bucket needs none.")
+    @Option(names = "--credentials", paramLabel = "FILE",
+            description = "A file with an access key for the S3 source: INI, CSV or JSON. FILE#NAME selects a"
+            + " profile. A public bucket needs none.")
     private Optional<Path> credentials = Optional.empty();
 
     @Option(names = "--source-ca", paramLabel = "FILE", description = "PEM file with the private CA of an S3 source.")
     private Optional<Path> authorities = Optional.empty();
 
-    @Option(names = "--opaque-etags", description = "The ETags of the S3 source are not MD5s. Accept an object that contradicts its ETag if two downloads are equal.")
+    @Option(names = "--opaque-etags",
+            description = "The ETags of the S3 source are not MD5s. Accept an object that contradicts its ETag if two"
+            + " downloads are equal.")
     private boolean opaqueEtags;
 
-    @Option(names = "--retain-from-mtime", description = "Count the bucket's default retention from each object's modification time, not from the import.")
+    @Option(names = "--retain-from-mtime",
+            description = "Count the bucket's default retention from each object's modification time, not from"
+            + " the import.")
     private boolean retainFromMtime;
 
     @Mixin

@@ -39,31 +39,40 @@ final class MountCommand extends ConsoleCommand implements Callable<Integer> {
     /** The cache must hold two upload parts. */
     private static final int MIN_CACHE_MIB = 16;
 
-    @Parameters(index = "0", paramLabel = "BUCKET[/PREFIX]", description = "The objects to show. The bucket must exist.")
+    @Parameters(index = "0", paramLabel = "BUCKET[/PREFIX]",
+            description = "The objects to show. The bucket must exist.")
     private String source = "";
 
     @Parameters(index = "1", paramLabel = "DIR", description = "The mount point.")
     private Path folder = Path.of("");
 
-    @Option(names = "--endpoint", required = true, split = ",", paramLabel = "URL", description = "The S3 address of a node. Name several for failover.")
+    @Option(names = "--endpoint", required = true, split = ",", paramLabel = "URL",
+            description = "The S3 address of a node. Name several for failover.")
     private List<URI> endpoints = new ArrayList<>();
 
-    @Option(names = "--credentials", required = true, paramLabel = "FILE", description = "A file with an access key: INI, CSV or JSON. FILE#NAME selects a profile.")
+    @Option(names = "--credentials", required = true, paramLabel = "FILE",
+            description = "A file with an access key: INI, CSV or JSON. FILE#NAME selects a profile.")
     private Path credentials = Path.of("");
 
-    @Option(names = "--certificate", paramLabel = "FILE", description = "PEM file with the nodes' TLS certificates or their CA, if this machine does not trust them already.")
+    @Option(names = "--certificate", paramLabel = "FILE",
+            description = "PEM file with the nodes' TLS certificates or their CA, if this machine does not trust"
+            + " them already.")
     private Optional<Path> certificate = Optional.empty();
 
-    @Option(names = "--cache", paramLabel = "DIR", description = "Where written data waits for its upload (default: /var/tmp).")
+    @Option(names = "--cache", paramLabel = "DIR",
+            description = "Where written data waits for its upload (default: /var/tmp).")
     private Path cache = Path.of("/var/tmp");
 
-    @Option(names = "--cache-size", paramLabel = "MIB", description = "The limit of the cache (default: 1024). Files may be larger.")
+    @Option(names = "--cache-size", paramLabel = "MIB",
+            description = "The limit of the cache (default: 1024). Files may be larger.")
     private int cacheMib = 1024;
 
-    @Option(names = "--timeout", paramLabel = "SECONDS", description = "How long a request is retried before the program gets EIO (default: 60).")
+    @Option(names = "--timeout", paramLabel = "SECONDS",
+            description = "How long a request is retried before the program gets EIO (default: 60).")
     private int timeoutSeconds = 60;
 
-    @Option(names = "-o", split = ",", paramLabel = "OPTION", description = "FUSE mount options, such as ro and allow_other.")
+    @Option(names = "-o", split = ",", paramLabel = "OPTION",
+            description = "FUSE mount options, such as ro and allow_other.")
     private List<String> options = new ArrayList<>();
 
     @Override

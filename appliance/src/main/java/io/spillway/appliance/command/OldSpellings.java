@@ -62,7 +62,8 @@ final class OldSpellings {
             new CommandTree.Branch("transfers", TransfersCommand::new));
 
     /** The flags of earlier releases. No current command has a flag of one of these names. */
-    private static final Map<String, String> RENAMED_FLAGS = Map.of("--staying", "--local-cost", "--inside", "--allow-private");
+    private static final Map<String, String> RENAMED_FLAGS = Map.of("--staying", "--local-cost", "--inside",
+            "--allow-private");
 
     record Renamed(String old, String current) {}
 

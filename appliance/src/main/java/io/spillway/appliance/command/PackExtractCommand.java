@@ -44,15 +44,19 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "extract", modelTransformer = TargetOptions.ForReading.class, description = {
         "Salvages files from the packs in a target, without an appliance or a backup. Only reads the target.",
-        "Packs know nothing of deletes, renames, metadata or server-side encryption, so check the files before you use them."}, footer = {
-                "%nExample:", "  spillway target extract --from archive --type directory --path /mnt/archive \\",
-                "      --to /srv/salvage"})
+        "Packs know nothing of deletes, renames, metadata or server-side encryption, so check the files before"
+                + " you use them."}, footer = {
+                        "%nExample:",
+                        "  spillway target extract --from archive --type directory --path /mnt/archive \\",
+                        "      --to /srv/salvage"})
 final class PackExtractCommand extends ConsoleCommand implements Callable<Integer> {
     private static final String LABEL = "SALVAGE.txt";
-    private static final String CAUTION = "This is salvage. Deleted objects reappear, renamed ones may have their old names,"
+    private static final String CAUTION =
+            "This is salvage. Deleted objects reappear, renamed ones may have their old names,"
             + " and those with server-side encryption are ciphertext.";
 
-    @Parameters(paramLabel = "PACK", description = "Keys of packs, as an audit names them, or their beginnings (default: all packs).")
+    @Parameters(paramLabel = "PACK",
+            description = "Keys of packs, as an audit names them, or their beginnings (default: all packs).")
     private List<String> packs = new ArrayList<>();
 
     @Option(names = "--from", required = true, paramLabel = "NAME", description = "The target's name in its appliance.")
@@ -61,10 +65,13 @@ final class PackExtractCommand extends ConsoleCommand implements Callable<Intege
     @Mixin
     private final TargetOptions target = new TargetOptions();
 
-    @Option(names = "--recovery-key", paramLabel = "FILE", description = "A file with the recovery key, which is required for an encrypted target.")
+    @Option(names = "--recovery-key", paramLabel = "FILE",
+            description = "A file with the recovery key, which is required for an encrypted target.")
     private Optional<Path> recoveryKey = Optional.empty();
 
-    @Option(names = "--to", required = true, paramLabel = "DIR", description = "A new or empty folder. Each key's newest version goes to newest/ACCOUNT/BUCKET/KEY, and others to versions/.")
+    @Option(names = "--to", required = true, paramLabel = "DIR",
+            description = "A new or empty folder. Each key's newest version goes to newest/ACCOUNT/BUCKET/KEY, and"
+            + " others to versions/.")
     private Path folder = Path.of("");
 
     @Mixin
@@ -129,7 +136,8 @@ final class PackExtractCommand extends ConsoleCommand implements Callable<Intege
                         versions.copy(version, out);
                     }
                     Files.setLastModifiedTime(partial, FileTime.from(is.version().writtenAt()));
-                    String file = moveIntoPlace(partial, version, is.version().writtenAt().equals(newest.get(path(is))));
+                    String file = moveIntoPlace(partial, version, is.version().writtenAt()
+                            .equals(newest.get(path(is))));
                     label.write(file + "\t" + is.version() + "\t" + path(is) + "\n");
                     files++;
                     bytes += version.size();

@@ -46,10 +46,13 @@ final class PolicyTestCommand extends ConsoleCommand implements Callable<Integer
     @Option(names = "--cases", paramLabel = "FILE", description = "The file of test cases, if it has another name.")
     private Optional<Path> cases = Optional.empty();
 
-    @Option(names = "--target", paramLabel = "NAME=PLACE", description = "A target's location, for conditions that ask whether a move is worthwhile: PROVIDER:REGION:CLASS.")
+    @Option(names = "--target", paramLabel = "NAME=PLACE",
+            description = "A target's location, for conditions that ask whether a move is worthwhile:"
+            + " PROVIDER:REGION:CLASS.")
     private Map<String, String> targets = Map.of();
 
-    @Option(names = "--local-cost", paramLabel = "PRICE", description = "The local storage cost per TiB-month, for those conditions.")
+    @Option(names = "--local-cost", paramLabel = "PRICE",
+            description = "The local storage cost per TiB-month, for those conditions.")
     private Optional<String> staying = Optional.empty();
 
     @Mixin
@@ -78,7 +81,8 @@ final class PolicyTestCommand extends ConsoleCommand implements Callable<Integer
     }
 
     private TargetPrices prices() throws TierException {
-        BillingTerms terms = new BillRequest(targets, staying, 0, new Growth.None(), Optional.empty(), Optional.empty(), 0)
+        BillingTerms terms = new BillRequest(targets, staying, 0, new Growth.None(), Optional.empty(), Optional.empty(),
+                0)
                 .terms(Instant.now(), PriceBooks.builtIn(), Map.of(), Map.of(), BillRequest.DEFAULT_LAYOUT);
         return BreakEven.of(terms.targets(), terms.sourceTariff(), terms.layout());
     }

@@ -23,10 +23,10 @@ import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cli.tiering.PolicyCommand;
 import io.spillway.policy.price.Money;
-import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.PriceNotice;
 import io.spillway.policy.price.Tariff;
+import io.spillway.policy.price.TariffId;
 import io.spillway.policy.yaml.Problem;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.cost.price.BillRequest;
@@ -44,7 +44,8 @@ final class PricesCommand extends ConsoleCommand {
     @Command(description = "Lists the storage classes that have prices.", footer = {"%nExamples:",
             "  spillway target prices list", "  spillway target prices list --prices contract.yaml"})
     int list(
-            @Option(names = "--prices", paramLabel = "FILE", description = "A price book that adds or overrides prices.") Optional<Path> file,
+            @Option(names = "--prices", paramLabel = "FILE",
+                    description = "A price book that adds or overrides prices.") Optional<Path> file,
             @Mixin AnswerOptions answer) throws Exception {
         List<Prices> all = books(file).all().stream().map(Prices::of).toList();
         answer.print(AdminClient.write(all), () -> {
@@ -59,9 +60,11 @@ final class PricesCommand extends ConsoleCommand {
     @Command(description = "Shows all prices of one storage class, and where they come from.", footer = {"%nExamples:",
             "  spillway target prices show aws:us-east-1:DEEP_ARCHIVE"})
     int show(@Parameters(paramLabel = "PLACE", description = "PROVIDER:REGION:CLASS") String written,
-            @Option(names = "--prices", paramLabel = "FILE", description = "A price book that adds or overrides prices.") Optional<Path> file,
+            @Option(names = "--prices", paramLabel = "FILE",
+            description = "A price book that adds or overrides prices.") Optional<Path> file,
             @Mixin AnswerOptions answer) throws Exception {
-        TariffId place = TariffId.parse(written).orElseThrow(() -> new RefusedException("\"" + written + "\" is not a valid location; "
+        TariffId place = TariffId.parse(written).orElseThrow(() -> new RefusedException("\"" + written
+                + "\" is not a valid location; "
                 + TariffId.REMEDY));
         PriceBooks books = books(file);
         Tariff tariff = books.find(place).orElseThrow(() -> new RefusedException("no prices are known for " + place
@@ -70,8 +73,9 @@ final class PricesCommand extends ConsoleCommand {
         return ExitCode.DONE;
     }
 
-    @Command(description = "Validates a price book's syntax, names and numbers. Reports each problem with line, column and remedy.", footer = {
-            "%nExamples:", "  spillway target prices check contract.yaml"})
+    @Command(description = "Validates a price book's syntax, names and numbers. Reports each problem with line,"
+            + " column and remedy.", footer = {
+                    "%nExamples:", "  spillway target prices check contract.yaml"})
     int check(@Parameters(paramLabel = "FILE", description = "The price book.") Path file) throws RefusedException {
         String text = text(file);
         switch (PriceBooks.builtIn().with(text)) {
@@ -99,11 +103,14 @@ final class PricesCommand extends ConsoleCommand {
             "What you leave out keeps its list price, and is free if there is none."}, footer = {"%nExample:",
                     "  spillway target prices set cold --storage 0.006 --download 0.01"})
     int set(@Parameters(paramLabel = "TARGET", description = "The target's name.") String target,
-            @Option(names = "--storage", paramLabel = "AMOUNT", required = true, description = "Per GB and month.") String storage,
-            @Option(names = "--download", paramLabel = "AMOUNT", description = "Per GB read.") Optional<String> download,
+            @Option(names = "--storage", paramLabel = "AMOUNT", required = true,
+            description = "Per GB and month.") String storage,
+            @Option(names = "--download", paramLabel = "AMOUNT",
+            description = "Per GB read.") Optional<String> download,
             @Option(names = "--put", paramLabel = "AMOUNT", description = "Per 1,000 uploads.") Optional<String> put,
             @Option(names = "--get", paramLabel = "AMOUNT", description = "Per 1,000 reads.") Optional<String> get,
-            @Option(names = "--currency", paramLabel = "CODE", defaultValue = "USD", description = "The same for all targets (default: USD).") String currency,
+            @Option(names = "--currency", paramLabel = "CODE", defaultValue = "USD",
+            description = "The same for all targets (default: USD).") String currency,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> fields = new HashMap<>(Map.of("storage", storage, "currency", currency));
         Map.of("download", download, "put", put, "get", get)
@@ -140,7 +147,9 @@ final class PricesCommand extends ConsoleCommand {
     }
 
     private static PriceBooks books(Optional<Path> file) throws RefusedException, TierException {
-        return file.isPresent() ? BillRequest.addPriceBook(PriceBooks.builtIn(), text(file.get())) : PriceBooks.builtIn();
+        return file.isPresent()
+                ? BillRequest.addPriceBook(PriceBooks.builtIn(), text(file.get()))
+                : PriceBooks.builtIn();
     }
 
     private static String text(@Nullable Double price) {

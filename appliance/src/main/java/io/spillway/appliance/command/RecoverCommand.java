@@ -12,7 +12,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "recover", description = {"Continues from one surviving node after most nodes are permanently lost.",
-        "Run it on the stopped survivor, with the configuration of \"serve\". It shows what may be lost and asks for confirmation.",
+        "Run it on the stopped survivor, with the configuration of \"serve\". It shows what may be lost and asks for"
+                + " confirmation.",
         "Volumes of lost nodes can be named here, or join later on machines of their own."}, footer = {"%nExample:",
                 "  spillway cluster recover --config spillway.yaml"})
 final class RecoverCommand extends ConsoleCommand implements Callable<Integer> {
@@ -26,7 +27,8 @@ final class RecoverCommand extends ConsoleCommand implements Callable<Integer> {
         NodeConfiguration node = options.builder().build().node();
         if (new ClusterRecovery(node, confirmation, out()).run()) {
             out().printf(
-                    "%nRecovered. Start the node, remove the lost nodes, and check the other groups:%n%n  spillway serve --data %s%s%n"
+                    "%nRecovered. Start the node, remove the lost nodes, and check the other groups:%n%n  spillway"
+                            + " serve --data %s%s%n"
                             + "  spillway node remove NODE%n  spillway cluster groups%n",
                     Shell.quote(node.data()), options.toArguments());
             return ExitCode.DONE;

@@ -25,16 +25,19 @@ import picocli.CommandLine.Option;
 
 @Command(name = "recovery", description = {
         "Checks and rotates the recovery key, which \"spillway backup restore\" needs to read encrypted backups.",
-        "It is shown once, when the first encrypted target is added. Keep it on paper or in a vault, never on the node."}, footer = {
-                "%nExamples:", "  spillway key recovery check", "  spillway key recovery rotate"})
+        "It is shown once, when the first encrypted target is added. Keep it on paper or in a vault, never"
+                + " on the node."}, footer = {
+                        "%nExamples:", "  spillway key recovery check", "  spillway key recovery rotate"})
 final class RecoveryCommand extends ConsoleCommand {
     @Command(description = {
             "Checks a recovery key. Prompts for the key, or reads it from standard input.",
-            "The key itself is not sent to the appliance. \"spillway status\" reminds you until this has succeeded once."}, footer = {
-                    "%nExamples:", "  spillway key recovery check",
-                    "  spillway key recovery check --recovery-key /mnt/usb/key"})
+            "The key itself is not sent to the appliance. \"spillway status\" reminds you until this has"
+                    + " succeeded once."}, footer = {
+                            "%nExamples:", "  spillway key recovery check",
+                            "  spillway key recovery check --recovery-key /mnt/usb/key"})
     int check(
-            @Option(names = "--recovery-key", paramLabel = "FILE", description = "A file with the key, instead of asking for it.") Optional<Path> file,
+            @Option(names = "--recovery-key", paramLabel = "FILE",
+                    description = "A file with the key, instead of asking for it.") Optional<Path> file,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         RecoveryKey key = file.isPresent() ? read(file.get()) : promptForKey();
         return answer.show(appliance, AccessCalls.checkRecoveryKey(key.publicHalf().hex()),

@@ -26,7 +26,8 @@ record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder order) {
     private static final Set<String> FILE_OPTIONS = Set.of("--credentials", "--recovery-key", "--former-recovery-key",
             "--master-key", "--ca");
     /** The other options describe this machine, or leave nothing to serve. */
-    private static final Set<String> FORWARDED_OPTIONS = Set.of("--from", "--type", "--bucket", "--prefix", "--endpoint",
+    private static final Set<String> FORWARDED_OPTIONS = Set.of("--from", "--type", "--bucket", "--prefix",
+            "--endpoint",
             "--region", "--proxy", "--class", "--encryption", "--compression", "--pack-size", "--pack-objects",
             "--layout", "--without-recovery-key", "--trust-plain-backups", "--read-only", "--as-of");
 

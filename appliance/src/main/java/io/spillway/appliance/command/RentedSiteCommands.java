@@ -58,10 +58,12 @@ final class RentedSiteCommands {
         @Parameters(index = "0", paramLabel = "NAME", description = "The site's name: 1 to 63 letters, digits, - and _")
         private String name = "";
 
-        @Option(names = "--provider", paramLabel = "CLOUD", defaultValue = "ec2", description = "The cloud provider: ec2 (Amazon EC2).")
+        @Option(names = "--provider", paramLabel = "CLOUD", defaultValue = "ec2",
+                description = "The cloud provider: ec2 (Amazon EC2).")
         private String provider = "";
 
-        @Option(names = "--region", paramLabel = "REGION", description = "The region, such as eu-west-1 (default: the one configured for the provider's tools).")
+        @Option(names = "--region", paramLabel = "REGION",
+                description = "The region, such as eu-west-1 (default: the one configured for the provider's tools).")
         private Optional<String> region = Optional.empty();
 
         @Mixin
@@ -78,7 +80,8 @@ final class RentedSiteCommands {
             if (!name.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,62}")) {
                 throw new RefusedException(
                         "\"" + name
-                                + "\" is not a valid site name; write 1 to 63 letters, digits, - and _, a letter or digit first");
+                                + "\" is not a valid site name; write 1 to 63 letters, digits, - and _, a letter or"
+                                + " digit first");
             }
         }
 
@@ -123,8 +126,10 @@ final class RentedSiteCommands {
     @Command(name = "launch", description = {
             "Launches a cloud instance that runs this build as the secondary site.",
             "Shows the cost and asks for confirmation. After a failure, run it again to resume.",
-            "Uses the cloud credentials configured for the provider's tools. This site opens all connections between the sites.",
-            "With --restore, the instance restores from a target and serves, and no appliance need run here."}, footer = {
+            "Uses the cloud credentials configured for the provider's tools. This site opens all connections"
+                    + " between the sites.",
+            "With --restore, the instance restores from a target and serves, and no appliance need run here."},
+            footer = {
                     "%nExample:",
                     "  spillway site launch cloud --provider ec2 --region eu-west-1 --type t3.large \\",
                     "      --volume 200GB --buckets 'raw-*'",
@@ -138,25 +143,35 @@ final class RentedSiteCommands {
         @Mixin
         private InstanceOptions rented = new InstanceOptions();
 
-        @Option(names = "--type", required = true, paramLabel = "TYPE", description = "The instance type, such as t3.large.")
+        @Option(names = "--type", required = true, paramLabel = "TYPE",
+                description = "The instance type, such as t3.large.")
         private String type = "";
 
-        @Option(names = "--volume", required = true, paramLabel = "SIZE", description = "The disk size, such as 200GB, for the replicated data and the operating system.")
+        @Option(names = "--volume", required = true, paramLabel = "SIZE",
+                description = "The disk size, such as 200GB, for the replicated data and the operating system.")
         private String volume = "";
 
-        @Option(names = "--buckets", paramLabel = "PATTERN", description = "The buckets to replicate, as with \"spillway site replicate\".")
+        @Option(names = "--buckets", paramLabel = "PATTERN",
+                description = "The buckets to replicate, as with \"spillway site replicate\".")
         private List<String> patterns = List.of();
 
-        @Option(names = "--from", paramLabel = "ADDRESS", description = "This site's source addresses, such as 203.0.113.7/32; all others are blocked (default: detected through the provider).")
+        @Option(names = "--from", paramLabel = "ADDRESS",
+                description = "This site's source addresses, such as 203.0.113.7/32; all others are blocked (default:"
+                + " detected through the provider).")
         private Optional<String> from = Optional.empty();
 
-        @Option(names = "--package", paramLabel = "FILE", description = "The Spillway package to install, such as one for another CPU architecture (default: this build).")
+        @Option(names = "--package", paramLabel = "FILE",
+                description = "The Spillway package to install, such as one for another CPU architecture (default:"
+                + " this build).")
         private Optional<Path> file = Optional.empty();
 
-        @Option(names = "--restore", description = "Restore from a target instead of following this site. The options of \"spillway backup restore\" follow after --.")
+        @Option(names = "--restore",
+                description = "Restore from a target instead of following this site. The options of \"spillway backup"
+                + " restore\" follow after --.")
         private boolean restore;
 
-        @Parameters(index = "1..*", paramLabel = "RESTORE-OPTION", description = "With --restore: the target and the key files.")
+        @Parameters(index = "1..*", paramLabel = "RESTORE-OPTION",
+                description = "With --restore: the target and the key files.")
         private List<String> restoreOptions = new ArrayList<>();
 
         @Mixin
@@ -195,7 +210,9 @@ final class RentedSiteCommands {
             } catch (CloudException | ProvisioningException e) {
                 throw new RefusedException(String.valueOf(e.getMessage()));
             }
-            out().println("site " + rented.name + " is restored, at " + endpoint + ". On the instance, /var/log/spillway-restore.log shows what is missing, and /var/lib/spillway/credentials has the new root key");
+            out().println("site " + rented.name + " is restored, at " + endpoint + ". On the instance,"
+                    + " /var/log/spillway-restore.log shows what is missing, and /var/lib/spillway/credentials has"
+                    + " the new root key");
             out().flush();
             return ExitCode.DONE;
         }
@@ -208,7 +225,8 @@ final class RentedSiteCommands {
             }
             boolean exists = instance.exists();
             if (now.name() != null && !exists) {
-                throw new RefusedException("site " + rented.name + " is already paired, but has no launched instance in this region; to replace it, first run: spillway site remove");
+                throw new RefusedException("site " + rented.name + " is already paired, but has no launched instance"
+                        + " in this region; to replace it, first run: spillway site remove");
             }
             if (!exists) {
                 Size size = SiteInstance.size(type, volume);
@@ -282,7 +300,8 @@ final class RentedSiteCommands {
                 SiteAnswer _ = requireSecondary(appliance, rented.name);
                 instance.stop();
                 out().println(
-                        "site " + rented.name + " is stopping; start it again with: spillway site start " + rented.name);
+                        "site " + rented.name + " is stopping; start it again with: spillway site start "
+                                + rented.name);
                 out().flush();
             });
         }
@@ -296,7 +315,9 @@ final class RentedSiteCommands {
         @Mixin
         private InstanceOptions rented = new InstanceOptions();
 
-        @Option(names = "--from", paramLabel = "ADDRESS", description = "This site's source addresses, such as 203.0.113.7/32 (default: detected through the provider).")
+        @Option(names = "--from", paramLabel = "ADDRESS",
+                description = "This site's source addresses, such as 203.0.113.7/32 (default: detected through"
+                + " the provider).")
         private Optional<String> from = Optional.empty();
 
         @Override

@@ -54,25 +54,29 @@ import picocli.CommandLine.Spec;
 
 @Command(name = "restore", description = {
         "Rebuilds a lost appliance from the backups in its targets, and reports what could not be restored.",
-        "Describe one target. The restore finds the others in its backup, and takes each bucket's newest backup from any of them.",
+        "Describe one target. The restore finds the others in its backup, and takes each bucket's newest backup from"
+                + " any of them.",
         "For a dead node of a cluster that still has a quorum, use \"spillway node replace\" instead:"
                 + " a restore would stop the surviving nodes from writing to the target.",
         "The data directory must be empty. After confirmation, the restore takes over all targets, so that"
                 + " the old appliance can no longer change them.",
         "--rehearse only reads the targets, and is safe while the appliance runs. It reports what a restore"
                 + " would recover and how long it would take.",
-        "--read-only opens the backups beside the running appliance, for S3 reads and exports, and changes nothing there."}, footer = {
-                "%nExamples:",
-                "  spillway backup restore --rehearse --from archive --type directory --path /mnt/archive \\",
-                "      --data /tmp/rehearsal",
-                "  spillway backup restore --read-only --as-of 2027-01-05T09:00:00Z --from archive \\",
-                "      --type directory --path /mnt/archive --data /srv/view",
-                "  spillway backup restore --from archive --type directory --path /mnt/archive --data /srv/spillway",
-                "  spillway backup restore --from cold --type s3 --bucket my-archive \\",
-                "      --credentials ~/.aws/archive-credentials --data /srv/spillway \\",
-                "      --recovery-key /mnt/keys/recovery --master-key /mnt/keys/master.key"})
+        "--read-only opens the backups beside the running appliance, for S3 reads and exports, and changes"
+                + " nothing there."}, footer = {
+                        "%nExamples:",
+                        "  spillway backup restore --rehearse --from archive --type directory --path /mnt/archive \\",
+                        "      --data /tmp/rehearsal",
+                        "  spillway backup restore --read-only --as-of 2027-01-05T09:00:00Z --from archive \\",
+                        "      --type directory --path /mnt/archive --data /srv/view",
+                        "  spillway backup restore --from archive --type directory --path /mnt/archive --data"
+                        + " /srv/spillway",
+                        "  spillway backup restore --from cold --type s3 --bucket my-archive \\",
+                        "      --credentials ~/.aws/archive-credentials --data /srv/spillway \\",
+                        "      --recovery-key /mnt/keys/recovery --master-key /mnt/keys/master.key"})
 final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
-    @Option(names = "--from", required = true, paramLabel = "NAME", description = "The target's name in the lost appliance.")
+    @Option(names = "--from", required = true, paramLabel = "NAME",
+            description = "The target's name in the lost appliance.")
     private String name = "";
 
     @Mixin
@@ -81,35 +85,49 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
     @Mixin
     private final ConfigurationOptions options = new ConfigurationOptions();
 
-    @Option(names = "--master-key", paramLabel = "FILE", description = "A copy of the lost master.key, to keep access keys and target credentials.")
+    @Option(names = "--master-key", paramLabel = "FILE",
+            description = "A copy of the lost master.key, to keep access keys and target credentials.")
     private Optional<Path> masterKey = Optional.empty();
 
-    @Option(names = "--recovery-key", paramLabel = "FILE", description = "A file with the recovery key, which is required for encrypted backups.")
+    @Option(names = "--recovery-key", paramLabel = "FILE",
+            description = "A file with the recovery key, which is required for encrypted backups.")
     private Optional<Path> recoveryKey = Optional.empty();
 
-    @Option(names = "--former-recovery-key", paramLabel = "FILE", description = "The recovery key of a site that owned a target before, if it differs. Repeatable.")
+    @Option(names = "--former-recovery-key", paramLabel = "FILE",
+            description = "The recovery key of a site that owned a target before, if it differs. Repeatable.")
     private List<Path> formerRecoveryKeys = new ArrayList<>();
 
-    @Option(names = "--former-owner", paramLabel = "CLUSTER", description = "Restore a cluster that owned the target before, to copy its buckets. Takes nothing over: the restored appliance only reads its targets.")
+    @Option(names = "--former-owner", paramLabel = "CLUSTER",
+            description = "Restore a cluster that owned the target before, to copy its buckets. Takes nothing over:"
+            + " the restored appliance only reads its targets.")
     private Optional<String> formerOwner = Optional.empty();
 
-    @Option(names = "--branch", paramLabel = "NAME", description = "The branch of backups to restore, after a clone or a revert."
+    @Option(names = "--branch", paramLabel = "NAME",
+            description = "The branch of backups to restore, after a clone or a revert."
             + " If there are several, a restore without this option lists them and stops.")
     private Optional<String> branch = Optional.empty();
 
-    @Option(names = "--without-recovery-key", description = "Restore from an unencrypted target without the recovery key, abandoning encrypted data in other targets.")
+    @Option(names = "--without-recovery-key",
+            description = "Restore from an unencrypted target without the recovery key, abandoning encrypted data in"
+            + " other targets.")
     private boolean withoutRecoveryKey;
 
-    @Option(names = "--trust-plain-backups", description = "Accept unencrypted backups in an encrypted target, made while its encryption was off.")
+    @Option(names = "--trust-plain-backups",
+            description = "Accept unencrypted backups in an encrypted target, made while its encryption was off.")
     private boolean trustPlainBackups;
 
-    @Option(names = "--rehearse", description = "Dry run: change nothing outside the data directory, and leave in it only the list of objects that would be lost.")
+    @Option(names = "--rehearse",
+            description = "Dry run: change nothing outside the data directory, and leave in it only the list of"
+            + " objects that would be lost.")
     private boolean rehearse;
 
-    @Option(names = "--read-only", description = "Make an appliance that only reads: it takes nothing over, refuses writes, runs no policies or jobs, and has only a new root key.")
+    @Option(names = "--read-only",
+            description = "Make an appliance that only reads: it takes nothing over, refuses writes, runs no policies"
+            + " or jobs, and has only a new root key.")
     private boolean readOnly;
 
-    @Option(names = "--as-of", paramLabel = "TIME", converter = MomentConverter.class, description = "With --read-only: take each bucket's last backup up to this time, "
+    @Option(names = "--as-of", paramLabel = "TIME", converter = MomentConverter.class,
+            description = "With --read-only: take each bucket's last backup up to this time, "
             + MomentConverter.FORMATS_HELP + " (default: the newest).")
     private Optional<Instant> asOf = Optional.empty();
 
@@ -143,7 +161,8 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
             from.selectBranch(branch);
             if (formerOwner.isEmpty() && !rehearse && !readOnly) {
                 confirmation.require("target %s belongs to cluster %s. ".formatted(name, from.cluster())
-                        + "A restore takes it over, with the cluster's other targets: if a node of that cluster is still running, it can no longer move"
+                        + "A restore takes it over, with the cluster's other targets: if a node of that cluster is"
+                        + " still running, it can no longer move"
                         + " objects there or make backups. To look first, add --rehearse.");
             }
             long begun = System.nanoTime();
@@ -264,7 +283,10 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
             List<String> fencedTargets,
             List<String> notes, @Nullable Instant safeUntil) {
 
-        /** A restored bucket, as of its backup in {@code target}. A protected one has all writes before {@code recoveryPoint}. */
+        /**
+         * A restored bucket, as of its backup in {@code target}. A protected one has all writes before
+         * {@code recoveryPoint}.
+         */
         @Serdeable
         record Bucket(String name, String account, long objects, long bytes, String target, Instant asOf,
                 @Nullable Instant recoveryPoint) {}

@@ -28,14 +28,16 @@ final class RestoreProblems {
         List<String> problems = new ArrayList<>();
         if (rebuilt.totals().lost() > 0) {
             problems.add(
-                    "the bytes of %s (%s), which were on the lost node only, or were deleted since the backup; they are listed, and reading"
+                    ("the bytes of %s (%s), which were on the lost node only, or were deleted since the backup; they"
+                            + " are listed, and reading")
                             .formatted(Plural.count(rebuilt.totals().lost(), "object"),
                                     new DataSize(rebuilt.totals().lostBytes()))
                             + " one answers 503; their names are in "
                             + restored.lostList().map(Object::toString).orElse("no file")
                             + (rebuilt.containers().stream().flatMap(bucket -> bucket.protection().stream())
                                     .anyMatch(how -> how.fellBack() > 0)
-                                            ? ". Among them are keys that have their earlier content again, and can be read"
+                                            ? ". Among them are keys that have their earlier content again, and"
+                                                    + " can be read"
                                             : "")
                             + report.reach().formerOwners().stream().findFirst()
                                     .map(owner -> ". Those that a former owner had tiered can still be read: before you"
@@ -56,7 +58,8 @@ final class RestoreProblems {
         if (report.namespace().isEmpty()) {
             problems.add(
                     "the namespace, of which there is no good copy; buckets are listed by their own files, and their"
-                            + " storage policies, accounts without objects, access keys, targets and policies are gone");
+                            + " storage policies, accounts without objects, access keys, targets and"
+                            + " policies are gone");
         }
         rebuilt.findings().stream()
                 .filter(finding -> !(finding instanceof Finding.Removed) && !isNote(finding))
@@ -81,7 +84,8 @@ final class RestoreProblems {
                         ? ""
                         : ", or give those backups up: spillway target take-over " + target)));
         report.reach().emptied().forEach(target -> problems.add("any newer backups in target " + target
-                + ", which holds objects but no backup. If they were deleted, put them back and restore again; otherwise look for"
+                + ", which holds objects but no backup. If they were deleted, put them back and restore again;"
+                + " otherwise look for"
                 + " orphans: spillway target audit " + target));
         restored.doubtful()
                 .forEach((target, buckets) -> buckets.forEach(bucket -> problems.add("objects of bucket " + bucket
@@ -121,7 +125,8 @@ final class RestoreProblems {
                         .map(target -> "some of its objects are only in target " + target + ", which was not read"));
     }
 
-    private static String protection(NodeRestore.RestoreResult restored, RebuildResult.Container bucket, RebuildResult.Protected how) {
+    private static String protection(NodeRestore.RestoreResult restored, RebuildResult.Container bucket,
+            RebuildResult.Protected how) {
         RebuildResult rebuilt = restored.report().rebuilt();
         // Another bucket's loss may be the segments of this one's large objects.
         boolean losses = rebuilt.totals().lost() > 0 || !restored.doubtful().isEmpty() || !restored.unread().isEmpty()
@@ -141,7 +146,8 @@ final class RestoreProblems {
     static List<String> notes(NodeRestore.RestoreResult restored) {
         RestoreReport report = restored.report();
         List<String> notes = new ArrayList<>(Stream.concat(
-                report.rebuilt().findings().stream().filter(RestoreProblems::isNote).map(RestoreProblems::describeFinding),
+                report.rebuilt().findings().stream().filter(RestoreProblems::isNote)
+                        .map(RestoreProblems::describeFinding),
                 report
                         .reach().formerOwners()
                         .stream()
@@ -150,7 +156,8 @@ final class RestoreProblems {
                 .toList());
         report.reach().plainSettings()
                 .ifPresent(target -> notes.add("the newest settings come from the unencrypted target " + target
-                        + " and are not authenticated; if others can write there, review accounts, targets and policies"));
+                        + " and are not authenticated; if others can write there, review accounts, targets"
+                        + " and policies"));
         report.rebuilt().containers()
                 .forEach(bucket -> bucket.protection().map(how -> protection(restored, bucket, how))
                         .ifPresent(notes::add));
@@ -185,7 +192,8 @@ final class RestoreProblems {
                 .filter(name -> !reported.contains(name) && !name.equals(restored.from()))
                 .forEach(name -> problems
                         .add("target " + name
-                                + ", whose credentials were encrypted with the lost master key; add it again: spillway target add "
+                                + ", whose credentials were encrypted with the lost master key; add it again:"
+                                + " spillway target add "
                                 + name + takeoverAdvice(restored.report(), name)));
     }
 
@@ -194,7 +202,8 @@ final class RestoreProblems {
         return report.reach().fenced().isEmpty()
                 || TargetRequest.isReadOnly(report.rebuilt().dropped().targets().getOrDefault(target, Map.of()))
                         ? ""
-                        : ". It may hold newer backups. To give those up and fence the lost node there, then run: spillway target take-over "
+                        : ". It may hold newer backups. To give those up and fence the lost node there, then run:"
+                                + " spillway target take-over "
                                 + target;
     }
 

@@ -31,13 +31,17 @@ final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
     @Mixin
     private final ConfigurationOptions options = new ConfigurationOptions();
 
-    @Option(names = "--s3", paramLabel = "HOST:PORT", description = "Where the S3 gateway listens (default: 127.0.0.1:9320); port 0 picks a free port.")
+    @Option(names = "--s3", paramLabel = "HOST:PORT",
+            description = "Where the S3 gateway listens (default: 127.0.0.1:9320); port 0 picks a free port.")
     private Optional<String> s3 = Optional.empty();
 
-    @Option(names = "--admin", paramLabel = "HOST:PORT", description = "Where the admin API listens (default: 127.0.0.1:9321).")
+    @Option(names = "--admin", paramLabel = "HOST:PORT",
+            description = "Where the admin API listens (default: 127.0.0.1:9321).")
     private Optional<String> admin = Optional.empty();
 
-    @Option(names = "--join", paramLabel = "TOKEN", description = "Joins the cluster that issued this token (see \"spillway node invite\"). The data directory must be"
+    @Option(names = "--join", paramLabel = "TOKEN",
+            description = "Joins the cluster that issued this token (see \"spillway node invite\"). The data"
+            + " directory must be"
             + " new; if the join fails, repeat the command. Later starts need no token.")
     private Optional<String> join = Optional.empty();
 
@@ -79,13 +83,16 @@ final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
 
     /** The options that locate and override the node's configuration. */
     static final class ConfigurationOptions {
-        @Option(names = "--config", paramLabel = "FILE", description = "The configuration file; docs/reference/configuration.md lists its keys.")
+        @Option(names = "--config", paramLabel = "FILE",
+                description = "The configuration file; docs/reference/configuration.md lists its keys.")
         private Optional<Path> file = Optional.empty();
 
-        @Option(names = "--data", paramLabel = "DIR", description = "The data directory (default: ${env:SPILLWAY_DATA:-spillway-data}).")
+        @Option(names = "--data", paramLabel = "DIR",
+                description = "The data directory (default: ${env:SPILLWAY_DATA:-spillway-data}).")
         private Optional<String> data = Optional.empty();
 
-        @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Sets a configuration key, overriding the file; may be repeated.")
+        @Option(names = "--set", paramLabel = "KEY=VALUE",
+                description = "Sets a configuration key, overriding the file; may be repeated.")
         private List<String> assignments = new ArrayList<>();
 
         /** Returns {@code --config} and {@code --set} as they were given, for a command that must repeat them. */

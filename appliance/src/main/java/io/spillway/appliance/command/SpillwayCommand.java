@@ -27,7 +27,9 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The whole command line. */
-@Command(name = "spillway", mixinStandardHelpOptions = true, scope = ScopeType.INHERIT, versionProvider = Release.class, synopsisSubcommandLabel = "COMMAND", description = "An object store that tiers cold data to cloud storage.", footer = {
+@Command(name = "spillway", mixinStandardHelpOptions = true, scope = ScopeType.INHERIT, versionProvider = Release.class,
+        synopsisSubcommandLabel = "COMMAND", description = "An object store that tiers cold data to cloud storage.",
+        footer = {
         "%nExit codes: 0 done, 1 failed, 2 usage error, 3 appliance unreachable, 4 partly done.",
         "%nExamples:", "  spillway serve",
         "  spillway serve --config spillway.yaml --s3 0.0.0.0:9320",
@@ -86,7 +88,8 @@ public final class SpillwayCommand {
         return ExitCode.USAGE;
     }
 
-    @Command(name = "version", description = "Prints the versions of Spillway, of Java and of the data directory's format.", footer = {
+    @Command(name = "version",
+            description = "Prints the versions of Spillway, of Java and of the data directory's format.", footer = {
             "%nExample:", "  spillway node version"})
     static final class VersionCommand extends ConsoleCommand implements Callable<Integer> {
         @Override
@@ -106,7 +109,8 @@ public final class SpillwayCommand {
             int code = switch (e) {
                 case ConfigurationException _ -> ExitCode.USAGE;
                 case UnreachableException _ -> ExitCode.UNREACHABLE;
-                case RefusedException _,CredentialsException _,DataDirectoryException _,StartException _,TierException _ ->
+                case RefusedException _,CredentialsException _,DataDirectoryException _,StartException _,
+                        TierException _ ->
                     ExitCode.FAILED;
                 default -> {
                     e.printStackTrace(command.getErr());

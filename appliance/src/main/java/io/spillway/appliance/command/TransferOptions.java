@@ -42,25 +42,33 @@ final class TransferOptions {
     @Option(names = "--plan", description = "Only show the plan; copy nothing.")
     private boolean planOnly;
 
-    @Option(names = "--wait", description = "Show the progress until the end, then the report. Interrupting the command does not stop the transfer.")
+    @Option(names = "--wait",
+            description = "Show the progress until the end, then the report. Interrupting the command does not stop"
+            + " the transfer.")
     private boolean waits;
 
-    @Option(names = "--timeout", paramLabel = "DURATION", converter = Waiting.DurationConverter.class, description = "The timeout for waiting, such as 30m (default: no limit).")
+    @Option(names = "--timeout", paramLabel = "DURATION", converter = Waiting.DurationConverter.class,
+            description = "The timeout for waiting, such as 30m (default: no limit).")
     private Optional<Duration> limit = Optional.empty();
 
     @Option(names = "--limit", hidden = true, converter = Waiting.DurationConverter.class)
     private Optional<Duration> oldSpelling = Optional.empty();
 
-    @Option(names = "--rate", paramLabel = "SIZE", converter = RateConverter.class, description = "The rate limit in bytes per second, such as 50MB (default: no limit).")
+    @Option(names = "--rate", paramLabel = "SIZE", converter = RateConverter.class,
+            description = "The rate limit in bytes per second, such as 50MB (default: no limit).")
     private long rate;
 
-    @Option(names = "--exclude", paramLabel = "PATTERN", description = "Exclude this name at any depth (.snapshot, *.tmp), or this path from the root (scratch/old). May be repeated.")
+    @Option(names = "--exclude", paramLabel = "PATTERN",
+            description = "Exclude this name at any depth (.snapshot, *.tmp), or this path from the root"
+            + " (scratch/old). May be repeated.")
     private List<String> excludes = new ArrayList<>();
 
     @Option(names = "--overwrite", description = "Also replace what is newer at the destination.")
     private boolean overwrite;
 
-    @Option(names = "--checksum", description = "Read the folder's files to compare their contents, not only sizes and times. From S3, download twice what has no usable ETag or checksum.")
+    @Option(names = "--checksum",
+            description = "Read the folder's files to compare their contents, not only sizes and times. From S3,"
+            + " download twice what has no usable ETag or checksum.")
     private boolean checksum;
 
     @Mixin
@@ -97,7 +105,8 @@ final class TransferOptions {
     /** Reads the master key. Without it, only the configured folders are allowed, as for any API client. */
     private Optional<MasterKey> masterKey() {
         try {
-            return Optional.of(MasterKey.forReadAccessCheck(appliance.localData().orElseThrow().resolve(NodeFolders.MASTER_KEY),
+            return Optional.of(MasterKey.forReadAccessCheck(appliance.localData().orElseThrow()
+                    .resolve(NodeFolders.MASTER_KEY),
                     new SecureRandom()));
         } catch (IOException _) {
             return Optional.empty();
@@ -140,7 +149,8 @@ final class TransferOptions {
 
     private void confirm(TransferWatch watch, TransferAnswer job) throws Exception {
         try {
-            // Scripts have always imported into locking buckets without --yes, so locks alone are asked about only on a terminal.
+            // Scripts have always imported into locking buckets without --yes, so locks alone are asked about only on a
+            // terminal.
             if (!job.plan().warnings().isEmpty() || (job.plan().locks() != null && Confirmation.hasTerminal())) {
                 confirmation
                         .require(Stream.concat(job.plan().warnings().stream(), Stream.ofNullable(job.plan().locks()))

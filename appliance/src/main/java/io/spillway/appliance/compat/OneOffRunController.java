@@ -29,7 +29,10 @@ import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
 import org.jspecify.annotations.Nullable;
 
-/** Runs of a policy's text that is not scheduled. The first release had no others; these routes adapt them to plans and runs. */
+/**
+ * Runs of a policy's text that is not scheduled. The first release had no others; these routes adapt them to plans and
+ * runs.
+ */
 @Controller("/v1/policies/runs")
 @ExecuteOn(TaskExecutors.BLOCKING)
 class OneOffRunController {
@@ -65,7 +68,8 @@ class OneOffRunController {
         Optional<Instant> at = Parameter.instant(request.at());
         return request.dryRun()
                 ? dry(plans.plan(policy, text, at).id())
-                : OneOffRunAnswer.of(runRoutes.look(policy.name(), runs.registerAndRequestRun(policy, text, at).run().number()));
+                : OneOffRunAnswer.of(runRoutes.look(policy.name(), runs.registerAndRequestRun(policy, text,
+                        at).run().number()));
     }
 
     @Deprecated

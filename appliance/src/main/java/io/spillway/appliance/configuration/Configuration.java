@@ -55,14 +55,15 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
         private Optional<Path> file = Optional.empty();
 
         /**
-         * Takes defaults from variables such as SPILLWAY_CLUSTER_SECRET_FILE. Unknown variables are ignored, because Kubernetes sets
-         * some for every service named spillway. SPILLWAY_PROFILE belongs to the launcher.
+         * Takes defaults from variables such as SPILLWAY_CLUSTER_SECRET_FILE. Unknown variables are ignored, because
+         * Kubernetes sets some for every service named spillway. SPILLWAY_PROFILE belongs to the launcher.
          */
         public Builder environment(Map<String, String> variables) {
             for (Key<?> key : Keys.ALL) {
                 String name = "SPILLWAY_" + key.name().toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
                 String value = variables.getOrDefault(name, "");
-                // An empty SPILLWAY_DATA is an error, or a broken script would start a new node in its working directory.
+                // An empty SPILLWAY_DATA is an error, or a broken script would start a new node in its working
+                // directory.
                 boolean set = key.equals(Keys.DATA) ? variables.containsKey(name) : !value.isEmpty();
                 if (set && key.shape() != Key.Shape.FAMILY && !key.equals(Keys.PROFILE)) {
                     defaults.add(new Settings.Setting(key.name(), value, name));
@@ -127,7 +128,10 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
         }
     }
 
-    /** The configuration cannot be used. The message names where the value was given, the key, and what to write instead. */
+    /**
+     * The configuration cannot be used. The message names where the value was given, the key, and what to write
+     * instead.
+     */
     public static final class ConfigurationException extends Exception {
         public ConfigurationException(String message) {
             super(message);

@@ -73,7 +73,10 @@ final class ConfigurationFile {
         }
     }
 
-    /** An unquoted word must not begin or end with a character that only looks like a blank or a quote. After a colon, it hides a key. */
+    /**
+     * An unquoted word must not begin or end with a character that only looks like a blank or a quote. After a colon,
+     * it hides a key.
+     */
     private String text(ScalarNode scalar) throws ConfigurationException {
         Optional<String> odd = LookalikeCharacters.findAtEnds(scalar.getValue())
                 .or(() -> LookalikeCharacters.findAsSeparator(scalar.getValue())).filter(_ -> scalar.isPlain());

@@ -54,23 +54,28 @@ final class Keys {
             "Objects up to this size are stored inline with the metadata, unless their"
                     + " storage policy needs more copies than the metadata has; 0B to 16KiB.");
     static final Key<Duration> IDLE_UPLOADS = new Key<>("store.idle-uploads", SINGLE, ValueType.DURATION, "7d",
-            "A multipart upload that receives no part for this long is aborted, and its parts are deleted; at least 1d.");
+            "A multipart upload that receives no part for this long is aborted, and its parts are deleted;"
+                    + " at least 1d.");
     static final Key<Integer> KEPT_CHANGES = new Key<>("store.max-change-backlog", SINGLE,
             ValueType.number(1000, 1_000_000_000), "10000000",
-            "The maximum backlog of webhooks, functions and site replication, in changes of about 300 bytes each. Beyond it,"
+            "The maximum backlog of webhooks, functions and site replication, in changes of about 300 bytes"
+                    + " each. Beyond it,"
                     + " the slowest one loses its backlog.");
     static final Key<Integer> OPEN_BUCKETS = new Key<>("store.open-buckets", SINGLE, ValueType.number(0, 100_000), "0",
-            "How many buckets' metadata files stay open: at least 8, or 0 for the profile's 64 or 256. Each takes up to 1 MiB"
+            "How many buckets' metadata files stay open: at least 8, or 0 for the profile's 64 or 256. Each takes"
+                    + " up to 1 MiB"
                     + " outside the heap, and 7 file descriptors.");
     static final Key<Duration> LONGEST_RETENTION = new Key<>("store.max-retention", SINGLE, ValueType.DURATION,
             "36500d",
             "The longest object lock retention that a request can set; at least 1d. Space locked in"
                     + " compliance mode cannot be freed early.");
     static final Key<Duration> VERIFY_EVERY = new Key<>("store.verify-every", SINGLE, ValueType.DURATION, "30d",
-            "The scrub interval: every chunk is read and verified against its checksums within this time; at least 1d.");
+            "The scrub interval: every chunk is read and verified against its checksums within this time;"
+                    + " at least 1d.");
     static final Key<Integer> ACCOUNT_BUCKETS = new Key<>("account.buckets", SINGLE,
             ValueType.number(1, 1_000_000), "1000",
-            "How many buckets an account may have. \"spillway account quota\" sets this and the next three for one account.");
+            "How many buckets an account may have. \"spillway account quota\" sets this and the next three for"
+                    + " one account.");
     static final Key<Integer> ACCOUNT_UPLOADS = new Key<>("account.uploads", SINGLE,
             ValueType.number(1, 1_000_000), "10000", "How many multipart uploads an account may have open.");
     static final Key<Optional<Integer>> ACCOUNT_OBJECTS = new Key<>("account.objects", SINGLE,
@@ -82,7 +87,8 @@ final class Keys {
     static final Key<Duration> READERS_GRACE = new Key<>("store.readers-grace", SINGLE, ValueType.DURATION, "1h",
             "Deprecated and ignored: chunk files are kept for exactly as long as a client reads them.");
     static final Key<Duration> RELEASE_GRACE = new Key<>("tier.release-grace", SINGLE, ValueType.DURATION, "1h",
-            "How long the local copy is kept after the copy in a target is committed, in addition to a rule's keep time.");
+            "How long the local copy is kept after the copy in a target is committed, in addition to a"
+                    + " rule's keep time.");
     static final Key<Duration> GARBAGE_GRACE = new Key<>("tier.garbage-grace", SINGLE, ValueType.DURATION, "7d",
             "How long deleted objects stay in a target at least, so that a restored backup still finds them.");
     static final Key<Duration> LONGEST_UPLOAD = new Key<>("tier.max-upload-time", SINGLE, ValueType.DURATION, "1d",
@@ -124,7 +130,8 @@ final class Keys {
                     "write an amount of money, such as 20 or 12.50")),
             "", "Your local storage cost per TiB-month. If unset, cost estimates show no break-even point.");
     static final Key<Boolean> ENCRYPT_ALWAYS = new Key<>("encryption.always", SINGLE, ValueType.YES_OR_NO, "no",
-            "Encrypts every new object, with SSE-S3 unless the request or its bucket chooses otherwise. Set it on all nodes.");
+            "Encrypts every new object, with SSE-S3 unless the request or its bucket chooses otherwise. Set it"
+                    + " on all nodes.");
     static final Key<Boolean> ENCRYPT_EXISTING = new Key<>("encryption.existing", SINGLE, ValueType.YES_OR_NO, "no",
             "Runs a daily job that applies default encryption to existing local objects in unversioned buckets.");
     static final Key<Optional<String>> VAULT_ADDRESS = new Key<>("encryption.vault.address", SINGLE,
@@ -132,12 +139,14 @@ final class Keys {
                     ValueType.text("URL", "https?://([A-Za-z0-9.-]+|\\[[0-9a-fA-F:]+])(:\\d{1,5})?/v1(/[\\w.-]+)+",
                             "write the URL of the transit engine, such as https://vault.example.com:8200/v1/transit")),
             "",
-            "The URL of Vault's transit engine, such as https://vault.example.com:8200/v1/transit. SSE-KMS key IDs then name its keys.");
+            "The URL of Vault's transit engine, such as https://vault.example.com:8200/v1/transit. SSE-KMS key IDs"
+                    + " then name its keys.");
     static final Key<Optional<Path>> VAULT_TOKEN_FILE = new Key<>("encryption.vault.token-file", SINGLE, ValueType.FILE,
             "",
             "A file with the Vault token. It is read for each request, so the token can be replaced at any time.");
     static final Key<Optional<Path>> CA_FILE = new Key<>("network.ca-file", SINGLE, ValueType.FILE, "",
-            "A PEM file with additional certificate authorities for all outgoing connections, such as the system's /etc/ssl/certs/ca-certificates.crt.");
+            "A PEM file with additional certificate authorities for all outgoing connections, such as the system's"
+                    + " /etc/ssl/certs/ca-certificates.crt.");
     static final Key<Optional<Path>> VAULT_CA = new Key<>("encryption.vault.ca", SINGLE, ValueType.FILE, "",
             "A PEM file with additional certificate authorities for Vault.");
     static final Key<Optional<String>> VAULT_KEY = new Key<>("encryption.vault.key", SINGLE,
@@ -149,30 +158,36 @@ final class Keys {
     static final Key<Boolean> SSE_C_OVER_HTTP = new Key<>("s3.sse-c-over-http", SINGLE, ValueType.YES_OR_NO, "no",
             "Accepts customer-provided keys (SSE-C) without TLS, for a proxy in front that terminates it.");
     static final Key<Path> IMPORT_FOLDERS = new Key<>(TransferConfiguration.IMPORT_FOLDERS, LIST, ValueType.PATH, "",
-            "Folders from which operators may import through the API or the dashboard. A local command line may name any folder.");
+            "Folders from which operators may import through the API or the dashboard. A local command line may name"
+                    + " any folder.");
     static final Key<Path> EXPORT_FOLDERS = new Key<>(TransferConfiguration.EXPORT_FOLDERS, LIST, ValueType.PATH, "",
             "Folders to which operators may export through the API or the dashboard.");
     static final Key<String> FUNCTION_HOSTS = new Key<>("functions.allowed-hosts", LIST, ValueType.HOST, "",
-            "Hosts that functions of any account may call over HTTP. A name that resolves to a private address needs that address listed too.");
+            "Hosts that functions of any account may call over HTTP. A name that resolves to a private address needs"
+                    + " that address listed too.");
     static final Key<Optional<HostPort>> CLUSTER_ADDRESS = new Key<>("cluster.address", SINGLE,
             ValueType.optional(ValueType.HOST_PORT), "",
             "The address at which other nodes reach this node; they also use the next port. If unset: this"
                     + " machine's first address, port 9322.");
     static final Key<NodeAddress> CLUSTER_PEERS = new Key<>("cluster.peers", LIST,
             new ValueType<>("host:port", NodeAddress::parse), "",
-            "The cluster addresses of all nodes, in the same order on each. New nodes then form a cluster without invitations.");
+            "The cluster addresses of all nodes, in the same order on each. New nodes then form a cluster without"
+                    + " invitations.");
     static final Key<Optional<Path>> CLUSTER_SECRET_FILE = new Key<>("cluster.secret-file", SINGLE, ValueType.FILE, "",
             "A file with the secret that admits peers: at least 32 random characters, the same on every node.");
     static final Key<String> CLUSTER_LOCATION = new Key<>("cluster.location", SINGLE,
-            ValueType.text("site.room.rack", "(" + NodeFacts.NAME_PATTERN + "([.]" + NodeFacts.NAME_PATTERN + "){0,2})?",
+            ValueType.text("site.room.rack", "(" + NodeFacts.NAME_PATTERN + "([.]" + NodeFacts.NAME_PATTERN
+                    + "){0,2})?",
                     "write up to three names with dots between them, the widest first, such as paris.room1.rack3"),
             "",
-            "This node's failure domain, such as paris.room1.rack3, for storage policies that say \"at most 1 a rack\".");
+            "This node's failure domain, such as paris.room1.rack3, for storage policies that say \"at most"
+                    + " 1 a rack\".");
     static final Key<String> CLUSTER_ROLE = new Key<>("cluster.role", SINGLE,
             ValueType.text("auto or storage", "auto|storage", "write auto or storage"), "auto",
             "With storage, this node holds chunks and serves clients, but is a member of no metadata group.");
     static final Key<Duration> REPLACE_AFTER = new Key<>("cluster.replace-after", SINGLE, ValueType.DURATION, "10m",
-            "How long a member of a metadata group may be missing before another node replaces it; at least 10s. The leader's value applies.");
+            "How long a member of a metadata group may be missing before another node replaces it; at least 10s. The"
+                    + " leader's value applies.");
     static final Key<String> CLUSTER_TAGS = new Key<>("cluster.tags.NAME", FAMILY,
             ValueType.text("name", NodeFacts.NAME_PATTERN, "write a name of a-z 0-9 - _"), "",
             "A label for this node, available to score formulas as tags[\"NAME\"].");
@@ -208,7 +223,8 @@ final class Keys {
             "Accepts presigned URLs with Signature Version 2, as the AWS CLI and boto3 make them by default.");
     static final Key<Optional<Integer>> S3_MAX_REQUESTS = new Key<>("s3.max-requests", SINGLE,
             ValueType.optional(ValueType.number(1, 16_384)), "",
-            "Concurrent S3 requests per node; more wait, then get SlowDown. If unset, one per 5MiB of heap, from 64 to 1024; 32 in the small profile.");
+            "Concurrent S3 requests per node; more wait, then get SlowDown. If unset, one per 5MiB of heap, from 64"
+                    + " to 1024; 32 in the small profile.");
     static final Key<Optional<Integer>> S3_MAX_CONNECTIONS = new Key<>("s3.max-connections", SINGLE,
             ValueType.optional(ValueType.number(1, 1_000_000)), "",
             "Open S3 connections per node. If unset, 16 times s3.max-requests; 8 times in the small profile.");

@@ -19,16 +19,17 @@ import io.spillway.policy.language.Suggestion;
 final class Settings {
     /** The keys of earlier releases, each with its current name. */
     static final SortedMap<String, String> ALIASES = new TreeMap<>(Map.of(
-"tier.beside-clients", "tier.busy-rate-limit",
-"tier.longest-upload", "tier.max-upload-time",
-"store.longest-retention", "store.max-retention",
-"store.kept-changes", "store.max-change-backlog"));
+            "tier.beside-clients", "tier.busy-rate-limit",
+            "tier.longest-upload", "tier.max-upload-time",
+            "store.longest-retention", "store.max-retention",
+            "store.kept-changes", "store.max-change-backlog"));
 
     private final SequencedMap<String, Setting> given = new LinkedHashMap<>();
 
     Settings(Collection<Setting> inOrder) throws ConfigurationException {
         for (Setting written : inOrder) {
-            var setting = new Setting(ALIASES.getOrDefault(written.key(), written.key()), written.values(), written.origin());
+            var setting = new Setting(ALIASES.getOrDefault(written.key(), written.key()), written.values(),
+                    written.origin());
             if (Keys.ALL.stream().noneMatch(key -> key.covers(setting.key()))) {
                 throw new ConfigurationException(unknown(setting));
             }
@@ -71,13 +72,16 @@ final class Settings {
         return values;
     }
 
-    /** Every key in the order of the table; a family has an entry for each of its keys that was given, or its default. */
+    /**
+     * Every key in the order of the table; a family has an entry for each of its keys that was given, or its default.
+     */
     List<ConfigurationAnswer.Setting> all() {
         List<ConfigurationAnswer.Setting> all = new ArrayList<>();
         for (Key<?> key : Keys.ALL) {
             List<Setting> set = given.values().stream().filter(setting -> key.covers(setting.key())).toList();
             if (set.isEmpty()) {
-                all.add(new ConfigurationAnswer.Setting(key.name(), key.defaultValue(), "", key.defaultValue(), key.description()));
+                all.add(new ConfigurationAnswer.Setting(key.name(), key.defaultValue(), "", key.defaultValue(),
+                        key.description()));
             }
             set.forEach(setting -> all.add(new ConfigurationAnswer.Setting(setting.key(),
                     String.join(", ", setting.values()), setting.origin(), key.defaultValue(), key.description())));

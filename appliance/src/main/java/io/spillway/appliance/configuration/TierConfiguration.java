@@ -29,7 +29,8 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
         Duration least = totalGrace(garbageGrace, backupInterval).plus(MIN_COMPACTION_DELAY);
         if (eraseWithin.compareTo(least) < 0) {
             throw new IllegalArgumentException(
-                    "%s is %d hours; choose at least %d, which is a week and twice the sum of %s and %s, or shorten these"
+                    ("%s is %d hours; choose at least %d, which is a week and twice the sum of %s and %s, or"
+                            + " shorten these")
                             .formatted(
                                     Keys.ERASE_WITHIN.name(), eraseWithin.toHours(), least.toHours(),
                                     Keys.GARBAGE_GRACE.name(), Keys.BACKUP_INTERVAL.name()));
@@ -40,7 +41,8 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
         }
         if (besideClients.filter(rate -> rate.bytes() > 0 && rate.bytes() < MIN_THROTTLED_RATE.bytes()).isPresent()) {
             throw new IllegalArgumentException(
-                    "%s is %s, so that a pack would wait for long; write %s or more, or 0B to have all moves wait for clients"
+                    ("%s is %s, so that a pack would wait for long; write %s or more, or 0B to have all moves wait"
+                            + " for clients")
                             .formatted(Keys.BESIDE_CLIENTS.name(), besideClients.orElseThrow(), MIN_THROTTLED_RATE));
         }
         if (!interval.isPositive()) {
@@ -69,7 +71,10 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
                 settings.get(Keys.PRICES_CONTRACT), settings.get(Keys.PRICES_DISKS));
     }
 
-    /** Where the adaptive rate begins. Moves then take a few hundredths of the processors. Beyond ten cores the disks are the limit. */
+    /**
+     * Where the adaptive rate begins. Moves then take a few hundredths of the processors. Beyond ten cores the disks
+     * are the limit.
+     */
     private static DataSize initialThrottledRate() {
         return new DataSize(Math.min(Runtime.getRuntime().availableProcessors(), 10) * MIN_THROTTLED_RATE.bytes());
     }

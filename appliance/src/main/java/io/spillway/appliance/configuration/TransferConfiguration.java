@@ -5,7 +5,9 @@ import java.util.List;
 
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
 
-/** The folders that imports may read and exports may write to, when the request does not come from a local command line. */
+/**
+ * The folders that imports may read and exports may write to, when the request does not come from a local command line.
+ */
 public record TransferConfiguration(List<Path> importFolders, List<Path> exportFolders) {
     public static final String IMPORT_FOLDERS = "import.folders";
     public static final String EXPORT_FOLDERS = "export.folders";

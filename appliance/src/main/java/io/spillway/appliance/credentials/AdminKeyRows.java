@@ -18,8 +18,8 @@ import io.spillway.membership.ClusterMembership;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admin keys in the directory, from format level 25. There a deletion has a quorum, and backups and the second site have them.
- * The leader copies the file's keys once and writes a marker; every node then ignores and deletes its file.
+ * Admin keys in the directory, from format level 25. There a deletion has a quorum, and backups and the second site
+ * have them. The leader copies the file's keys once and writes a marker; every node then ignores and deletes its file.
  */
 public final class AdminKeyRows implements AdminKeys.Store {
     private static final String PREFIX = StateKind.ADMIN_KEYS.prefix();

@@ -30,8 +30,8 @@ import io.spillway.cluster.datadirectory.SecretFiles;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who may use the administration API: the token of the data directory, which is an operator's, and named keys with a role
- * each. Only the SHA-256 of a token is stored.
+ * Who may use the administration API: the token of the data directory, which is an operator's, and named keys with a
+ * role each. Only the SHA-256 of a token is stored.
  */
 public final class AdminKeys {
     /** The name under which the token of the data directory acts. */

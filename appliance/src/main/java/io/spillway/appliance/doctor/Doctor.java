@@ -50,7 +50,8 @@ public final class Doctor {
     private static final Set<PosixFilePermission> NON_OWNER_PERMISSIONS = EnumSet.of(PosixFilePermission.GROUP_READ,
             PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE);
     /** One of these programs keeps a Linux machine's clock right. */
-    private static final List<String> TIME_SERVICES = List.of("chronyd", "ntpd", "systemd-timesyn", "openntpd", "ptp4l");
+    private static final List<String> TIME_SERVICES = List.of("chronyd", "ntpd", "systemd-timesyn", "openntpd",
+            "ptp4l");
 
     private final Configuration configuration;
     private final Clock clock;
@@ -70,8 +71,7 @@ public final class Doctor {
     public enum Severity {
         OK,
         /** The node works now, but is likely to fail later. */
-        WARNING,
-        FAILURE
+        WARNING, FAILURE
     }
 
     /**
@@ -122,7 +122,8 @@ public final class Doctor {
 
     private static boolean isOpenToOthers(Path file) {
         try {
-            return Files.exists(file) && Files.getPosixFilePermissions(file).stream().anyMatch(NON_OWNER_PERMISSIONS::contains);
+            return Files.exists(file) && Files.getPosixFilePermissions(file).stream()
+                    .anyMatch(NON_OWNER_PERMISSIONS::contains);
         } catch (IOException _) {
             return false;
         }
@@ -132,12 +133,14 @@ public final class Doctor {
         try {
             Instant made = DataDirectory.identityOf(data).map(NodeIdentity::created).orElse(Instant.EPOCH);
             if (clock.instant().isBefore(made)) {
-                recordProblem(Severity.FAILURE, "the clock shows " + clock.instant() + ", before the data directory was made",
+                recordProblem(Severity.FAILURE, "the clock shows " + clock.instant()
+                        + ", before the data directory was made",
                         "set the clock; policies and request signatures depend on it");
                 return;
             }
         } catch (DataDirectoryException e) {
-            recordProblem(Severity.FAILURE, String.valueOf(e.getMessage()), "put back the file from a copy of this data directory");
+            recordProblem(Severity.FAILURE, String.valueOf(e.getMessage()),
+                    "put back the file from a copy of this data directory");
             return;
         }
         if (isAnyRunning(TIME_SERVICES)) {
@@ -204,7 +207,8 @@ public final class Doctor {
             }
             Duration sync = Duration.ofNanos((System.nanoTime() - begin) / SYNC_SAMPLES);
             if (sync.compareTo(SLOW_SYNC) > 0) {
-                recordProblem(Severity.WARNING, "%s: a sync takes %d ms, and each PUT waits for it".formatted(name, sync.toMillis()),
+                recordProblem(Severity.WARNING, "%s: a sync takes %d ms, and each PUT waits for it".formatted(name,
+                        sync.toMillis()),
                         "use a faster disk or one with a protected write cache, or find out what else writes there");
             }
             UserDefinedFileAttributeView attributes = Files.getFileAttributeView(file,
@@ -238,7 +242,8 @@ public final class Doctor {
 
     private void checkCertificate(String key, Tls tls) {
         if (isOpenToOthers(tls.key())) {
-            recordProblem(Severity.FAILURE, "others can read or change the TLS key " + tls.key(), "chmod 600 " + tls.key());
+            recordProblem(Severity.FAILURE, "others can read or change the TLS key " + tls.key(), "chmod 600 "
+                    + tls.key());
         }
         try (CertificateFiles files = CertificateFiles.open(tls.certificate(), tls.key())) {
             X509Certificate certificate = files.current();
@@ -254,7 +259,8 @@ public final class Doctor {
                 recordSuccess(what);
             }
         } catch (CertificateException e) {
-            recordProblem(Severity.FAILURE, key + ": " + e.getMessage(), "put a certificate and its key in PEM form there");
+            recordProblem(Severity.FAILURE, key + ": " + e.getMessage(),
+                    "put a certificate and its key in PEM form there");
         }
     }
 
@@ -267,7 +273,8 @@ public final class Doctor {
                     .mapToLong(word -> word.equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(word)).findFirst()
                     .orElse(Long.MAX_VALUE);
             if (limit < MIN_OPEN_FILE_LIMIT || count > limit / 10 * 8) {
-                recordProblem(Severity.WARNING, "the appliance has opened %d files and may open %d".formatted(count, limit),
+                recordProblem(Severity.WARNING, "the appliance has opened %d files and may open %d".formatted(count,
+                        limit),
                         "raise the limit (LimitNOFILE= of its unit, or ulimit -n) to 65536 and restart it");
             } else {
                 recordSuccess("the appliance has opened %d of %d files".formatted(count, limit));

@@ -234,7 +234,8 @@ public class FunctionController {
         RunHistory.Totals used = totals.getOrDefault(function.id().toString(), RunHistory.Totals.NONE);
         String problem = null;
         if (version.equals(FunctionVersion.DAMAGED)) {
-            problem = "its settings are damaged, so GET and PUT fail in the account's buckets; deploy it again, or remove it";
+            problem = "its settings are damaged, so GET and PUT fail in the account's buckets; deploy it again,"
+                    + " or remove it";
         } else if (function.triggers().size() < version.settings().on().size()) {
             problem = "the account no longer has the bucket of a trigger; create it, or deploy with other triggers";
         }

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 @Controller("/v1/keys/{id}")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class LeakedKeyController {
-    private static final String NOT_TRACED = "Not traced: objects, deleted entities and buckets, functions, other bucket settings"
+    private static final String NOT_TRACED =
+            "Not traced: objects, deleted entities and buckets, functions, other bucket settings"
             + " (lifecycle, notifications, logging, inventory, website, CORS), Deny statements that the key overwrote,"
             + " and what other users did with permissions from it.";
 

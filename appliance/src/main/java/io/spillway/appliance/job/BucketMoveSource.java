@@ -35,7 +35,8 @@ record BucketMoveSource(ClusterMembership nodes) implements JobSource {
                                 ? JobState.CANCELLING
                                 : JobState.RUNNING)
                         .problem(move.problem()).blockedIf(move.problem().isPresent())
-                        .allowAction(JobAction.CANCEL, () -> groups.moves().request(bucket.ref(), groups.groupOf(bucket.ref())),
+                        .allowAction(JobAction.CANCEL, () -> groups.moves().request(bucket.ref(),
+                                groups.groupOf(bucket.ref())),
                                 JobState.RUNNING))
                 .stream()).toList();
     }

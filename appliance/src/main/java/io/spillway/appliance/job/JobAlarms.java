@@ -13,10 +13,10 @@ import java.util.Objects;
 import java.util.Set;
 
 import io.spillway.admin.BackgroundJobAnswer;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import jakarta.inject.Singleton;
 
 /** Raises an alarm for each job that has failed, or that stays blocked. Only the leader looks, from one thread. */

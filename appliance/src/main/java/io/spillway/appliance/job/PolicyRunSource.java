@@ -121,7 +121,8 @@ final class PolicyRunSource implements JobSource {
                 .failures(waits.getOrDefault(false, List.of())).findings(waits.getOrDefault(true, List.of()))
                 .failures(open ? 0 : abandoned(run),
                         "moves that were given up or superseded (spillway object explain shows why)")
-                .withAlternative("to plan no more moves, run: spillway policy pause " + NamespaceName.local(run.policy()));
+                .withAlternative("to plan no more moves, run: spillway policy pause "
+                        + NamespaceName.local(run.policy()));
     }
 
     private long abandoned(PolicyRunRecord run) throws ObjectStoreException {

@@ -8,17 +8,17 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 import io.micronaut.context.annotation.Requires;
-import io.spillway.cluster.api.job.RecurringJobSettings;
 import io.spillway.cluster.api.job.JobState;
+import io.spillway.cluster.api.job.RecurringJobSettings;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.state.UnreadableRowException;
 import io.spillway.cluster.upkeep.Balancer;
+import io.spillway.cluster.upkeep.ChunkScrubber;
 import io.spillway.cluster.upkeep.EncryptionJob;
 import io.spillway.cluster.upkeep.Job;
 import io.spillway.cluster.upkeep.Repair;
 import io.spillway.cluster.upkeep.UpkeepJobs;
-import io.spillway.cluster.upkeep.ChunkScrubber;
 import io.spillway.membership.ClusterMembership;
 import jakarta.inject.Singleton;
 
@@ -55,7 +55,10 @@ record UpkeepSource(ClusterMembership nodes) implements JobSource {
         UpkeepJobs upkeep = nodes.cluster().upkeep();
         RecurringJobSettings order = upkeep.findOrder(name).orElseThrow();
         boolean repairs = name.equals(Repair.NAME);
-        List<Job.Progress> runs = repairs ? nodes.cluster().repair().lastCompletedPass().stream().toList() : runs(name, here);
+        List<Job.Progress> runs = repairs
+                ? nodes.cluster().repair().lastCompletedPass().stream().toList()
+                : runs(name,
+                        here);
         ToLongFunction<String> sum = what -> runs.stream().mapToLong(run -> run.count(what)).sum();
         // Repair takes many passes, and one from before the last change of nodes or volumes proves nothing.
         long left = repairs ? sum.applyAsLong(Repair.DEGRADED) + sum.applyAsLong(Repair.MISPLACED) : 0;

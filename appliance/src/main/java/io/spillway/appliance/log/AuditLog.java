@@ -76,8 +76,8 @@ public final class AuditLog {
     }
 
     /**
-     * The newest lines of the log in this folder, newest first, at most so many; none if there is no log yet. They are read
-     * back from either form, and what {@link LineEncoder} escapes stays escaped but for quotes.
+     * The newest lines of the log in this folder, newest first, at most so many; none if there is no log yet. They are
+     * read back from either form, and what {@link LineEncoder} escapes stays escaped but for quotes.
      */
     public static List<AuditAnswer.Change> readLatest(Path folder, int limit) throws IOException {
         List<AuditAnswer.Change> changes = new ArrayList<>();
@@ -125,7 +125,9 @@ public final class AuditLog {
                 values.getOrDefault("client", ""), null));
     }
 
-    private record Change(String who, String what, Map<String, String> on, int status, String client) implements StructuredEntry {
+    private record Change(String who, String what, Map<String, String> on, int status, String client)
+            implements
+                StructuredEntry {
         @Override
         public Map<String, Object> values() {
             Map<String, Object> values = new LinkedHashMap<>();

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node's copy of the newest audit entries of all nodes. It is a set of lines that merges by union, so copies converge without a
- * leader or a quorum. A line holds time, node, who, what, on, result, client and a CRC-32C, separated by tabs.
+ * One node's copy of the newest audit entries of all nodes. It is a set of lines that merges by union, so copies
+ * converge without a leader or a quorum. A line holds time, node, who, what, on, result, client and a CRC-32C,
+ * separated by tabs.
  */
 public final class AuditReplica {
     /** About 20,000 entries. They are held in memory, and fit one call between nodes. */
@@ -58,7 +59,9 @@ public final class AuditReplica {
         return fields + Integer.toHexString(Digests.crc32c(StandardCharsets.UTF_8.encode(fields)));
     }
 
-    /** Adds lines durably, and skips damaged ones. After a failure they stay in memory, and the next call stores them. */
+    /**
+     * Adds lines durably, and skips damaged ones. After a failure they stay in memory, and the next call stores them.
+     */
     public synchronized void merge(String text) throws IOException {
         String added = insert(text);
         long left = appendable - added.length();
@@ -82,7 +85,8 @@ public final class AuditReplica {
                 added.append(line).append('\n');
             }
         }
-        // The line that crosses the limit stays. Otherwise a shorter, older one would fit in its place, and copies would differ.
+        // The line that crosses the limit stays. Otherwise a shorter, older one would fit in its place, and copies
+        // would differ.
         while (!lines.isEmpty() && characters - lines.getFirst().length() - 1 >= limit) {
             characters -= lines.removeFirst().length() + 1;
         }

@@ -11,8 +11,8 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import io.spillway.appliance.configuration.LogConfiguration.Format;
 
 /**
- * The log of each command, and of an appliance until it opens its {@link Logs}. Logback finds this as a service. To read the same from XML,
- * it would load some 400 classes, which stay in memory.
+ * The log of each command, and of an appliance until it opens its {@link Logs}. Logback finds this as a service. To
+ * read the same from XML, it would load some 400 classes, which stay in memory.
  */
 public final class FirstLog extends ContextAwareBase implements Configurator {
     @Override

@@ -26,9 +26,10 @@ final class LineEncoder extends EncoderBase<ILoggingEvent> {
     public byte[] encode(ILoggingEvent event) {
         StringBuilder line = new StringBuilder(256);
         Object[] arguments = event.getArgumentArray();
-        Map<String, Object> values = arguments != null && arguments.length == 1 && arguments[0] instanceof StructuredEntry made
-                ? made.values()
-                : Map.of();
+        Map<String, Object> values = arguments != null && arguments.length == 1
+                && arguments[0] instanceof StructuredEntry made
+                        ? made.values()
+                        : Map.of();
         if (json) {
             json(event, values, line);
         } else {

@@ -126,7 +126,8 @@ public final class Logs implements AutoCloseable {
         return startAppender(context, appender, log, configuration.form(), flush);
     }
 
-    static <A extends OutputStreamAppender<ILoggingEvent>> A startAppender(LoggerContext context, A appender, String log,
+    static <A extends OutputStreamAppender<ILoggingEvent>> A startAppender(LoggerContext context, A appender,
+            String log,
             Format form, boolean flush) {
         LineEncoder encoder = new LineEncoder(form == Format.JSON);
         encoder.setContext(context);

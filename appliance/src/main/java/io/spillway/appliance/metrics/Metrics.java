@@ -36,15 +36,17 @@ import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.operation.S3Operation;
 
 /**
- * All metrics of the appliance, each under a name that begins with {@code spillway_}. Labels take values from short lists
- * only (operations, statuses, volumes, targets): never a key or an address, and a bucket only in {@link ProtectionMetrics}.
+ * All metrics of the appliance, each under a name that begins with {@code spillway_}. Labels take values from short
+ * lists only (operations, statuses, volumes, targets): never a key or an address, and a bucket only in
+ * {@link ProtectionMetrics}.
  */
 public final class Metrics implements RequestObserver, AutoCloseable {
     private static final String PREFIX = "spillway.";
     private static final String OPERATION = "operation";
     private static final String NO_OPERATION = "none";
     /** The histogram spans from a small GET to a typical client timeout. */
-    private static final Duration[] LATENCY_BUCKETS = List.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 10_000, 60_000)
+    private static final Duration[] LATENCY_BUCKETS = List.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 10_000,
+            60_000)
             .stream().map(Duration::ofMillis).toArray(Duration[]::new);
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -133,7 +135,8 @@ public final class Metrics implements RequestObserver, AutoCloseable {
         return this;
     }
 
-    private void cacheCounter(String name, String description, ReadCache cache, ToLongFunction<ReadCache.HitStatistics> bytes) {
+    private void cacheCounter(String name, String description, ReadCache cache,
+            ToLongFunction<ReadCache.HitStatistics> bytes) {
         FunctionCounter
                 .builder(PREFIX + "cache." + name + ".bytes", cache,
                         all -> (double) all.statistics().values().stream().mapToLong(bytes).sum())

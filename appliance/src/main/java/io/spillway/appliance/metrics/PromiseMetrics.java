@@ -19,10 +19,12 @@ final class PromiseMetrics {
             add(actual, policy, comparison.actual());
         });
         metrics.gauge("policy.promised",
-                "What a policy's plan promised up to today: bytes, requests, egress or cost. Only the leader reports it.",
+                "What a policy's plan promised up to today: bytes, requests, egress or cost. Only the leader"
+                        + " reports it.",
                 promised);
         metrics.gauge("policy.actual",
-                "What has happened since a policy was applied: bytes, requests, egress or cost. Only the leader reports it.",
+                "What has happened since a policy was applied: bytes, requests, egress or cost. Only the leader"
+                        + " reports it.",
                 actual);
     }
 

@@ -31,6 +31,8 @@ import io.spillway.appliance.protect.ProtectionReport;
 import io.spillway.cloud.api.MeteredCloudStore.CloudOperation;
 import io.spillway.cloud.api.MeteredCloudStore.CloudUsage;
 import io.spillway.cluster.api.account.AccountUsage;
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.job.JobState;
@@ -49,11 +51,9 @@ import io.spillway.keys.AccountKeys;
 import io.spillway.notifications.Webhooks;
 import io.spillway.notifications.alert.Alerts;
 import io.spillway.replication.status.ReplicationLag;
-import io.spillway.cluster.api.alarm.Alarm;
-import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.tier.audit.AuditReport;
-import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
+import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.alarm.ActiveAlarms;
 import io.spillway.tiering.backup.BackupScheduler;
@@ -127,7 +127,8 @@ public final class StateMetrics {
                 .filter(count -> !count.getKey().contains("-"))
                 .forEach(count -> jobs.put(Tags.of("job", job, "what", count.getKey()), count.getValue())));
         gauge("job.objects",
-                "A job's counts on this node: parts of objects that were examined or rebuilt, or are pending, damaged or lost.",
+                "A job's counts on this node: parts of objects that were examined or rebuilt, or are pending,"
+                        + " damaged or lost.",
                 jobs);
         Map<Tags, Number> states = new LinkedHashMap<>();
         sources.jobCounts().get().forEach(
@@ -136,12 +137,14 @@ public final class StateMetrics {
                 states);
         gauge("alarms", "Active alarms, by kind of subject.", alarms());
         gauge("tier.rate.limit.bytes",
-                "Rate limit for moving small objects while clients use this node, in bytes per second; +Inf if unlimited.",
+                "Rate limit for moving small objects while clients use this node, in bytes per second; +Inf"
+                        + " if unlimited.",
                 Map.of(Tags.empty(), sources.engine().moveThrottle().rate()));
         gauge("format.level", "The format level that the appliance writes.",
                 Map.of(Tags.empty(), sources.levels().current().number()));
         gauge("format.level.supported",
-                "The highest format level of this node's release. While it is above the active level, an upgrade is unfinished.",
+                "The highest format level of this node's release. While it is above the active level, an upgrade is"
+                        + " unfinished.",
                 Map.of(Tags.empty(), FormatLevel.NEWEST.number()));
         gauge("policies", "Active policies.", Map.of(Tags.empty(), sources.policies().count()));
         gauge("policies.paused", "Policies that are paused; S3 lifecycles that were paused together count as one.",
@@ -193,12 +196,14 @@ public final class StateMetrics {
             gauge("accounts", "Accounts that own buckets.", untagged(accounts.size()));
             gauge("buckets", "Buckets of all accounts.",
                     untagged(accounts.stream().mapToLong(AccountUsage::containers).sum()));
-            gauge("objects", "Objects of all accounts.", untagged(accounts.stream().mapToLong(AccountUsage::objects).sum()));
+            gauge("objects", "Objects of all accounts.", untagged(accounts.stream().mapToLong(AccountUsage::objects)
+                    .sum()));
             gauge("object.bytes", "Bytes of all objects, wherever they are.",
                     untagged(accounts.stream().mapToLong(AccountUsage::bytes).sum()));
             gauge("garbage.buckets", "Buckets with garbage that is due, counted up to " + MAX_GARBAGE_BUCKETS + ".",
                     untagged(sources.garbage()
-                            .containersWithGarbage(sources.clock().instant(), Optional.empty(), MAX_GARBAGE_BUCKETS).size()));
+                            .containersWithGarbage(sources.clock().instant(), Optional.empty(), MAX_GARBAGE_BUCKETS)
+                            .size()));
             gauge("directory.free.bytes", "Free space on the disk that holds the Raft log and metadata.",
                     untagged(Files.getFileStore(Files.exists(sources.directory())
                             ? sources.directory()
@@ -214,7 +219,8 @@ public final class StateMetrics {
 
     private void tolerance(Optional<FaultTolerance> known) {
         gauge("tolerated.failures",
-                "How many more volumes, or nodes, the least protected object survives; NaN if unknown or on one volume.",
+                "How many more volumes, or nodes, the least protected object survives; NaN if unknown or on"
+                        + " one volume.",
                 Map.of(Tags.of("of", "volumes"), known.<Number>map(FaultTolerance::volumes).orElse(Double.NaN),
                         Tags.of("of", "nodes"), known.<Number>map(FaultTolerance::nodes).orElse(Double.NaN)));
         gauge("storage.overhead", "Bytes of copies and fragments per byte of object; NaN if unknown or on one volume.",
@@ -266,7 +272,8 @@ public final class StateMetrics {
                 bytes.put(tags, in.bytes());
                 dead.put(tags, in.deadBytes());
                 sources.policies().price(target.record().name()).ifPresent(price -> costs.put(
-                        tags.and("currency", price.currency()), price.existingStorageCost(in.objects(), in.bytes()).amount()));
+                        tags.and("currency", price.currency()), price.existingStorageCost(in.objects(), in.bytes())
+                                .amount()));
             }
         });
         Map<Tags, Number> checks = new LinkedHashMap<>();
@@ -357,7 +364,8 @@ public final class StateMetrics {
         gauge("site.missing.settings", "Settings that a failover would lose or undo, up to 100.", settings);
         gauge("site.late.objects", "Objects whose data has not reached the secondary site.", late);
         gauge("site.left.behind.objects",
-                "Unresolved divergent writes: objects and metadata changes that only the former primary had at a failover.",
+                "Unresolved divergent writes: objects and metadata changes that only the former primary had at"
+                        + " a failover.",
                 left);
     }
 

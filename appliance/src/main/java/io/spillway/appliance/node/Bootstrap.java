@@ -40,7 +40,8 @@ public final class Bootstrap {
     }
 
     /**
-     * Waits until this node knows its place among its peers, if it has any. Call it before the data directory is claimed.
+     * Waits until this node knows its place among its peers, if it has any. Call it before the data directory is
+     * claimed.
      *
      * @param given an operator's invitation, which replaces discovery
      */
@@ -130,7 +131,8 @@ public final class Bootstrap {
 
     /** Creates the configured buckets. Call it before the S3 port opens. */
     public void createBuckets(ClusterNode cluster) {
-        InitialBuckets.create(configuration.bootstrap().buckets(), cluster.store(), cluster.registry().stateStore(), clock);
+        InitialBuckets.create(configuration.bootstrap().buckets(), cluster.store(), cluster.registry().stateStore(),
+                clock);
     }
 
     /** Call it once the node has started: peers that join copy its keys. */

@@ -11,8 +11,8 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.VMOption;
 
 /**
- * Keeps the heap below twice its live data. The serial collector lets the old generation grow to its maximum before it collects it, and
- * has no soft limit, so a large maximum would fill with garbage.
+ * Keeps the heap below twice its live data. The serial collector lets the old generation grow to its maximum before it
+ * collects it, and has no soft limit, so a large maximum would fill with garbage.
  */
 public final class HeapTrimmer {
     /** Less garbage is not worth a pause. */
@@ -59,7 +59,10 @@ public final class HeapTrimmer {
                 .mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
     }
 
-    /** Returns the heap that a burst of work has left behind to the system. Under load, so little headroom would cost full collections. */
+    /**
+     * Returns the heap that a burst of work has left behind to the system. Under load, so little headroom would cost
+     * full collections.
+     */
     private static void shrink() {
         HotSpotDiagnosticMXBean vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         // In this order, the minimum never exceeds the maximum.

@@ -39,7 +39,8 @@ public final class MachineFile implements Timelines.Machine {
         }
         if (copy) {
             LOG.warn(
-                    "The data directory was copied or moved. Deletions in targets wait in case the original still runs");
+                    "The data directory was copied or moved. Deletions in targets wait in case the"
+                            + " original still runs");
         }
     }
 

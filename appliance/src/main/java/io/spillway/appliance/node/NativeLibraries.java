@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Where SQLite, zstd, Netty and Ratis unpack their native libraries, each when it is first used. By default they leave one in the
- * system's temporary folder for each process that was killed; here the next start clears them away. That folder may also be
- * mounted noexec, as a container's tmpfs is.
+ * Where SQLite, zstd, Netty and Ratis unpack their native libraries, each when it is first used. By default they leave
+ * one in the system's temporary folder for each process that was killed; here the next start clears them away. That
+ * folder may also be mounted noexec, as a container's tmpfs is.
  */
 public final class NativeLibraries {
     private static final List<String> PROPERTIES = List.of("org.sqlite.tmpdir", "ZstdTempFolder",

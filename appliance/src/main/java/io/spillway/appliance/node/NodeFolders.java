@@ -72,7 +72,8 @@ public final class NodeFolders {
         try (DataDirectory directory = DataDirectory.claim(configuration.data())) {
             if (directory.identity().isPresent()) {
                 throw new StartException("there is a node in " + configuration.data()
-                        + " already, and it is not a member of the inviting cluster; name an empty data directory with --data");
+                        + " already, and it is not a member of the inviting cluster; name an empty data directory"
+                        + " with --data");
             }
             directory.discardUnfinished();
             List<VolumeIdentity> volumes = usedVolumes();
@@ -128,7 +129,10 @@ public final class NodeFolders {
         return DataDirectory.claim(configuration.data());
     }
 
-    /** Migrates a data directory of format 1, or ends an interrupted migration. Returns the identity that it has afterwards. */
+    /**
+     * Migrates a data directory of format 1, or ends an interrupted migration. Returns the identity that it has
+     * afterwards.
+     */
     public static NodeIdentity convertFirstFormat(Path data, NodeIdentity identity, Clock clock) throws StartException {
         Path staging = data.resolve(DIRECTORY + ".migrating");
         boolean first = identity.format() == NodeIdentity.FIRST_FORMAT;

@@ -134,7 +134,8 @@ public final class NodeRestore {
      * @param missing whether the restore may go on without the recovery key
      * @param plain what becomes of plain backups in a target that should have none
      */
-    public record SuppliedKeys(Optional<Path> masterKey, Optional<RecoveryKey> recoveryKey, List<RecoveryKey> formerKeys,
+    public record SuppliedKeys(Optional<Path> masterKey, Optional<RecoveryKey> recoveryKey,
+            List<RecoveryKey> formerKeys,
             RecoveredKeys.MissingKeyPolicy missing, PlainBackups plain) {}
 
     /** Restores from a target. */
@@ -235,7 +236,8 @@ public final class NodeRestore {
         Set<VolumeId> availableVolumes = new HashSet<>();
         volumes.forEach(volume -> availableVolumes.add(volume.identity().volume()));
         var graces = new Graces(configuration.tier().garbageGrace());
-        var settings = new DirectoryRebuilder.Settings(data.resolve(NodeFolders.DIRECTORY), availableVolumes, graces, secrets);
+        var settings = new DirectoryRebuilder.Settings(data.resolve(NodeFolders.DIRECTORY), availableVolumes, graces,
+                secrets);
         DirectoryRebuilder files = DirectoryRebuilder.begin(settings, clock);
         if (purpose instanceof Purpose.View) {
             files.dropAccessAndWork();
@@ -279,7 +281,8 @@ public final class NodeRestore {
             } catch (IllegalStateException e) {
                 throw new IOException(
                         e.getMessage() + " than " + masterKey
-                                + "; name the right one with --master-key (after a failover, the promoted site's), or none",
+                                + "; name the right one with --master-key (after a failover, the promoted"
+                                + " site's), or none",
                         e);
             }
         });
@@ -327,7 +330,8 @@ public final class NodeRestore {
     private static Map<String, List<String>> doubtful(DirectoryEngine engine, TargetRecords records, PackCheck packs,
             List<RebuildResult.Container> buckets) {
         Map<String, Set<ContainerRef>> audited = new HashMap<>();
-        records.list().forEach(target -> audited.put(target.name(), Auditor.suspectContainers(engine.stateStore(), target)));
+        records.list().forEach(target -> audited.put(target.name(), Auditor.suspectContainers(engine.stateStore(),
+                target)));
         Map<String, List<String>> doubtful = new TreeMap<>();
         for (RebuildResult.Container bucket : buckets) {
             Set<String> names = new HashSet<>();
@@ -352,7 +356,8 @@ public final class NodeRestore {
             List<String> names = TargetRecords.members(target.name());
             List<String> fingerprints = TargetRecords.members(target.fingerprint());
             for (int i = 0; i < names.size(); i++) {
-                versions.merge(new RebuildResult.Target(names.get(i), fingerprints.get(i), 0), target.versions(), Long::sum);
+                versions.merge(new RebuildResult.Target(names.get(i), fingerprints.get(i), 0), target.versions(),
+                        Long::sum);
             }
         }
         return versions.entrySet().stream().map(target -> new RebuildResult.Target(target.getKey().name(),

@@ -24,7 +24,10 @@ import io.spillway.cluster.api.access.InternalAddresses;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Makes the environment's proxy and {@code network.ca-file} the JVM's defaults, which every client without a setting of its own follows. */
+/**
+ * Makes the environment's proxy and {@code network.ca-file} the JVM's defaults, which every client without a setting of
+ * its own follows.
+ */
 public final class OutgoingConnections {
     private OutgoingConnections() {}
 
@@ -65,7 +68,10 @@ public final class OutgoingConnections {
         }
     }
 
-    /** Private addresses stay direct: the address checks of webhooks must see them, and a Vault that NO_PROXY omits must stay reachable. */
+    /**
+     * Private addresses stay direct: the address checks of webhooks must see them, and a Vault that NO_PROXY omits must
+     * stay reachable.
+     */
     private static final class ExternalProxySelector extends ProxySelector {
         @Override
         public List<Proxy> select(URI service) {

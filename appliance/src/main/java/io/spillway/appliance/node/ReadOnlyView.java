@@ -21,7 +21,8 @@ import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.tier.restore.RestoreReport;
 
 /**
- * Marks a data directory that shows the backups of a running appliance. A node that starts there changes nothing elsewhere.
+ * Marks a data directory that shows the backups of a running appliance. A node that starts there changes nothing
+ * elsewhere.
  *
  * @param safeUntil from then on, the owner may have removed objects that the view lists
  */

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 
 import io.spillway.admin.ProtectionAnswer;
 import io.spillway.appliance.node.ReadOnlyView;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -22,7 +23,6 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.datadirectory.DataDirectory;
-import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.RecoveryClaims;
 import io.spillway.tier.protect.ProtectionAlarms;
@@ -53,7 +53,10 @@ public final class ProtectionReport {
         this.clock = clock;
     }
 
-    /** The buckets of the accounts that have a history or a target, by name; then the deleted ones whose history still holds versions. */
+    /**
+     * The buckets of the accounts that have a history or a target, by name; then the deleted ones whose history still
+     * holds versions.
+     */
     public List<ProtectionAnswer> list(Predicate<AccountName> accounts) throws ObjectStoreException {
         return rows(accounts).stream().map(Row::answer).toList();
     }
@@ -127,7 +130,10 @@ public final class ProtectionReport {
                     .orElse(state.progress().recoveryPoint().filter(_ -> !deleted));
             String cause = claim.flatMap(RecoveryClaims.Claim::withdrawn).map("is not confirmed: "::concat)
                     .orElse(alarms.get(ProtectionAlarms.lagSubject(bucket.name())));
-            return new ProtectionAnswer(bucket.name().localName(), deleted ? "deleted" : state(state, point, cause != null),
+            return new ProtectionAnswer(bucket.name().localName(), deleted
+                    ? "deleted"
+                    : state(state, point,
+                            cause != null),
                     state.target().map(NamespaceName::local).orElse(null),
                     point.map(time -> time.isAfter(now) ? now : time).orElse(null), cause, amount(totals.waiting()),
                     amount(claim.map(RecoveryClaims.Claim::held).orElse(totals.held())),
@@ -139,7 +145,8 @@ public final class ProtectionReport {
                             .orElse(null),
                     claim.map(this::evidence).orElse(null));
         } catch (ObjectStoreException e) {
-            return new ProtectionAnswer(bucket.name().localName(), "unknown", null, null, e.getMessage(), NONE, NONE, NONE,
+            return new ProtectionAnswer(bucket.name().localName(), "unknown", null, null, e.getMessage(), NONE, NONE,
+                    NONE,
                     null, null);
         }
     }
@@ -147,7 +154,8 @@ public final class ProtectionReport {
     private ProtectionAnswer.Evidence evidence(RecoveryClaims.Claim claim) {
         List<String> targets = claim.targets().stream().flatMap(place -> TargetRecords.members(place).stream())
                 .distinct().sorted().toList();
-        List<Instant> listings = targets.stream().flatMap(name -> engine.auditor().lastComparedAt(name).stream()).toList();
+        List<Instant> listings = targets.stream().flatMap(name -> engine.auditor().lastComparedAt(name).stream())
+                .toList();
         return new ProtectionAnswer.Evidence(claim.backup().orElse(null), claim.verified().orElse(null),
                 listings.isEmpty() || listings.size() < targets.size() ? null : Collections.min(listings),
                 targets.stream().map(NamespaceName::local).toList(), claim.lostKeys(), claim.withdrawn().isPresent());

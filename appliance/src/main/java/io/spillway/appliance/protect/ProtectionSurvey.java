@@ -14,8 +14,8 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import jakarta.inject.Singleton;
 
 /**
- * The report on all buckets, for callers that ask often and must not wait: the status and the metrics. A survey reads every
- * protected bucket, so it runs on a thread of its own, and is reused for twenty times as long as it took.
+ * The report on all buckets, for callers that ask often and must not wait: the status and the metrics. A survey reads
+ * every protected bucket, so it runs on a thread of its own, and is reused for twenty times as long as it took.
  */
 @Singleton
 public final class ProtectionSurvey {

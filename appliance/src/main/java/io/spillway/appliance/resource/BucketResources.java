@@ -66,7 +66,8 @@ record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, Ad
             return Optional.empty();
         }
         ContainerEntry entry = bucket.get();
-        S3Documents documents = documents(entry.account(), entry.name(), new PendingResources(Set.of(), cluster.registry()));
+        S3Documents documents = documents(entry.account(), entry.name(), new PendingResources(Set.of(),
+                cluster.registry()));
         documents.draft().load();
         ContainerQuota quota = quotas.bucket(entry.name());
         return Optional.of(settings(entry.account(), entry.storagePolicy(),

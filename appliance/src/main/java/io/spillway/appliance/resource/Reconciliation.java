@@ -86,7 +86,8 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
                 prunes ? List.of() : undeclared, checked.notes(), null);
         if (change.changes() && kind.type().isNamespaced() && pending.directory().secondaries().contains(namespace)) {
             throw new InvalidSetting("",
-                    "it differs, and this site is not the primary; use the folder at the primary, or see: spillway status");
+                    "it differs, and this site is not the primary; use the folder at the primary, or see:"
+                            + " spillway status");
         }
         return new Proposal(change, checked.write());
     }

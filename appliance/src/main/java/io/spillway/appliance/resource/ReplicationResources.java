@@ -56,7 +56,8 @@ record ReplicationResources(SitePairs pairs, ClusterNode cluster) implements Res
         List<String> buckets = patterns(wanted, "buckets");
         List<String> strict = patterns(wanted, "strict");
         return new Checked(settings(buckets, strict),
-                pair.bucketsDroppedBy(buckets).stream().map(bucket -> "Bucket " + bucket + " will NO LONGER be replicated.")
+                pair.bucketsDroppedBy(buckets).stream().map(bucket -> "Bucket " + bucket
+                        + " will NO LONGER be replicated.")
                         .toList(),
                 () -> {
                     var _ = pair.replicate(buckets, strict, List.of());

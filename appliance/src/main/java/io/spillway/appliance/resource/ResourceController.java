@@ -72,7 +72,10 @@ class ResourceController {
         return new ResourcesAnswer.ExportedFiles(ResourceFolder.files(listResources().resources()));
     }
 
-    /** Compares a resource with its description, and changes nothing. An invalid description is answered with its problem. */
+    /**
+     * Compares a resource with its description, and changes nothing. An invalid description is answered with its
+     * problem.
+     */
     @Post("/checks")
     @Needs(Role.OPERATOR)
     ResourceChange checkResource(HttpRequest<?> request, @Body ResourceDescription wanted) throws Exception {

@@ -23,7 +23,8 @@ import io.spillway.policy.lifecycle.LifecycleException;
 import io.spillway.policy.lifecycle.LifecycleJson;
 
 /**
- * A bucket's S3 configuration as settings: each is the document that S3's API has for it. One that a new bucket has too is left out.
+ * A bucket's S3 configuration as settings: each is the document that S3's API has for it. One that a new bucket has too
+ * is left out.
  *
  * @param blank a draft that is never changed
  */

@@ -87,7 +87,8 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
                     : provider.settings(options));
         }
         stored.putAll(request.packSettings());
-        stored.putAll(TargetRateLimit.of(Map.of()).withSettings(TargetRateLimit.extractSettings(request.settings())).settings());
+        stored.putAll(TargetRateLimit.of(Map.of()).withSettings(TargetRateLimit.extractSettings(request.settings()))
+                .settings());
         stored.put(TargetRequest.ENCRYPTION,
                 request.encryption(provider.encryptsByDefault() ? Encryption.ON : Encryption.OFF).toString());
         stored.put(TargetRequest.COMPRESSION, request.compression());
@@ -141,7 +142,8 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
             if (TargetOwnership.of(store).owner().filter(owner -> !owner.cluster().equals(identity.cluster().value()))
                     .isPresent() && !options.isReadOnly()) {
                 throw new InvalidSetting("",
-                        "another appliance owns this place; choose another prefix, or recover that appliance with: spillway backup restore");
+                        "another appliance owns this place; choose another prefix, or recover that appliance with:"
+                                + " spillway backup restore");
             }
         }
     }

@@ -33,7 +33,10 @@ import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.wiring.Appliance;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.presigner.S3Presigner;
-/** Joins two more nodes in this JVM and loads all three, so that the AOT cache holds the classes and method profiles of a cluster. */
+/**
+ * Joins two more nodes in this JVM and loads all three, so that the AOT cache holds the classes and method profiles of
+ * a cluster.
+ */
 final class ClusterTraining {
     private static final Pattern TOKEN = Pattern.compile("\"token\" ?: ?\"([^\"]+)\"");
     /** Mostly small, because a profile counts calls and not bytes. */

@@ -34,8 +34,8 @@ public final class Training {
     private Training() {}
 
     /**
-     * Trains in the folder of the first argument, which is emptied, and has the cache of commands written to the file of the
-     * second. A training that fails costs time at starts only.
+     * Trains in the folder of the first argument, which is emptied, and has the cache of commands written to the file
+     * of the second. A training that fails costs time at starts only.
      */
     static void main(String[] arguments) {
         // As the launcher does, or the profiles would name the leak detector's buffer classes.
@@ -97,7 +97,8 @@ public final class Training {
         TrainingClient.visitDashboard(login, BUCKET);
         if (CLUSTER_LOAD.isPositive()) {
             ClusterTraining.run(data, s3, BUCKET, CLUSTER_LOAD);
-            // The first node has no quorum now, so an orderly stop would wait for timeouts. Halting writes the cache too.
+            // The first node has no quorum now, so an orderly stop would wait for timeouts. Halting writes the cache
+            // too.
             Runtime.getRuntime().halt(0);
         }
     }

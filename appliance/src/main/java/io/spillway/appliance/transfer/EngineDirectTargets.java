@@ -53,7 +53,8 @@ public record EngineDirectTargets(PolicyRegistry policies, PolicyScheduler runs,
                         .filter(current -> current.number() == policy.number()
                                 && current.policy().name().equals(policy.policy().name()))
                         .isPresent()
-                && runs.nextRunTime(policy.policy().name()).isPresent() && !policy.policy().window().nextOpenTime(now).isAfter(now);
+                && runs.nextRunTime(policy.policy().name()).isPresent() && !policy.policy().window().nextOpenTime(now)
+                        .isAfter(now);
     }
 
     @Override

@@ -26,7 +26,8 @@ public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, Tieri
         Transitions transitions, ContainerEntries containers, Supplier<Capacity> disks,
         DirectTargets directTargets, Clock clock) implements Tiering {
     @Override
-    public List<PolicyVersion> governingPolicies(AccountName account, ContainerName bucket) throws ObjectStoreException {
+    public List<PolicyVersion> governingPolicies(AccountName account, ContainerName bucket)
+            throws ObjectStoreException {
         List<PolicyVersion> governing = new ArrayList<>();
         policies.governing(account.value(), bucket.value()).ifPresent(governing::add);
         Optional<Candidates.ContainerEntry> entry = find(bucket);
@@ -45,7 +46,8 @@ public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, Tieri
     public Optional<String> requestRun(PolicyVersion policy) {
         String name = policy.policy().name();
         try {
-            runs.requestRun(name.startsWith(BucketLifecycles.NAME + ":") ? BucketLifecycles.NAME : name, Optional.empty());
+            runs.requestRun(name.startsWith(BucketLifecycles.NAME + ":") ? BucketLifecycles.NAME : name,
+                    Optional.empty());
             return Optional.empty();
         } catch (TierException e) {
             return Optional.of(String.valueOf(e.getMessage()));

@@ -5,8 +5,9 @@ import java.time.Instant;
 import java.util.OptionalLong;
 
 /**
- * The evidence that a request comes from a local command line. It is sealed with the content of master.key, which only the appliance's user and
- * root can read, so its holder gains no access through the appliance. Every node has that key, so the leader can verify it.
+ * The evidence that a request comes from a local command line. It is sealed with the content of master.key, which only
+ * the appliance's user and root can read, so its holder gains no access through the appliance. Every node has that key,
+ * so the leader can verify it.
  */
 public final class FolderGrant {
     private static final Duration LIFETIME = Duration.ofMinutes(15);

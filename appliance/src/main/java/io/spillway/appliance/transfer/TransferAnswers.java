@@ -88,14 +88,16 @@ public final class TransferAnswers {
             warnings.add(job.request().isExport()
                     ? "The export needs %s, and the folder has %s free.".formatted(new DataSize(staying),
                             new DataSize(free))
-                    : ("No rule moves %s by age or name, and the local disks can take %s. When they are full, the import"
+                    : ("No rule moves %s by age or name, and the local disks can take %s. When they are"
+                            + " full, the import"
                             + " waits until a rule makes space.").formatted(new DataSize(staying), new DataSize(free)));
         } else if (job.toCopy().bytes() > free) {
             notes.add("The local disks can take " + new DataSize(free) + ". Whenever they are full, the import runs the"
                     + " bucket's policy and releases the local copies of what has moved.");
         }
         long seconds = job.estimate().toSeconds();
-        String assumption = "assuming %d MB/s and %,d objects a second".formatted(TransferJob.ASSUMED_BYTES_PER_SECOND / 1_000_000,
+        String assumption = "assuming %d MB/s and %,d objects a second".formatted(
+                TransferJob.ASSUMED_BYTES_PER_SECOND / 1_000_000,
                 job.assumedObjects()) + (job.rate() == 0 ? "" : ", limited to " + new DataSize(job.rate()) + "/s");
         if (download.isPresent() && download.get().seconds() > seconds) {
             seconds = download.get().seconds();

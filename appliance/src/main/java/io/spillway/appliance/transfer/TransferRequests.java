@@ -54,11 +54,12 @@ public final class TransferRequests {
     private final Path masterKey;
 
     /**
-     * An import from {@code source}, an absolute folder or {@code s3://BUCKET[/PREFIX]}, into {@code bucket} under {@code prefix}.
-     * A bucket that does not exist is created for {@code account}. {@code rate} is in bytes a second. An S3 source takes
-     * {@code credentials} by the names of AWS's credentials file unless it is public, and may take {@code endpoint}, {@code region} and
-     * {@code sourceCa} (PEM). Only a local command line can make a {@code grant}. {@code opaqueEtags} accepts ETags that are not MD5s.
-     * {@code retainFromMtime} counts the bucket's default retention from each object's own date.
+     * An import from {@code source}, an absolute folder or {@code s3://BUCKET[/PREFIX]}, into {@code bucket} under
+     * {@code prefix}. A bucket that does not exist is created for {@code account}. {@code rate} is in bytes a second.
+     * An S3 source takes {@code credentials} by the names of AWS's credentials file unless it is public, and may take
+     * {@code endpoint}, {@code region} and {@code sourceCa} (PEM). Only a local command line can make a {@code grant}.
+     * {@code opaqueEtags} accepts ETags that are not MD5s. {@code retainFromMtime} counts the bucket's default
+     * retention from each object's own date.
      */
     @Serdeable
     public record WantedImport(@Nullable String source, @Nullable String bucket, @Nullable String prefix,
@@ -72,7 +73,10 @@ public final class TransferRequests {
         }
     }
 
-    /** An export of the current objects of {@code bucket} under {@code prefix} to an absolute {@code folder}. The other fields are as for an import. */
+    /**
+     * An export of the current objects of {@code bucket} under {@code prefix} to an absolute {@code folder}. The other
+     * fields are as for an import.
+     */
     @Serdeable
     public record WantedExport(@Nullable String bucket, @Nullable String prefix, @Nullable String folder,
             @Nullable Long rate, @Nullable List<String> exclude, @Nullable Boolean overwrite,
@@ -127,7 +131,8 @@ public final class TransferRequests {
             if (wanted.endpoint() != null || wanted.region() != null || wanted.sourceCa() != null
                     || !credentials.isEmpty() || isSet(wanted.opaqueEtags())) {
                 throw new Refused(
-                        "--endpoint, --region, --opaque-etags, --source-ca and --credentials need a source that begins with "
+                        "--endpoint, --region, --opaque-etags, --source-ca and --credentials need a source that"
+                                + " begins with "
                                 + S3);
             }
             route = new Route.FromFolder(transfers.sources().admit(source, granted(wanted.grant(), source)));
@@ -169,7 +174,8 @@ public final class TransferRequests {
         try {
             return grant == null
                     ? OptionalLong.empty()
-                    : FolderGrant.verify(new MasterSeal(MasterKey.forReadAccessCheck(masterKey, new SecureRandom())), grant,
+                    : FolderGrant.verify(new MasterSeal(MasterKey.forReadAccessCheck(masterKey, new SecureRandom())),
+                            grant,
                             folder, transfers.clock().instant());
         } catch (IOException _) {
             // The configured folders decide, as for a caller without a grant.

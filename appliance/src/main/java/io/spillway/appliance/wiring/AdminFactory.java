@@ -46,7 +46,8 @@ final class AdminFactory {
     @Singleton
     NodeDescription facts(Launch launch, NodeIdentity identity, S3Gateway gateway, SwiftFactory.SwiftPort swift,
             DataDirectory directory) {
-        return new NodeDescription(launch.release(), identity.node(), configuration.s3().uri(gateway.address().getPort()),
+        return new NodeDescription(launch.release(), identity.node(), configuration.s3().uri(gateway.address()
+                .getPort()),
                 swift.login(),
                 directory.path(), configuration);
     }

@@ -30,6 +30,7 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.UsageCounter;
 import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.restore.RemoteRemains;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.datadirectory.DataDirectory;
@@ -45,7 +46,6 @@ import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.Webhooks;
 import io.spillway.notifications.alert.Alerts;
 import io.spillway.statistics.Statistics;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.protect.RollbackJobs;
 import io.spillway.tiering.activity.TransferActivity;
@@ -62,8 +62,9 @@ import io.spillway.tiering.targets.admin.EvacuationJobs;
 /** A running node: a Micronaut context with the beans of this package's factories. */
 public final class Appliance implements AutoCloseable {
     /**
-     * The beans that are created at start, each after its dependencies. The data directory is locked first and the ports open last;
-     * {@link ShutdownStack} stops them in reverse. Beans without state or background work are created on first use.
+     * The beans that are created at start, each after its dependencies. The data directory is locked first and the
+     * ports open last; {@link ShutdownStack} stops them in reverse. Beans without state or background work are created
+     * on first use.
      */
     private static final List<Class<?>> START_ORDER = List.of(DataDirectory.class, Logs.class, NodeIdentity.class,
             NodeFactory.RootAccess.class,

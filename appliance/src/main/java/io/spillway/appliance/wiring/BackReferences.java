@@ -19,8 +19,9 @@ import io.spillway.tiering.targets.OpenTargets;
 import jakarta.inject.Singleton;
 
 /**
- * The dependencies that point from a lower layer to one that is built on it: the store reads tiered objects from targets and asks
- * for the site's role, and the tiering engine asks for the secondary's copies. None is followed before the services start.
+ * The dependencies that point from a lower layer to one that is built on it: the store reads tiered objects from
+ * targets and asks for the site's role, and the tiering engine asks for the secondary's copies. None is followed before
+ * the services start.
  */
 @Singleton
 final class BackReferences {
@@ -59,12 +60,14 @@ final class BackReferences {
 
     /** Reads tiered objects within the targets' rate limits. */
     CloudRemoteChunks backgroundReads() {
-        return new CloudRemoteChunks(name -> targets.get().readableThrottled(name).map(target -> monitored(name, target)),
+        return new CloudRemoteChunks(name -> targets.get().readableThrottled(name).map(target -> monitored(name,
+                target)),
                 this::noteCorruptRead);
     }
 
     private ReadableTarget monitored(String name, ReadableTarget target) {
-        return new ReadableTarget(target.identity(), engine.get().watch().monitorReads(name, target.reader()), target.keys(),
+        return new ReadableTarget(target.identity(), engine.get().watch().monitorReads(name, target.reader()),
+                target.keys(),
                 Optional.of(engine.get().restores()));
     }
 

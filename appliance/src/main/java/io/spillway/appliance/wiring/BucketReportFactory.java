@@ -10,6 +10,7 @@ import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -22,7 +23,6 @@ import io.spillway.gateway.s3.report.DeliveryAlarms;
 import io.spillway.gateway.s3.report.InventoryScheduler;
 import io.spillway.gateway.s3.report.ReportDelivery;
 import io.spillway.membership.ClusterMembership;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import jakarta.inject.Singleton;
 
 /** Schedules the delivery of server access logs and inventory reports. */

@@ -12,7 +12,8 @@ public record ClientLatency(MoveThrottle moves) implements RequestObserver {
 
     @Override
     public void onRequestFinished(Request request) {
-        // A refusal, an outage, and an operation whose time depends on the size of another object say nothing about moves.
+        // A refusal, an outage, and an operation whose time depends on the size of another object say nothing about
+        // moves.
         if (request.operation().isEmpty() || request.operation().get().isLongRunning()
                 || request.status() >= Request.NO_RESPONSE) {
             return;
@@ -23,7 +24,8 @@ public record ClientLatency(MoveThrottle moves) implements RequestObserver {
         if (request.key().isEmpty()) {
             moves.recordClientRequest(Kind.BUCKET, request.duration());
         } else if (bytes > LARGE_REQUEST_BYTES) {
-            moves.recordClientRequest(reads ? Kind.DOWNLOAD : Kind.UPLOAD, request.duration().dividedBy(bytes / LARGE_REQUEST_BYTES));
+            moves.recordClientRequest(reads ? Kind.DOWNLOAD : Kind.UPLOAD,
+                    request.duration().dividedBy(bytes / LARGE_REQUEST_BYTES));
         } else {
             moves.recordClientRequest(reads ? Kind.READ : Kind.WRITE, request.duration());
         }

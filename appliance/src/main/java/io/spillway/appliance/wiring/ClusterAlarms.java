@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -19,8 +21,6 @@ import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.alert.Alerts;
-import io.spillway.cluster.api.alarm.Alarm;
-import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.tiering.alarm.ActiveAlarms;
 import io.spillway.tiering.status.TierStatistics;
 

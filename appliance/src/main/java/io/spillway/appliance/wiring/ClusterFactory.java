@@ -164,7 +164,8 @@ final class ClusterFactory {
                 (switch (configuration.node().profile()) {
                     case SMALL -> ClusterConfiguration.Profile.SMALL;
                     case NORMAL -> ClusterConfiguration.Profile.NORMAL;
-                }).withOpenContainers(store.openBuckets()).withConcurrentRequests(configuration.gatewayLimits().requests()),
+                }).withOpenContainers(store.openBuckets()).withConcurrentRequests(configuration.gatewayLimits()
+                        .requests()),
                 store.accountLimits(), member);
     }
 }

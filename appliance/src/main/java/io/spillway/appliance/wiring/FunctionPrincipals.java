@@ -24,7 +24,10 @@ import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.credential.ParsedPolicies;
 import io.spillway.policy.access.AccessPolicy;
 
-/** Gives a function the permissions of its IAM role, or else those to read, list, write and tag in the buckets that trigger it. */
+/**
+ * Gives a function the permissions of its IAM role, or else those to read, list, write and tag in the buckets that
+ * trigger it.
+ */
 record FunctionPrincipals(Authenticator identities) implements WasmRuntime.Principals {
     @Override
     public AccountPrincipal of(Deployment function, Invocation invocation)

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 
 import io.micronaut.context.annotation.Factory;
 import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -26,7 +27,6 @@ import io.spillway.functions.trigger.Dispatcher;
 import io.spillway.functions.trigger.FunctionTriggers;
 import io.spillway.functions.trigger.TriggerSite;
 import io.spillway.membership.ClusterMembership;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import jakarta.inject.Singleton;
 
 /** Assembles the triggers of functions, and their dispatch over the nodes. */

@@ -24,8 +24,8 @@ import io.spillway.functions.api.Invoker;
 import io.spillway.functions.request.RequestFunctions;
 import io.spillway.gateway.s3.S3Gateway;
 import io.spillway.gateway.s3.S3GatewayConfiguration;
-import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.http.PeerSiteHandler;
+import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.report.AccessLogs;
 import io.spillway.gateway.s3.storageclass.StorageClasses;
 import io.spillway.gateway.swift.manifest.SwiftFilters;
@@ -79,10 +79,11 @@ final class GatewayFactory {
 
         var classes = new TargetClasses(policies, engine, recalls, cluster.directory().levels());
         S3Gateway gateway = shutdown.add("S3 port",
-                startGateway(cluster.store(), links.withLinkAliases(keys), classes, siteEndpoint(pairs), iam, request -> {
-                    observers.ended(request);
-                    requestLog.onRequestFinished(request);
-                }));
+                startGateway(cluster.store(), links.withLinkAliases(keys), classes, siteEndpoint(pairs), iam,
+                        request -> {
+                            observers.ended(request);
+                            requestLog.onRequestFinished(request);
+                        }));
         // The peer's long polls would keep the gateway from draining, so they end first.
         shutdown.add("calls of the peer site", pairs);
         Listeners.warnOfPlainHttp("s3", configuration.s3().address(), configuration.s3().tls().isPresent());

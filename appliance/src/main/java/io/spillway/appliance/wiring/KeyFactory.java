@@ -65,7 +65,8 @@ final class KeyFactory {
 
     @Singleton
     AccountKeys accountKeys(MasterKey master, ClusterMembership membership) throws IOException {
-        return AccountKeys.open(configuration.node().data(), master, membership.secrets()::replicateToMajority, random, clock)
+        return AccountKeys.open(configuration.node().data(), master, membership.secrets()::replicateToMajority, random,
+                clock)
                 .createKeysAtRootLeader(membership.peers());
     }
 

@@ -29,7 +29,8 @@ final class Listeners {
         if (!tls && Doctor.isRemote(address)) {
             String keys = port.equals("swift") ? "s3" : port;
             LOG.warn(
-                    "{}.address {} speaks plain HTTP to other machines, which can read {} on the way; set {}.tls.certificate"
+                    "{}.address {} speaks plain HTTP to other machines, which can read {} on the way; set"
+                            + " {}.tls.certificate"
                             + " and {}.tls.key",
                     port, address, port.equals("admin") ? "the token" : "all objects", keys, keys);
         }

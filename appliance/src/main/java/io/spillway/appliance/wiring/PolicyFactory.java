@@ -9,6 +9,7 @@ import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.ClusterConfiguration;
 import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -18,7 +19,6 @@ import io.spillway.cluster.registry.StoredPolicies;
 import io.spillway.cluster.store.ScannerKeys;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.membership.PendingReads;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.cost.CostEstimates;
 import io.spillway.tiering.cost.price.EnteredPrices;
@@ -106,10 +106,12 @@ final class PolicyFactory {
             OpenTargets targets, TierStatistics statistics) {
         return shutdown
                 .add("policy promises",
-                        new Promises(directory.stateStore(), directory.levels(), identity.node(), directory::isLeader, policies,
+                        new Promises(directory.stateStore(), directory.levels(), identity.node(), directory::isLeader,
+                                policies,
                                 prices,
-                                new Promises.Meters(moves::byPolicy, targets::billedTraffic, target -> statistics.forPlans()
-                                        .map(count -> count.of(target)).map(in -> in.bytes() + in.deadBytes())),
+                                new Promises.Meters(moves::byPolicy, targets::billedTraffic,
+                                        target -> statistics.forPlans()
+                                                .map(count -> count.of(target)).map(in -> in.bytes() + in.deadBytes())),
                                 clock));
     }
 

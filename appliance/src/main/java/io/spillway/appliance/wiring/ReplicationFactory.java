@@ -17,6 +17,7 @@ import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.account.SealedStateStore;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -37,7 +38,6 @@ import io.spillway.replication.site.BucketSelector;
 import io.spillway.replication.site.LocalSettings;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.statistics.UsageLedger;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.backup.BackupScheduler;
@@ -97,7 +97,10 @@ final class ReplicationFactory {
         });
     }
 
-    /** The configuration keys without which clients of the primary would be refused, or less protected, after a failover. */
+    /**
+     * The configuration keys without which clients of the primary would be refused, or less protected, after a
+     * failover.
+     */
     private static Set<String> features(Configuration configuration) {
         Map<String, Boolean> on = new HashMap<>(Map.of("sso.oidc", configuration.sso().oidc().isPresent(), "sso.ldap",
                 configuration.sso().ldap().isPresent(),
@@ -119,7 +122,8 @@ final class ReplicationFactory {
             PolicyRegistry policies,
             AlarmBook alarms, ClusterMembership membership, BackReferences above, Configuration configuration) {
         var pairs = shutdown.add("site replication", new SitePairs(cluster.directory().namespaces(), sites,
-                namespace -> new SiteContext(cluster, cluster.reader(above.clientReads()), sites.forNamespace(namespace), keys,
+                namespace -> new SiteContext(cluster, cluster.reader(above.clientReads()),
+                        sites.forNamespace(namespace), keys,
                         identities, functions,
                         new ReplicatedTargets(namespace, targets, accountKeys, above.backgroundReads(), engine),
                         settings, identity.cluster(), chosenBy(policies), alarms(namespace, alarms),

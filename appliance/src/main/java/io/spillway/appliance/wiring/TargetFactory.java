@@ -9,6 +9,7 @@ import io.spillway.appliance.admin.CacheController;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.node.MachineFile;
 import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.job.JobHistory;
 import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -18,7 +19,6 @@ import io.spillway.cluster.tiered.ReadCache;
 import io.spillway.keys.AccountKeys;
 import io.spillway.line.pace.Ticker;
 import io.spillway.membership.ClusterMembership;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.timeline.Timelines;
 import io.spillway.tiering.policy.PolicyRegistry;
@@ -81,7 +81,8 @@ final class TargetFactory {
     @Singleton
     OpenTargets targets(TargetRecords records, TargetProviders providers, AccountKeys keys,
             ClusterMembership membership) throws IOException {
-        var host = new Timelines.Host(identity.cluster(), directory.stateStore(), directory::awaitCurrent, directory::isLeader,
+        var host = new Timelines.Host(identity.cluster(), directory.stateStore(), directory::awaitCurrent,
+                directory::isLeader,
                 membership.peers(), directory.levels(), new MachineFile(configuration.node().data()), clock,
                 Ticker.SYSTEM);
         var budget = shutdown.add("target budgets", new TargetBudget(directory.stateStore(), identity.node(), clock));
@@ -122,7 +123,8 @@ final class TargetFactory {
     @Singleton
     EvacuationJobs evacuationJobs(Evacuations evacuations) {
         return shutdown.add("evacuations", new EvacuationJobs(evacuations,
-                new JobRunner.Host(new JobHistory(directory.stateStore(), directory.levels()), directory::isLeader, clock)));
+                new JobRunner.Host(new JobHistory(directory.stateStore(), directory.levels()), directory::isLeader,
+                        clock)));
     }
 
     @Singleton

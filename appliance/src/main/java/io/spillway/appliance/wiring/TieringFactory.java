@@ -7,6 +7,7 @@ import java.time.Clock;
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.job.JobHistory;
 import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -19,7 +20,6 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.gateway.swift.manifest.ManifestSegments;
 import io.spillway.keys.AccountKeys;
 import io.spillway.membership.ClusterMembership;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.engine.TieringPorts;
 import io.spillway.tier.engine.TieringTools;
@@ -89,7 +89,8 @@ final class TieringFactory {
         var ports = new TieringPorts(
                 rows(directory, transitions),
                 new TieringPorts.Store(cluster.reader(above.backgroundReads()), cluster.localChunks(),
-                        new LocalPool(capacity::raw, ClusterNode.GC_INTERVAL, capacity::overhead), cluster::hasActiveClients,
+                        new LocalPool(capacity::raw, ClusterNode.GC_INTERVAL, capacity::overhead),
+                        cluster::hasActiveClients,
                         new ManifestSegments(cluster.store(), SwiftFactory.names(cluster),
                                 name -> directory.findContainer(name).map(bucket -> bucket.ref())),
                         keys::destroyedIds),
@@ -108,7 +109,8 @@ final class TieringFactory {
     private static TieringPorts.Directory rows(DirectoryEngine view, Transitions transitions) {
         return new TieringPorts.Directory(transitions, view.candidates(), view.metachunks(), view.garbage(),
                 view.expiry(),
-                view.remoteObjects(), view.backups(), view.namespaceBackups(), view.stateStore(), view::time, view.levels(),
+                view.remoteObjects(), view.backups(), view.namespaceBackups(), view.stateStore(), view::time,
+                view.levels(),
                 view.history(), view.history());
     }
 
@@ -126,8 +128,10 @@ final class TieringFactory {
     BackupScheduler backups(TieringEngine engine, TargetRecords targets, OpenTargets open, AccountKeys keys) {
         return shutdown.add("backup scheduler", new BackupScheduler(engine, targets,
                 new BackupSchedule(directory.stateStore(), configuration.tier().backupInterval(), clock),
-                new RestoreCheck(engine, open, keys, directory.stateStore(), directory.levels()), directory::settingsStamp,
-                new JobRunner.Host(new JobHistory(directory.stateStore(), directory.levels()), engine::isRootLeader, clock)));
+                new RestoreCheck(engine, open, keys, directory.stateStore(), directory.levels()),
+                directory::settingsStamp,
+                new JobRunner.Host(new JobHistory(directory.stateStore(), directory.levels()), engine::isRootLeader,
+                        clock)));
     }
 
     @Singleton

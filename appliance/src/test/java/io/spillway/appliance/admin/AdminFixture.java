@@ -38,18 +38,21 @@ public final class AdminFixture {
         return start(configuration, keys, facts, ports, Duration.ofMinutes(10));
     }
 
-    static AdminServer start(AdminConfiguration configuration, AdminKeys keys, AdminServer.NodeDescription facts, Ports ports,
+    static AdminServer start(AdminConfiguration configuration, AdminKeys keys, AdminServer.NodeDescription facts,
+            Ports ports,
             Duration timeout) throws CertificateException {
         ApplicationContext context = new PartialContext(AdminServer.context(configuration), List.of());
         context.getEnvironment()
                 .addPropertySource(PropertySource.of("test", AdminServer.properties(configuration.address())));
         TierOnDisk.Tier tier = ports.tier();
-        try (var idle = new Statistics(new StateStore.InMemoryStateStore(), new UsageLedger(new StateStore.InMemoryStateStore()),
+        try (var idle = new Statistics(new StateStore.InMemoryStateStore(),
+                new UsageLedger(new StateStore.InMemoryStateStore()),
                 () -> false, List::of, ports.view(),
                 tier.census(), tier.prices(), Optional::empty, Duration.ofMinutes(5), ports.clock())) {
             context.registerSingleton(idle);
         }
-        List.of(new SiteHistory(new StateStore.InMemoryStateStore(), facts.dataDirectory(), ports.clock()), ports.view(),
+        List.of(new SiteHistory(new StateStore.InMemoryStateStore(), facts.dataDirectory(), ports.clock()),
+                ports.view(),
                 ports.keys(), ports.generator(),
                 ports.quotas(), ports.clock(), facts, configuration, keys,
                 AdminServer.ConnectionRules.of(configuration, timeout), ports.metrics(),

@@ -256,7 +256,8 @@ class EvacuationRoutesTest {
         tier.createBucket("raw");
         assertThat(tier.routes().engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         encrypt("cold");
-        Path key = Files.writeString(folder.resolve("key"), tier.routes().encryption().rotateRecoveryKey().result().text());
+        Path key = Files.writeString(folder.resolve("key"),
+                tier.routes().encryption().rotateRecoveryKey().result().text());
         List<String> words = new ArrayList<>(List.of("restore", "--rehearse", "--from", "cold", "--type", "directory",
                 "--path", folder.resolve("cold").toString(), "--recovery-key", key.toString(), "--data",
                 folder.resolve("again").toString()));

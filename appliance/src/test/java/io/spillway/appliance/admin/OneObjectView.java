@@ -46,7 +46,8 @@ public final class OneObjectView implements ClusterView {
     public static final ClusterId CLUSTER = new ClusterId(new UUID(0, 1));
     public static final NodeId NODE = new NodeId(new UUID(0, 2));
     public static final VolumeId VOLUME = new VolumeId(new UUID(0, 3));
-    public static final NodeDescription FACTS = new NodeDescription("1.2.3", NODE, URI.create("http://127.0.0.1:9320"), Optional.empty(),
+    public static final NodeDescription FACTS = new NodeDescription("1.2.3", NODE, URI.create("http://127.0.0.1:9320"),
+            Optional.empty(),
             Path.of("/srv/spillway"), defaults());
     private static final VersionId VERSION = new VersionId("0".repeat(31) + "4");
     private static final StoragePolicyName POLICY = new StoragePolicyName("single");

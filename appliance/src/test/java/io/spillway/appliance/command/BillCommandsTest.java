@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.BillAnswer;
-import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.Tariff;
+import io.spillway.policy.price.TariffId;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -60,7 +60,8 @@ class ClientCommandTest {
         server = AdminFixture.start(new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(),
                 AdminConfiguration.Metrics.OPEN),
                 new AdminKeys(new AdminKeys.KeyFile(data), token, random, Clock.systemUTC()),
-                new NodeDescription("1.2.3", OneObjectView.NODE, S3, Optional.empty(), data, OneObjectView.FACTS.configuration()),
+                new NodeDescription("1.2.3", OneObjectView.NODE, S3, Optional.empty(), data,
+                        OneObjectView.FACTS.configuration()),
                 new AdminFixture.Ports(new OneObjectView(), keys, new AccessKeyGenerator(random),
                         tier.quotas(), Clock.systemUTC(),
                         tier.routes(), tier.metrics(new OneObjectView())));

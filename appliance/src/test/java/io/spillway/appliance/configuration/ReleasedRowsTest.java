@@ -42,7 +42,8 @@ class ReleasedRowsTest {
 
     static Stream<Row> rows() {
         return Stream.of(ROLLBACK,
-                new Row("tier.recall.RecallJobText#ROWS", "recall/1", "prefix=a+b%2F\nwith-staying=false\nstaying=1"
+                new Row("tier.recall.RecallJobText#ROWS", "recall/1", "prefix=a+b%2F\npolicy=logs"
+                        + "\nwith-staying=false\nstaying=1"
                         + "\nstays=2026-12-02T00%3A00%3A00Z\nspeed=BULK\nbegun=2026-12-01T00%3A00%3A00Z"
                         + "\nstate=COUNTING\nleft=2\ntarget.cold=3+4+0.5\nround=1\nasked=5"),
                 new Row("tier.protect.CopyJobs#ROWS", "copies/1", "REFETCH 1f photos " + T1 + " PAUSED 7 2 a key"),

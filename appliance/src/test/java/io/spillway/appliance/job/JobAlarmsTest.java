@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.appliance.tier.SetClock;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.job.JobAction;
 import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.job.JobState;
@@ -13,7 +14,6 @@ import io.spillway.cluster.api.job.RecurringJobs;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.line.pace.Throttle;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -53,8 +53,9 @@ class LogsTest {
     void requestsAndChangesGetALineEachInPrivateFiles() throws Exception {
         try (Logs _ = open()) {
             new RequestLog(Map.of()).onRequestFinished(request(200, Optional.empty()));
-            new RequestLog(Map.of()).onRequestFinished(request(501, Optional.of(new RequestObserver.Failure("NotImplemented",
-                    "a header\nof two lines", Optional.of("x-amz-acl")))));
+            new RequestLog(Map.of())
+                    .onRequestFinished(request(501, Optional.of(new RequestObserver.Failure("NotImplemented",
+                            "a header\nof two lines", Optional.of("x-amz-acl")))));
             AuditLog.write("alice", "POST /v1/targets", new TreeMap<>(Map.of("name", "cold", "type", "s3")), 200,
                     "10.0.0.7");
         }

@@ -113,9 +113,10 @@ class MetricsDocumentTest {
             tier.routes().alerts().put(new AlertChannel("chat", "https://localhost/", true, "", "", "", ""));
             metrics.iamEnded("AssumeRole", 200);
             metrics.swiftEnded(Optional.empty(), 200);
-            metrics.onRequestFinished(new RequestObserver.Request("1", Optional.empty(), Optional.of(S3Operation.GET_OBJECT),
-                    Optional.empty(), Optional.empty(), 200, Optional.empty(), 0, 5000, Duration.ofMillis(7),
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Optional.empty()));
+            metrics.onRequestFinished(
+                    new RequestObserver.Request("1", Optional.empty(), Optional.of(S3Operation.GET_OBJECT),
+                            Optional.empty(), Optional.empty(), 200, Optional.empty(), 0, 5000, Duration.ofMillis(7),
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Optional.empty()));
             // The collector tells of a pause only after one, and from a thread of its own.
             System.gc();
             for (int i = 0; i < 2400 && !(scraped.contains("spillway_jvm_gc_pause_seconds_max")

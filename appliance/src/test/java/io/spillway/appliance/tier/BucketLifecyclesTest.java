@@ -152,7 +152,8 @@ class BucketLifecyclesTest {
         new Random(1).nextBytes(random);
         node.put("logs", "random", random);
         node.setLifecycle("logs", MOVES);
-        TargetAdministration.TargetDescription _ = tier().targets().setRateLimit("glacier", Map.of("budget", "150KiB/month"));
+        TargetAdministration.TargetDescription _ = tier().targets().setRateLimit("glacier",
+                Map.of("budget", "150KiB/month"));
         clock.now = Instant.parse("2027-03-03T09:00:00Z");
         assertThat(tier().runs().runDue()).isOne();
         assertThat(tier().engine().settle("s3-lifecycle:logs", clock.now, Duration.ofMinutes(2))).isTrue();

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.policy.Policy;
@@ -19,7 +20,6 @@ import io.spillway.policy.check.PolicyChecker.KnownNames;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.language.TargetPrices;
-import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tiering.policy.BackgroundScans;
 import io.spillway.tiering.policy.PolicyPlans;
 import io.spillway.tiering.policy.PolicyScheduler;

@@ -391,7 +391,8 @@ class PointersTest {
         List<Intent.Generation> large = List.of(a.node.engine().candidates()
                 .current(a.bucket(), new ObjectKey("large")).orElseThrow().generation());
         await("it is refused",
-                () -> a.pair.copies().verifyReplicas("b", a.bucket(), large, 0) instanceof Answer.Checked(var _, var copies, var _)
+                () -> a.pair.copies().verifyReplicas("b", a.bucket(), large,
+                        0) instanceof Answer.Checked(var _, var copies, var _)
                         && copies.equals(List.of(SiteReplicaVerifier.Copy.IN_TARGET)));
     }
 

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -26,7 +27,6 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.policy.Policy;
 import io.spillway.policy.check.CheckResult;
-import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tiering.cost.promise.Promises;
 import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.AfterEach;

@@ -33,6 +33,7 @@ import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
@@ -89,7 +90,6 @@ import io.spillway.replication.SitePair;
 import io.spillway.replication.site.LocalSettings;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.ReplicationLag;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.protect.RollbackJobs;
 import io.spillway.tiering.activity.TransferActivity;
@@ -181,7 +181,8 @@ public final class TierOnDisk implements AutoCloseable {
                 new ClusterMembership(folder.resolve("data"), identity, Optional.empty(), false, MasterKeySource.LOCAL,
                         random,
                         clock));
-        List.of(configuration, identity, clock, random, parts, membership, SiteReplicaVerifier.NONE, MasterKeySource.LOCAL)
+        List.of(configuration, identity, clock, random, parts, membership, SiteReplicaVerifier.NONE,
+                MasterKeySource.LOCAL)
                 .forEach(beans::registerSingleton);
         beans.start();
         ClusterNode cluster = parts.add("cluster", ClusterNode.open(

@@ -15,6 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectRef;
@@ -31,7 +32,6 @@ import io.spillway.functions.trigger.Dispatcher;
 import io.spillway.functions.trigger.FunctionTriggers;
 import io.spillway.functions.trigger.TriggerSite;
 import io.spillway.functions.trigger.Triggers;
-import io.spillway.cluster.api.alarm.AlarmBook;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

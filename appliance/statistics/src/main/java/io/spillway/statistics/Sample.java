@@ -6,8 +6,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Named values of one interval. The first character of a name tells how intervals combine: {@code +} adds, {@code ^} keeps the
- * maximum, and {@code @} the later value. The names are stored; see docs/internals/formats/statistics.md.
+ * Named values of one interval. The first character of a name tells how intervals combine: {@code +} adds, {@code ^}
+ * keeps the maximum, and {@code @} the later value. The names are stored; see docs/internals/formats/statistics.md.
  *
  * @param at in seconds since 1970
  */

@@ -66,7 +66,8 @@ public final class Statistics implements UsageSource, AutoCloseable {
         series = new TimeSeries(rows);
         this.ledger = ledger;
         // Counting can take minutes, and must not hold up the samples.
-        tasks = List.of(PeriodicTask.diskBound("statistics-count", SAMPLE_INTERVAL.dividedBy(2), this::countTiered).start(),
+        tasks = List.of(PeriodicTask.diskBound("statistics-count", SAMPLE_INTERVAL.dividedBy(2), this::countTiered)
+                .start(),
                 PeriodicTask.of("statistics", SAMPLE_INTERVAL, this::sample).start());
     }
 

@@ -79,7 +79,8 @@ record StorageCost(String currency, Money monthly, Optional<Double> saving) {
                         new UsageLedger.Item(share.account().value(), target, share.policy(),
                                 price.map(MovePrice::currency).orElse("")),
                         held.bytes(),
-                        price.map(tariff -> tariff.existingStorageCost(all.objects(), all.bytes())).filter(Money::complete)
+                        price.map(tariff -> tariff.existingStorageCost(all.objects(), all.bytes()))
+                                .filter(Money::complete)
                                 .map(money -> money.amount() / all.bytes()));
             }
         }));

@@ -15,8 +15,9 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 
 /**
- * Samples in four resolutions, each a ring of replicated rows. A closed interval is summed up from the next finer ring; an open one
- * is computed when it is read. Only the samples since the last {@link #save} are in memory, so any leader can continue.
+ * Samples in four resolutions, each a ring of replicated rows. A closed interval is summed up from the next finer ring;
+ * an open one is computed when it is read. Only the samples since the last {@link #save} are in memory, so any leader
+ * can continue.
  */
 public final class TimeSeries {
     private static final int SAMPLES_PER_ROW = 6;

@@ -84,7 +84,8 @@ public final class Traffic implements RequestObserver {
             values.clear();
         }
         accounts.forEach((account, own) -> own
-                .forEach((name, count) -> values.put(name + ACCOUNT_SEPARATOR + account, (double) count.sumThenReset())));
+                .forEach((name, count) -> values.put(name + ACCOUNT_SEPARATOR + account,
+                        (double) count.sumThenReset())));
         values.values().removeIf(value -> value == 0);
         return new Sample(0, values).toLine();
     }

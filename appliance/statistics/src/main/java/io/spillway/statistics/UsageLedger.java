@@ -132,7 +132,8 @@ public final class UsageLedger implements StateTable {
         theirs.keySet().removeIf(item -> !namespace.contains(item.account));
         Map<Item, Sample> lines = load(month);
         if (isOver(month)) {
-            // Below format level 25 each site had its own ledger, and this one may have been the primary in a month that is over.
+            // Below format level 25 each site had its own ledger, and this one may have been the primary in a month
+            // that is over.
             for (String measure : List.of(Traffic.WRITES, ACCRUED)) {
                 Map<String, Double> here = totals(lines, measure);
                 Map<String, Double> there = totals(theirs, measure);
@@ -146,9 +147,13 @@ public final class UsageLedger implements StateTable {
         store(month, lines, _ -> {});
     }
 
-    /** Requests add up. Both sites may have counted the same storage, so the larger figure stands. Past months stay where they are. */
+    /**
+     * Requests add up. Both sites may have counted the same storage, so the larger figure stands. Past months stay
+     * where they are.
+     */
     @Override
-    public synchronized void mergeLegacyCounters(NamespaceName namespace, String id, String value) throws ObjectStoreException {
+    public synchronized void mergeLegacyCounters(NamespaceName namespace, String id, String value)
+            throws ObjectStoreException {
         YearMonth month = YearMonth.parse(NamespaceName.local(id));
         if (isOver(month)) {
             return;
@@ -232,7 +237,8 @@ public final class UsageLedger implements StateTable {
 
     private static UsageSource.UsageEntry line(Item item, Sample sample) {
         boolean priced = sample.values().containsKey(ACCRUED) || sample.values().containsKey(Sample.COST);
-        return new UsageSource.UsageEntry(new AccountName(item.account), item.place, item.policy, (long) sample.get(BYTES),
+        return new UsageSource.UsageEntry(new AccountName(item.account), item.place, item.policy,
+                (long) sample.get(BYTES),
                 sample.get(BYTE_MONTHS), (long) sample.get(Traffic.READS), (long) sample.get(Traffic.WRITES),
                 (long) sample.get(Traffic.RECEIVED), (long) sample.get(Traffic.SENT),
                 priced ? OptionalDouble.of(sample.get(ACCRUED)) : OptionalDouble.empty(),

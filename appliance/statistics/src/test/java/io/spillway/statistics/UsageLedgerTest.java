@@ -36,7 +36,8 @@ class UsageLedgerTest {
         assertThat(april.bytes()).isEqualTo(300);
         assertThat(april.byteMonths()).isEqualTo(200);
         assertThat(april.cost()).hasValue(20);
-        UsageSource.UsageEntry may = ledger.read(APRIL.plusMonths(1), midMay.plusSeconds(9999), Optional.empty()).getFirst();
+        UsageSource.UsageEntry may = ledger.read(APRIL.plusMonths(1), midMay.plusSeconds(9999), Optional.empty())
+                .getFirst();
         assertThat(may.bytes()).isZero();
         assertThat(may.cost()).hasValue(15);
     }
@@ -99,7 +100,8 @@ class UsageLedgerTest {
         primary.save(switchover, stored(100));
 
         for (int attempt = 0; attempt < 2; attempt++) {
-            primary.mergeLegacyCounters(NamespaceName.DEFAULT, "2027-04", former.read(NamespaceName.DEFAULT).get("2027-04"));
+            primary.mergeLegacyCounters(NamespaceName.DEFAULT, "2027-04",
+                    former.read(NamespaceName.DEFAULT).get("2027-04"));
             primary.save(switchover, stored(100));
         }
 

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param objects that have arrived
  * @param bytes that have moved, also of unfinished objects, before compression
  * @param bytesPerSecond lately while it runs, and on average afterwards, like {@code limitedBy}
- * @param bytesLeft null if it is not known, like {@code secondsLeft}. A transfer that does not run and has bytes left is waiting.
+ * @param bytesLeft null if it is not known, like {@code secondsLeft}. A transfer that does not run and has bytes left
+ *     is waiting.
  * @param limitedBy line, folder, disk, rate-limit or clients; null before it is measured
  * @param waits the share of its whole time, from 0 to 1, for which it has waited for each of those
  */

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kind import, export, recall, policy, evacuation, audit, backup, salvage, batch, move or upkeep
  * @param title what it works on, for people
- * @param state planning, ready (it starts when it is resumed), running, paused, cancelling, done, failed, cancelled or idle
+ * @param state planning, ready (it starts when it is resumed), running, paused, cancelling, done, failed, cancelled or
+ *     idle
  * @param done how many of its {@code unit} it has finished; null if it does not count them, like {@code total}
  * @param problem why it has failed, or what it waits for
  * @param failures what it could not do or has found damaged. A job has succeeded if it is done with 0 failures.

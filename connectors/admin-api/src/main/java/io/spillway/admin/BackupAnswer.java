@@ -6,8 +6,8 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A backup. {@code state} is running, done or failed, with the {@code problem} that ended or paused it; {@code sent} and
- * {@code unchanged} count buckets. {@code complete} tells whether all that a restore wants is in the target now;
+ * A backup. {@code state} is running, done or failed, with the {@code problem} that ended or paused it; {@code sent}
+ * and {@code unchanged} count buckets. {@code complete} tells whether all that a restore wants is in the target now;
  * {@code failedCheck} says why the restore check failed.
  */
 @Serdeable

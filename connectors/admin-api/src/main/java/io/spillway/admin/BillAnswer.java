@@ -33,8 +33,8 @@ public record BillAnswer(@Nullable String simulation, String state, @Nullable St
     }
 
     /**
-     * What the whole policy would cost without upkeep, if {@code target} were at {@code place}. Reads there wait for up to
-     * {@code restoreHours}. {@code prices} names their source and day.
+     * What the whole policy would cost without upkeep, if {@code target} were at {@code place}. Reads there wait for up
+     * to {@code restoreHours}. {@code prices} names their source and day.
      */
     @Serdeable
     public record Offer(String target, String place, double oneOff, double firstYear, int restoreHours, String prices) {
@@ -94,7 +94,10 @@ public record BillAnswer(@Nullable String simulation, String state, @Nullable St
             List<Double> months, double firstYear, boolean complete, @Nullable List<Double> staying,
             @Nullable Integer paysAfter, @Nullable Long never, @Nullable Long neverBytes) {}
 
-    /** What is due in a week: 0 at once, 1 within 7 days, and so on to 13. {@code expected} bytes are of objects to come. */
+    /**
+     * What is due in a week: 0 at once, 1 within 7 days, and so on to 13. {@code expected} bytes are of objects to
+     * come.
+     */
     @Serdeable
     public record Week(String policy, String rule, String action, String target, int week, long objects, long bytes,
             long expected) {}

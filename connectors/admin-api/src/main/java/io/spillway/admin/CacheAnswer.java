@@ -24,7 +24,8 @@ public record CacheAnswer(long bytes, long capacityBytes, int silentNodes, List<
      * Client reads of one target's objects. A read that was partly cached is a hit and a miss.
      *
      * @param savedBytes of egress, which is less than {@code hitBytes} for compressed objects
-     * @param saved the price of the hits' requests, retrieval and egress, without free allowances; null if it is not known
+     * @param saved the price of the hits' requests, retrieval and egress, without free allowances; null if it is not
+     *     known
      */
     @Serdeable
     public record TargetReads(String target, long hits, long hitBytes, long misses, long missBytes, long savedBytes,

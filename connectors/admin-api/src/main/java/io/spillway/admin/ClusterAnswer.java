@@ -23,7 +23,8 @@ public record ClusterAnswer(List<NodeAnswer> nodes, @Nullable RepairAnswer repai
     /** What more failures would mean for a cluster whose nodes are not all in one group. */
     public Optional<String> outlook() {
         return Optional.ofNullable(tolerance).map(more -> nodes.stream().noneMatch(NodeAnswer::leads)
-                ? "This node knows of no leader of the root group. If it was removed or decommissioned, shut it down; otherwise start the other nodes."
+                ? "This node knows of no leader of the root group. If it was removed or decommissioned, shut it down;"
+                        + " otherwise start the other nodes."
                 : more > 0
                         ? "Every metadata group survives the failure of one more node."
                         : more == 0

@@ -50,7 +50,8 @@ public record HistoryAnswer(@Nullable Transition last, @Nullable Proof proof, @N
     /**
      * A delete marker that is the latest of its key.
      *
-     * @param by who deleted the object: the id of an access key, or a part of the appliance, such as {@code policy cold}
+     * @param by who deleted the object: the id of an access key, or a part of the appliance, such as
+     *     {@code policy cold}
      * @param behind the version that clients see again once the marker is removed; null if there is none
      */
     @Serdeable

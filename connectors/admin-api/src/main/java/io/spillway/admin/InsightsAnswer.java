@@ -7,8 +7,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 /**
- * The distribution of current objects. {@code state} is running, done or failed. While a scan is running, the charts are those of the
- * previous scan; without one they are empty and {@code asOf} is null. {@code problems} say why objects are missing.
+ * The distribution of current objects. {@code state} is running, done or failed. While a scan is running, the charts
+ * are those of the previous scan; without one they are empty and {@code asOf} is null. {@code problems} say why objects
+ * are missing.
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)

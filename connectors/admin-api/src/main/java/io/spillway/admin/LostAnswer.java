@@ -12,7 +12,8 @@ public record LostAnswer(List<Lost> objects, @Nullable String next) {
     /**
      * A version that is still kept.
      *
-     * @param cause missing, altered or archived in its target; gone, with a former node or volume; or damaged in its last copy here
+     * @param cause missing, altered or archived in its target; gone, with a former node or volume; or damaged in its
+     *     last copy here
      * @param target that should have its bytes
      * @param since when that was found
      * @param history whether only the bucket's history keeps this version

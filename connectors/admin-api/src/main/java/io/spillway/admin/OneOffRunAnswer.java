@@ -9,8 +9,8 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run of a policy's text, as the first release answered it. {@code state} is running, done or failed, with the {@code problem} that
- * ended it; the other fields mean what they do in {@link RunAnswer}.
+ * A run of a policy's text, as the first release answered it. {@code state} is running, done or failed, with the
+ * {@code problem} that ended it; the other fields mean what they do in {@link RunAnswer}.
  *
  * @param run an opaque id
  */

@@ -23,7 +23,10 @@ public record PlacementAnswer(String bucket, String key, String version, String 
                 .collect(Collectors.joining(", "));
     }
 
-    /** A version of the object as S3 clients know it, the latest first; a delete marker has no size. A {@code lock} says until when it cannot be removed. */
+    /**
+     * A version of the object as S3 clients know it, the latest first; a delete marker has no size. A {@code lock} says
+     * until when it cannot be removed.
+     */
     @Serdeable
     public record Version(String id, Instant modified, @Nullable Long size, @Nullable String lock,
             @Nullable String etag) {}
@@ -32,7 +35,10 @@ public record PlacementAnswer(String bucket, String key, String version, String 
     @Serdeable
     public record Download(String address, Instant until) {}
 
-    /** A slice of the object: on volumes or {@code inline} in its container's file, in a target ({@code remote}), or both; {@code lost} if it was there and went with a lost node. */
+    /**
+     * A slice of the object: on volumes or {@code inline} in its container's file, in a target ({@code remote}), or
+     * both; {@code lost} if it was there and went with a lost node.
+     */
     @Serdeable
     public record Metachunk(long offset, long length, List<Chunk> chunks, boolean inline,
             @Nullable Remote remote, boolean lost) {}
@@ -42,10 +48,10 @@ public record PlacementAnswer(String bucket, String key, String version, String 
     public record Chunk(String chunk, String node, String volume, @Nullable String code, @Nullable Integer fragment) {}
 
     /**
-     * Bytes in a target: as many as the metachunk has, unless they are compressed. A pair such as {@code far+near} has them
-     * in both targets under the same key, and its {@code bucket} is null. Nobody can read them if they are
-     * {@code shredded}: the key of their account was destroyed. {@code sha256} is deprecated and always null: only the first
-     * release kept a SHA-256 of each metachunk.
+     * Bytes in a target: as many as the metachunk has, unless they are compressed. A pair such as {@code far+near} has
+     * them in both targets under the same key, and its {@code bucket} is null. Nobody can read them if they are
+     * {@code shredded}: the key of their account was destroyed. {@code sha256} is deprecated and always null: only the
+     * first release kept a SHA-256 of each metachunk.
      */
     @Serdeable
     public record Remote(String target, @Nullable String bucket, String key, @Nullable String version, long offset,

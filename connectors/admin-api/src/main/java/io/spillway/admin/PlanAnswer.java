@@ -40,7 +40,10 @@ public record PlanAnswer(String plan, String policy, @Nullable Long version, @Nu
     @Serdeable
     public record Volume(long objects, long bytes) {}
 
-    /** What a rule holds, what it moves now, and what more within 30 days. {@code time} is for what goes to a target now. {@code waiting} is due, and over the budget. */
+    /**
+     * What a rule holds, what it moves now, and what more within 30 days. {@code time} is for what goes to a target
+     * now. {@code waiting} is due, and over the budget.
+     */
     @Serdeable
     public record RulePlan(String rule, String action, Volume holds, Volume now, Volume soon,
             LineAnswer.@Nullable TimeEstimate time, @Nullable Volume waiting) {

@@ -7,8 +7,9 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A policy. {@code state} is in force, paused or frozen; {@code next} is its next scheduled run, null if there is
- * none, and {@code last} its newest run. {@code promise} is null in a list, and for a version that was not applied from a plan at this site.
+ * A policy. {@code state} is in force, paused or frozen; {@code next} is its next scheduled run, null if there is none,
+ * and {@code last} its newest run. {@code promise} is null in a list, and for a version that was not applied from a
+ * plan at this site.
  */
 @Serdeable
 public record PolicyAnswer(String policy, long version, Instant since, String state, String account,

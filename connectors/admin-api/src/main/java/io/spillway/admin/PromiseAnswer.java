@@ -11,13 +11,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a policy's plan promised when it was applied, beside what has happened {@code since}. {@code promised} is up to
- * {@code until}, which is at most a day ahead, and {@code year} is for twelve months. {@code finishes} is the plan's date for what was
- * due at once.
+ * {@code until}, which is at most a day ahead, and {@code year} is for twelve months. {@code finishes} is the plan's
+ * date for what was due at once.
  */
 @Serdeable
 public record PromiseAnswer(Instant since, Instant until, @Nullable Instant finishes, String currency, Figures year,
         Figures promised, Figures actual, List<String> notes) {
-    /** {@code bytes} were moved or recalled by the rules. The rest is what their targets count; {@code cost} is null without prices. */
+    /**
+     * {@code bytes} were moved or recalled by the rules. The rest is what their targets count; {@code cost} is null
+     * without prices.
+     */
     @Serdeable
     public record Figures(long bytes, long requests, long egress, @Nullable Double cost) {}
 

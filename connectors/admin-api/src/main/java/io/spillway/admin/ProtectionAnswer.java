@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a bucket would lose if this site were lost now, and how far back it can be rolled.
  *
- * @param state {@code current}: nothing; {@code trailing}: the writes since the recovery point; {@code behind}: the same, with a {@code cause}, or the recovery point is withdrawn;
- *        {@code copying}: there is no recovery point yet; {@code unprotected}: no target protects it; {@code replica};
- *        {@code view}, in a read-only restore; {@code deleted}; or {@code unknown}, if the bucket cannot be read
+ * @param state {@code current}: nothing; {@code trailing}: the writes since the recovery point; {@code behind}: the
+ *     same, with a {@code cause}, or the recovery point is withdrawn; {@code copying}: there is no recovery point yet;
+ *     {@code unprotected}: no target protects it; {@code replica}; {@code view}, in a read-only restore;
+ *     {@code deleted}; or {@code unknown}, if the bucket cannot be read
  * @param recoveryPoint every write that was acknowledged before it can be restored, unless it is held or lost
  * @param cause why it is behind
  * @param waiting versions that have yet to reach the target
@@ -68,7 +69,8 @@ public record ProtectionAnswer(String bucket, String state, @Nullable String tar
     /**
      * What clients have overwritten or deleted.
      *
-     * @param since the earliest moment to which the bucket can be rolled back; absent if the history has been turned off
+     * @param since the earliest moment to which the bucket can be rolled back; absent if the history has been turned
+     *     off
      * @param local the part of {@code kept} that is still on the volumes
      * @param monthlyCost of {@code kept} in the target; absent without a target or its price
      */
@@ -91,7 +93,8 @@ public record ProtectionAnswer(String bucket, String state, @Nullable String tar
     /**
      * An object, or a folder if it has no {@code version}.
      *
-     * @param changed whether the key holds something else now, or nothing; of a folder, whether anything in it was written since
+     * @param changed whether the key holds something else now, or nothing; of a folder, whether anything in it was
+     *     written since
      */
     @Serdeable
     public record Entry(String key, @Nullable String version, long bytes, @Nullable Instant modified,

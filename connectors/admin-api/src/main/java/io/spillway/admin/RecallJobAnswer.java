@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * A recall of many objects. Its {@code state} is {@code counting}, {@code ready} (it begins when it is resumed),
  * {@code running}, {@code paused}, {@code cancelling}, {@code cancelled} or {@code done}. Its objects are those of
  * {@code bucket} (null for all) with the {@code prefix} that a {@code rule} of a {@code policy} moved, by a run at
- * {@code since} or later and earlier than {@code before}, and that have all the {@code tags}; what is null does not matter. Rules leave them here until
- * {@code stays}, an instant or {@code forever}. Of {@code objects}, {@code left} are not here yet. Besides them, {@code staying}
- * are here already, and only get the new stay.
+ * {@code since} or later and earlier than {@code before}, and that have all the {@code tags}; what is null does not
+ * matter. Rules leave them here until {@code stays}, an instant or {@code forever}. Of {@code objects}, {@code left}
+ * are not here yet. Besides them, {@code staying} are here already, and only get the new stay.
  */
 @Serdeable
 public record RecallJobAnswer(String recall, String state, @Nullable String bucket, String prefix,

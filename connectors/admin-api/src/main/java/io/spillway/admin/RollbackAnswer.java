@@ -9,11 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A rollback, with its plan and its progress.
  *
- * @param state {@code planning}, {@code ready}, {@code running}, {@code paused}, {@code done}, {@code failed} or {@code cancelled}
+ * @param state {@code planning}, {@code ready}, {@code running}, {@code paused}, {@code done}, {@code failed} or
+ *     {@code cancelled}
  * @param prefix of the keys, or the one key if {@code exact}
  * @param byVersions whether the history does not reach back to {@code to}, so that only the bucket's versions tell
  * @param undo the time to which a rollback undoes this one; absent until it has started
- * @param copyCost of reading the objects that locks force to be copied, if all of them are in the bucket's dearest target
+ * @param copyCost of reading the objects that locks force to be copied, if all of them are in the bucket's dearest
+ *     target
  * @param reasons the first causes for which keys count as gone
  * @param warning present if a wrong clock makes {@code to} ambiguous
  */
@@ -51,7 +53,10 @@ public record RollbackAnswer(String id, String bucket, Instant to, String prefix
         }
     }
 
-    /** @param action {@code restore}, {@code revert}, {@code remove}, {@code versions}, {@code copy}, {@code gone} or {@code skipped} */
+    /**
+     * @param action {@code restore}, {@code revert}, {@code remove}, {@code versions}, {@code copy}, {@code gone} or
+     *     {@code skipped}
+     */
     @Serdeable
     public record Example(String action, String key) {}
 }

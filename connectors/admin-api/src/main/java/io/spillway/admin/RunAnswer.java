@@ -26,8 +26,8 @@ public record RunAnswer(String policy, long run, long version, String by, Instan
     /**
      * What one rule decided. {@code givenUp} counts the moves of this run that were abandoned, as explain tells.
      * {@code states} counts all intents that it has brought about, in this run and before, as the journal has them: how
-     * many are planned, uploading, uploaded, verified, committed, released, fetching, fetched, recalled, abandoned; states
-     * without any are left out.
+     * many are planned, uploading, uploaded, verified, committed, released, fetching, fetched, recalled, abandoned;
+     * states without any are left out.
      */
     @Serdeable
     public record Rule(String rule, String action, long matched, long bytes, long due, long dueBytes, long planned,

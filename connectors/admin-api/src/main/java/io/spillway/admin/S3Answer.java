@@ -52,7 +52,10 @@ public record S3Answer(String accessKeyId, String body) {
     @Serdeable
     public record PresignedUrl(String url, Instant expires, String accessKeyId) {}
 
-    /** One batch of a deletion by prefix. {@code cursor} continues it, and is empty at the end or after an {@code error}. */
+    /**
+     * One batch of a deletion by prefix. {@code cursor} continues it, and is empty at the end or after an
+     * {@code error}.
+     */
     @Serdeable
     public record DeletedBatch(int deleted, String cursor, @Nullable String error) {}
 

@@ -8,9 +8,9 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last salvage or discard of a lost bucket. {@code state} is running, failed, done or discarded. {@code counts} has restored,
- * rebuilt, doubtful, missing, pending and skipped. {@code findings} are the first lines of the file that {@code report} names, and
- * {@code unknown} says what no salvage can know.
+ * The last salvage or discard of a lost bucket. {@code state} is running, failed, done or discarded. {@code counts} has
+ * restored, rebuilt, doubtful, missing, pending and skipped. {@code findings} are the first lines of the file that
+ * {@code report} names, and {@code unknown} says what no salvage can know.
  */
 @Serdeable
 public record SalvageAnswer(String bucket, @Nullable String into, String state, @Nullable String problem,

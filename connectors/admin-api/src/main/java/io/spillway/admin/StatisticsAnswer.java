@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 public record StatisticsAnswer(String range, long stepSeconds, List<Point> points, @Nullable Cost cost,
         boolean paired, @Nullable Double lagSeconds, long rpoSeconds) {
     /**
-     * One interval. Requests, errors and transferred bytes are averages per second, the lag is the maximum, and stored bytes are
-     * the last values. Latencies are estimated from a histogram, and null without requests.
+     * One interval. Requests, errors and transferred bytes are averages per second, the lag is the maximum, and stored
+     * bytes are the last values. Latencies are estimated from a histogram, and null without requests.
      *
      * @param reads GET and HEAD requests
      * @param localBytes null until a new leader has counted the objects in targets
@@ -41,7 +41,8 @@ public record StatisticsAnswer(String range, long stepSeconds, List<Point> point
      * @param soFar in this calendar month, by UTC
      * @param since the beginning of the month, or of the history if that is later
      * @param thisMonth by its end, if the targets keep what they hold now
-     * @param monthlySaving against keeping the same objects on local disks; null without prices.disks or complete prices
+     * @param monthlySaving against keeping the same objects on local disks; null without prices.disks or complete
+     *     prices
      */
     @Serdeable
     public record Cost(String currency, boolean complete, double monthly, double soFar, double thisMonth,

@@ -71,7 +71,10 @@ public record StatusAnswer(String version, String cluster, String node, String s
     @Serdeable
     public record Volume(String node, String volume, int score, long capacityBytes, long freeBytes, String state) {}
 
-    /** What an account holds, as far as its changes have been counted. {@code objects} include the {@code noncurrent} versions and delete markers. */
+    /**
+     * What an account holds, as far as its changes have been counted. {@code objects} include the {@code noncurrent}
+     * versions and delete markers.
+     */
     @Serdeable
     public record Account(String account, long containers, long objects, long bytes, long noncurrent) {}
 

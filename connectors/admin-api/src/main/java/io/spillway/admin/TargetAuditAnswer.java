@@ -7,9 +7,9 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The audit of a target. {@code state} is none, running, waiting (the {@code problem} says for what) or done. Objects are those in
- * the target, so that a pack counts as one object: {@code digests}, {@code samples} and {@code whole} tell how many of them were verified and
- * how, and the others were listed with their right length.
+ * The audit of a target. {@code state} is none, running, waiting (the {@code problem} says for what) or done. Objects
+ * are those in the target, so that a pack counts as one object: {@code digests}, {@code samples} and {@code whole} tell
+ * how many of them were verified and how, and the others were listed with their right length.
  *
  * @param ended when the last audit came to its end
  * @param movedAnew user objects with bad remote data that were uploaded again from local data

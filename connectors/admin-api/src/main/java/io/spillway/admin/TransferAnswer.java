@@ -8,11 +8,12 @@ import io.spillway.cluster.api.text.DataSize;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An import or an export, as its {@code kind} says. Its {@code state} is {@code planning}, {@code ready} (it starts when it is
- * resumed), {@code running}, {@code paused}, {@code done}, {@code failed} or {@code cancelled}; its {@code phase} is {@code plan},
- * {@code copy} or {@code compare}. {@code rate} is its limit in bytes a second, or 0. {@code problem} says why it failed or what it
- * waits for. {@code report} is null until the comparison begins. A job that is done with 0 {@code problems} has copied everything.
- * From an S3 source, each version and delete marker counts as an object.
+ * An import or an export, as its {@code kind} says. Its {@code state} is {@code planning}, {@code ready} (it starts
+ * when it is resumed), {@code running}, {@code paused}, {@code done}, {@code failed} or {@code cancelled}; its
+ * {@code phase} is {@code plan}, {@code copy} or {@code compare}. {@code rate} is its limit in bytes a second, or 0.
+ * {@code problem} says why it failed or what it waits for. {@code report} is null until the comparison begins. A job
+ * that is done with 0 {@code problems} has copied everything. From an S3 source, each version and delete marker counts
+ * as an object.
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -30,10 +31,11 @@ public record TransferAnswer(String transfer, String kind, String source, @Nulla
     }
 
     /**
-     * What the source holds, and how much of it is {@code added} to the destination, {@code changed} or {@code unchanged} there. Of
-     * what is copied, the policies in force would move {@code moves} and delete {@code expires} at their next run. The copy takes
-     * about {@code seconds}, under the {@code assumption}. The command line asks before it starts a job with {@code warnings}.
-     * {@code locks} repeats the note or warning that says what will be locked, and until when; null if nothing will.
+     * What the source holds, and how much of it is {@code added} to the destination, {@code changed} or
+     * {@code unchanged} there. Of what is copied, the policies in force would move {@code moves} and delete
+     * {@code expires} at their next run. The copy takes about {@code seconds}, under the {@code assumption}. The
+     * command line asks before it starts a job with {@code warnings}. {@code locks} repeats the note or warning that
+     * says what will be locked, and until when; null if nothing will.
      */
     @Serdeable
     @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -52,13 +54,16 @@ public record TransferAnswer(String transfer, String kind, String source, @Nulla
     public record Progress(Volume done, Volume copied, Volume unchanged, long secondsLeft) {}
 
     /**
-     * The comparison of the {@code source} with its copy. {@code expired} objects were deleted from the copy by a policy;
-     * {@code extra} ones are only in the bucket.
+     * The comparison of the {@code source} with its copy. {@code expired} objects were deleted from the copy by a
+     * policy; {@code extra} ones are only in the bucket.
      */
     @Serdeable
     public record Report(Volume source, Volume identical, Volume different, Volume expired, Volume extra) {}
 
-    /** How many findings of one kind there are, and what happens to them. A {@code caveat} is not carried over or not verified. */
+    /**
+     * How many findings of one kind there are, and what happens to them. A {@code caveat} is not carried over or not
+     * verified.
+     */
     @Serdeable
     public record FindingCount(String kind, String outcome, boolean problem, long count, boolean caveat) {}
 

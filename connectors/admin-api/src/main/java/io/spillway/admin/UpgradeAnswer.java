@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param level the format level that the appliance writes
  * @param newest the highest level that the answering node's release supports
- * @param format1Files the folder in which the answering node keeps its metadata of format 1 until the upgrade is finished; null if
- *        there is none
+ * @param format1Files the folder in which the answering node keeps its metadata of format 1 until the upgrade is
+ *     finished; null if there is none
  */
 @Serdeable
 public record UpgradeAnswer(int level, int newest, State state, List<NodeLevel> nodes, @Nullable String format1Files) {

@@ -8,8 +8,8 @@ import io.spillway.transfer.folder.FileNames;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 /**
- * Converts between the kernel's names and keys. jfuse decodes names as UTF-8, which loses invalid bytes. So libfuse's iconv module
- * reads them as ISO 8859-1 first, and each character that arrives here stands for one byte.
+ * Converts between the kernel's names and keys. jfuse decodes names as UTF-8, which loses invalid bytes. So libfuse's
+ * iconv module reads them as ISO 8859-1 first, and each character that arrives here stands for one byte.
  */
 final class KernelNames {
     static final String MOUNT_OPTIONS = "modules=iconv,from_code=UTF-8,to_code=ISO-8859-1";

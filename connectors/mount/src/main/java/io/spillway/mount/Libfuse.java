@@ -29,8 +29,9 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 /**
- * Loads libfuse 3, and supplies what jfuse's API lacks: the caller's ids, three fields of {@code stat}, invalidation, mknod, link, and the
- * end of the event loop. It reads private fields of jfuse, so MountIT must pass before that library is upgraded.
+ * Loads libfuse 3, and supplies what jfuse's API lacks: the caller's ids, three fields of {@code stat}, invalidation,
+ * mknod, link, and the end of the event loop. It reads private fields of jfuse, so MountIT must pass before that
+ * library is upgraded.
  */
 @SuppressWarnings("restricted") // Calls into libfuse.
 public final class Libfuse {

@@ -18,8 +18,8 @@ import io.spillway.cluster.api.event.ObjectEvent;
 import io.spillway.cluster.api.name.VersionId;
 
 /**
- * An event in S3's own format (event message structure 2.1), with the two fields around it that MinIO's webhooks know. What the
- * appliance did by itself has no request and no client's address.
+ * An event in S3's own format (event message structure 2.1), with the two fields around it that MinIO's webhooks know.
+ * What the appliance did by itself has no request and no client's address.
  */
 final class EventMessage {
     private static final JsonFactory JSON = new JsonFactory();

@@ -31,8 +31,8 @@ import org.apache.hc.core5.util.Timeout;
 
 /**
  * Sends messages to one webhook. The address is checked when a connection is made, and the connection goes to the very
- * address that was checked: a name that points elsewhere a moment later gains nothing. Redirects are not followed. Through the JVM's
- * proxy, which gets no name with a private address, the proxy resolves the name again.
+ * address that was checked: a name that points elsewhere a moment later gains nothing. Redirects are not followed.
+ * Through the JVM's proxy, which gets no name with a private address, the proxy resolves the name again.
  */
 public final class WebhookClient implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -81,7 +81,8 @@ public final class WebhookClient implements AutoCloseable {
 
     /** Enforces an overall deadline, because the client's timeouts apply per read and a receiver may trickle bytes. */
     private void send(HttpPost request) throws IOException {
-        CompletableFuture<Boolean> deadline = new CompletableFuture<Boolean>().completeOnTimeout(true, timeout.toMillis(),
+        CompletableFuture<Boolean> deadline = new CompletableFuture<Boolean>().completeOnTimeout(true,
+                timeout.toMillis(),
                 TimeUnit.MILLISECONDS);
         CompletableFuture<Void> _ = deadline.thenRun(request::cancel);
         try {

@@ -99,7 +99,8 @@ public final class WebhookDelivery implements AutoCloseable {
      * @param rescanInterval how often a slow round scans again for buckets with events
      */
     public record Timeouts(Backoff retry, Duration giveUpAfter, Duration rescanInterval, Ticker ticker) {
-        static final Timeouts DEFAULT = new Timeouts(Backoff.STANDARD, Duration.ofMinutes(30), BUCKET_TIME_SLICE, Ticker.SYSTEM);
+        static final Timeouts DEFAULT = new Timeouts(Backoff.STANDARD, Duration.ofMinutes(30), BUCKET_TIME_SLICE,
+                Ticker.SYSTEM);
     }
 
     private static final class Event {
@@ -258,7 +259,8 @@ public final class WebhookDelivery implements AutoCloseable {
         log.follow(follower, container);
         String bucket = directory.findContainer(container).map(entry -> entry.name().value()).orElse(container.value());
         listener.onMissed(webhook, new MissedEvent(Instant.now(), bucket,
-                "the events of " + (log.listVersions(container, Optional.empty(), 1).position() - position) + " changes",
+                "the events of " + (log.listVersions(container, Optional.empty(), 1).position() - position)
+                        + " changes",
                 "the backlog exceeded store.max-change-backlog, or the bucket was restored from a backup"));
     }
 
@@ -282,7 +284,10 @@ public final class WebhookDelivery implements AutoCloseable {
             return rule(change).map(_ -> new Event(change));
         }
 
-        /** The first rule that matches. A restored bucket may have rules from a time when the webhook was another account's. */
+        /**
+         * The first rule that matches. A restored bucket may have rules from a time when the webhook was another
+         * account's.
+         */
         private Optional<NotificationRule> rule(Change change) {
             return change.event().filter(_ -> webhook.account().map(change.account()::equals).orElse(true))
                     .flatMap(event -> change.slot().flatMap(
@@ -309,7 +314,8 @@ public final class WebhookDelivery implements AutoCloseable {
         if (refusal.isPresent()) {
             failure = refusal.get();
             Duration failing = timeouts.ticker.since(event.firstTry);
-            if (failing.compareTo(timeouts.giveUpAfter) < 0 || post(EventMessage.testEvent(Instant.now())).isPresent()) {
+            if (failing.compareTo(timeouts.giveUpAfter) < 0 || post(EventMessage.testEvent(Instant.now()))
+                    .isPresent()) {
                 return Verdict.DEFERRED;
             }
             // The webhook may have recovered between the failure and the test event.

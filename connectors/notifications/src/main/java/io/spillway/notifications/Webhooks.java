@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.event.MissedEvent;
@@ -28,7 +29,6 @@ import io.spillway.cluster.registry.SealedWebhooks;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
 import io.spillway.notifications.WebhookClient.CheckingResolver;
 import io.spillway.notifications.WebhookDelivery.Timeouts;
-import io.spillway.cluster.api.alarm.AlarmBook;
 
 /** Manages the configured webhooks, their deliveries and their alarms. */
 public final class Webhooks implements AutoCloseable {
@@ -113,7 +113,8 @@ public final class Webhooks implements AutoCloseable {
                 startDelivery(webhook);
             }
         }
-        List.copyOf(deliveries.keySet()).stream().filter(name -> records.find(name).isEmpty()).forEach(this::stopDelivery);
+        List.copyOf(deliveries.keySet()).stream().filter(name -> records.find(name).isEmpty())
+                .forEach(this::stopDelivery);
     }
 
     private void startDelivery(Webhook webhook) {
@@ -159,8 +160,8 @@ public final class Webhooks implements AutoCloseable {
     /**
      * Adds a webhook, or gives a known one another address or token.
      *
-     * @throws IllegalArgumentException if there is no such account, the webhook belongs to another one, or its address is inside the
-     *         network and that is not permitted
+     * @throws IllegalArgumentException if there is no such account, the webhook belongs to another one, or its address
+     *     is inside the network and that is not permitted
      */
     public WebhookStatus put(Webhook webhook) {
         // Validate outside the lock, because a slow DNS lookup would block listings.
@@ -283,7 +284,8 @@ public final class Webhooks implements AutoCloseable {
                 }
             } else if (late.add(webhook.name())) {
                 alarms.raise(subject, "events have waited for more than " + LAG_ALARM_THRESHOLD.toMinutes()
-                        + " minutes: the webhook is unreachable, slow, or rejects the events of some buckets; see spillway webhook list");
+                        + " minutes: the webhook is unreachable, slow, or rejects the events of some buckets; see"
+                        + " spillway webhook list");
             }
         }
 

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Patterns of names that a transfer leaves out. {@code *} matches any characters but a slash, and {@code ?} matches one. A pattern
- * without a slash matches a file or folder at any depth; one with a slash matches from the root. An excluded folder excludes its
- * contents. For one thread.
+ * Patterns of names that a transfer leaves out. {@code *} matches any characters but a slash, and {@code ?} matches
+ * one. A pattern without a slash matches a file or folder at any depth; one with a slash matches from the root. An
+ * excluded folder excludes its contents. For one thread.
  */
 public final class Excludes {
     private final List<Pattern> patterns;

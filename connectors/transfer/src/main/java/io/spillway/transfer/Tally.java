@@ -79,7 +79,9 @@ public final class Tally {
         findings.add(new Finding(kind, name, detail));
     }
 
-    /** Format 24 has no caveats. A copy without its versions, locks or tags is no match, so that one becomes a problem. */
+    /**
+     * Format 24 has no caveats. A copy without its versions, locks or tags is no match, so that one becomes a problem.
+     */
     public void reduceToFormat24() {
         findings.stream().filter(one -> one.kind() == Finding.Kind.WITHHELD && !one.detail().startsWith("ACL")).toList()
                 .forEach(one -> report(Finding.Kind.UNREADABLE, one.name(), "only this part: " + one.detail()));

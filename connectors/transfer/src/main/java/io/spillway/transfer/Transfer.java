@@ -13,7 +13,9 @@ import io.spillway.cluster.api.object.ObjectStoreException;
  * retries from its last checkpoint, so every step must be idempotent.
  */
 public interface Transfer extends AutoCloseable {
-    /** Checks that the transfer can run, and changes nothing. Returns what the operator should know before it starts. */
+    /**
+     * Checks that the transfer can run, and changes nothing. Returns what the operator should know before it starts.
+     */
     List<Notice> check() throws TransferException, ObjectStoreException;
 
     /** Creates or configures the destination. Called each time copying starts or resumes. */
@@ -22,7 +24,8 @@ public interface Transfer extends AutoCloseable {
     /**
      * Lists the source in a stable order, with bounded memory.
      *
-     * @param after the {@link Item#cursor} or name to continue behind, which need not exist any more; empty for the beginning
+     * @param after the {@link Item#cursor} or name to continue behind, which need not exist any more; empty for the
+     *     beginning
      */
     Items items(String after, Excludes excludes) throws TransferException, ObjectStoreException;
 

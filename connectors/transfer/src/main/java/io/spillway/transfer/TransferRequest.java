@@ -32,7 +32,10 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
     public enum Option {
         /** Replaces what is newer at the destination, too. */
         OVERWRITE,
-        /** Reads files to compare their contents; without it, equal size and time count as equal contents. From S3, downloads twice what cannot be verified. */
+        /**
+         * Reads files to compare their contents; without it, equal size and time count as equal contents. From S3,
+         * downloads twice what cannot be verified.
+         */
         CHECKSUM,
         /** Stores an object for every folder, not only for empty ones. */
         ALL_FOLDERS,

@@ -39,9 +39,11 @@ public record ClusterConfiguration(Path directory, List<Path> volumes, VolumeOwn
      * The storage settings.
      *
      * @param metachunkBytes {@code metachunk.size}; a multiple of 64 KiB, at most 64 MiB
-     * @param inlineBytes {@code store.inline-max}: up to how many an object is kept in its container's file, 0 to 16 KiB
+     * @param inlineBytes {@code store.inline-max}: up to how many an object is kept in its container's file, 0 to 16
+     *     KiB
      * @param garbageGrace {@code tier.garbage-grace}: how long remote objects outlive their last reference
-     * @param idleUploads {@code store.idle-uploads}: when a multipart upload that got no part is aborted; longer than a part takes
+     * @param idleUploads {@code store.idle-uploads}: when a multipart upload that got no part is aborted; longer than a
+     *     part takes
      * @param orphanAge how old a chunk file without a committed write is before it is swept; longer than any write
      * @param reserve bytes that chunks leave free on each volume's file system, and inline objects on the directory's
      * @param keptChanges {@code store.max-change-backlog}: of all buckets, for followers that are behind
@@ -91,7 +93,8 @@ public record ClusterConfiguration(Path directory, List<Path> volumes, VolumeOwn
      *
      * @param openContainers most container files open at a time
      * @param writeBuffers of 256 KiB, one for each running write
-     * @param readBuffers of 256 KiB, for readers whose own buffer cannot take a block, and for checks of what is sent unread
+     * @param readBuffers of 256 KiB, for readers whose own buffer cannot take a block, and for checks of what is sent
+     *     unread
      */
     public record Profile(int openContainers, int writeBuffers, int readBuffers, ReplicatedLogSettings log) {
         /** The profile for nodes with less than 2 GiB of memory. */

@@ -43,8 +43,8 @@ import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Mark;
 import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.directory.engine.placement.GroupBalancer;
 import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.placement.GroupBalancer;
 import io.spillway.cluster.directory.engine.port.MemberDirectory;
 import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.cluster.directory.rebuild.RestoreLosses;
@@ -67,6 +67,7 @@ import io.spillway.cluster.store.StoreSettings;
 import io.spillway.cluster.store.VersionRewrites;
 import io.spillway.cluster.tiered.ReadCache;
 import io.spillway.cluster.upkeep.Balancer;
+import io.spillway.cluster.upkeep.ChunkScrubber;
 import io.spillway.cluster.upkeep.EncryptionJob;
 import io.spillway.cluster.upkeep.LocalCollector;
 import io.spillway.cluster.upkeep.Marks;
@@ -75,7 +76,6 @@ import io.spillway.cluster.upkeep.OrphanSweep;
 import io.spillway.cluster.upkeep.PeerMonitor;
 import io.spillway.cluster.upkeep.Repair;
 import io.spillway.cluster.upkeep.UpkeepJobs;
-import io.spillway.cluster.upkeep.ChunkScrubber;
 import io.spillway.cluster.upkeep.VolumeSweeper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -152,10 +152,11 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Opens a node and returns when everything that was ever acknowledged can be read. A node of several volumes goes on
-     * without those whose disks are not there.
+     * Opens a node and returns when everything that was ever acknowledged can be read. A node of several volumes goes
+     * on without those whose disks are not there.
      *
-     * @throws ChunkException.VolumeRefused if a volume is foreign or on an unfit file system, or none is there and there are no other nodes
+     * @throws ChunkException.VolumeRefused if a volume is foreign or on an unfit file system, or none is there and
+     *     there are no other nodes
      * @throws IOException if the directory's log or one of its files is missing or damaged
      */
     public static ClusterNode open(ClusterConfiguration configuration, Dependencies dependencies)
@@ -221,7 +222,8 @@ public final class ClusterNode implements AutoCloseable {
                 directory::hasSpaceForInline, threads, dependencies.clock(), dependencies.random());
         conscience.setMarks(Marks.load(directory));
         NodeId self = configuration.identity().node();
-        repair = new Repair(directory, conscience, storage.policies(), self, dependencies.clock(), dependencies.random());
+        repair = new Repair(directory, conscience, storage.policies(), self, dependencies.clock(),
+                dependencies.random());
 
         generation = new NodeGeneration(directory, conscience, self,
                 configuration.directory().resolveSibling("directory.generation"), dependencies.clock());
@@ -232,17 +234,20 @@ public final class ClusterNode implements AutoCloseable {
         store = new ClusterObjectStore(local, quotas, notes, encryption);
         restoreEvents = new RestoreEvents(local, directory.stateStore());
         store.setRestoreEvents(restoreEvents);
-        readers = remote -> new ClusterObjectStore(local.withRemote(remote), dependencies.authoriser(), notes, encryption)
+        readers = remote -> new ClusterObjectStore(local.withRemote(remote), dependencies.authoriser(), notes,
+                encryption)
                 .storedBytes();
         rewrites = new VersionRewrites(local, quotas, encryption);
         upkeep = new UpkeepJobs(directory.stateStore(), dependencies.clock(), conscience, repair, verification,
-                new Balancer(directory, conscience, storage.policies(), self, dependencies.clock(), dependencies.random()),
+                new Balancer(directory, conscience, storage.policies(), self, dependencies.clock(),
+                        dependencies.random()),
                 new EncryptionJob(directory, encryption, rewrites, self, dependencies.clock()),
                 dependencies.encryption().existing());
         localChunks = new RecalledChunks(local, () -> ChunkScrubber.damagedOwners(directory),
                 () -> restoreLosses().hasList());
         arriving = resources.register(new ArrivingChunks(local, directory.stream()));
-        groupBalancer = new GroupBalancer(directory, () -> Marks.placementConditions(conscience), services.replaceAfter());
+        groupBalancer = new GroupBalancer(directory, () -> Marks.placementConditions(conscience),
+                services.replaceAfter());
         configuration.member().ifPresent(this::startClusterTasks);
         restoreLosses = new RestoreLosses(directory.stateStore(), configuration.directory());
         readRestoreLosses();
@@ -254,13 +259,16 @@ public final class ClusterNode implements AutoCloseable {
         resources.register(sweeper);
         resources.register(repair);
 
-        salvages = resources.register(new Salvages(directory, local, configuration.directory().resolveSibling("salvage")));
+        salvages = resources.register(new Salvages(directory, local, configuration.directory()
+                .resolveSibling("salvage")));
     }
 
     private void startClusterTasks(GroupMember self) {
         peers = Optional.of(resources.register(new PeerMonitor(self, directory, conscience, readBuffers, clients)));
-        resources.register(PeriodicTask.diskBound("balance groups", GROUP_BALANCE_INTERVAL, groupBalancer::run).start());
-        resources.register(PeriodicTask.diskBound("move buckets", GROUP_BALANCE_INTERVAL, directory.groups().moves()::run).start());
+        resources.register(PeriodicTask.diskBound("balance groups", GROUP_BALANCE_INTERVAL, groupBalancer::run)
+                .start());
+        resources.register(PeriodicTask.diskBound("move buckets", GROUP_BALANCE_INTERVAL,
+                directory.groups().moves()::run).start());
     }
 
     private Map<ChunkReplica, Long> openReads() throws IOException {
@@ -339,8 +347,10 @@ public final class ClusterNode implements AutoCloseable {
                     restoreLosses.publishIfMissing();
                     readRestoreLosses();
                 }),
-                PeriodicTask.diskBound("sweep orphans", ORPHAN_SWEEP_INTERVAL, () -> sweeper.run(conscience.localVolumes(),
-                        new OrphanSweep(directory, storage.orphanAge(), restoreLosses.mark().map(RestoredMark::at)))));
+                PeriodicTask.diskBound("sweep orphans", ORPHAN_SWEEP_INTERVAL,
+                        () -> sweeper.run(conscience.localVolumes(),
+                                new OrphanSweep(directory, storage.orphanAge(),
+                                        restoreLosses.mark().map(RestoredMark::at)))));
     }
 
     private void readRestoreLosses() throws IOException {

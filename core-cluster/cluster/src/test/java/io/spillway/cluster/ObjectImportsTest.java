@@ -140,7 +140,8 @@ class ObjectImportsTest {
         importAt(OLD);
 
         var old = new Predicate.ElapsedIs(ElapsedFact.AGE, Relation.GREATER, Duration.ofDays(730));
-        Candidates.VersionCursor walk = candidates.scanChanged(ref, new Candidates.IncrementalScan(old, List.of(old), review, now));
+        Candidates.VersionCursor walk = candidates.scanChanged(ref,
+                new Candidates.IncrementalScan(old, List.of(old), review, now));
         assertThat(walk.next(10).orElseThrow()).singleElement().extracting(Candidates.Candidate::created)
                 .isEqualTo(OLD);
     }
@@ -154,7 +155,8 @@ class ObjectImportsTest {
         importAt(OLD.plusSeconds(200));
 
         Candidates candidates = node.directory().candidates();
-        assertThat(candidates.versionPosition(ref, KEY, first).orElseThrow().replaced()).isEqualTo(OLD.plusSeconds(100));
+        assertThat(candidates.versionPosition(ref, KEY, first).orElseThrow().replaced())
+                .isEqualTo(OLD.plusSeconds(100));
         assertThat(candidates.versionPosition(ref, KEY, newer).orElseThrow().replaced()).isAfterOrEqualTo(before);
     }
 
@@ -264,7 +266,8 @@ class ObjectImportsTest {
 
     @Test
     void belowLevel26ABatchCommitsEachObjectAlone(@TempDir Path old) throws Exception {
-        try (var empty = NamespaceRestore.open(Files.createDirectory(old.resolve("directory")).resolve("directory.db"))) {
+        try (var empty = NamespaceRestore
+                .open(Files.createDirectory(old.resolve("directory")).resolve("directory.db"))) {
             empty.commit(0);
         }
         node.close();

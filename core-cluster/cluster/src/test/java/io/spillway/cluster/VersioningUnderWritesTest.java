@@ -109,7 +109,8 @@ class VersioningUnderWritesTest {
                     .filter(each -> each.id.filter(id -> !id.equals(VersionId.NULL)).isPresent()).toList();
             assertThat(kept).as("some were written while versions were kept").isNotEmpty();
             for (Written each : kept) {
-                assertThat(read(ObjectRef.current(BUCKET, each.key).atVersion(each.id.orElseThrow()))).isEqualTo(each.body);
+                assertThat(read(ObjectRef.current(BUCKET, each.key).atVersion(each.id.orElseThrow())))
+                        .isEqualTo(each.body);
             }
         }
     }

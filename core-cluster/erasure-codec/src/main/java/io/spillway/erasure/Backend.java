@@ -7,7 +7,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The implementations of the arithmetic, fastest first. All produce the same bytes, and none is loaded before its first use. */
+/**
+ * The implementations of the arithmetic, fastest first. All produce the same bytes, and none is loaded before its first
+ * use.
+ */
 public enum Backend {
     ISAL, VECTOR, JAVA;
 
@@ -58,8 +61,8 @@ public enum Backend {
     }
 
     /**
-     * With {@code --add-modules}, an incubator module prints a warning and costs every start its AOT-linked classes. The
-     * launcher exports the JDK's module loader instead.
+     * With {@code --add-modules}, an incubator module prints a warning and costs every start its AOT-linked classes.
+     * The launcher exports the JDK's module loader instead.
      */
     private static void loadVectorModule() throws ReflectiveOperationException {
         String name = "jdk.incubator.vector";

@@ -10,7 +10,9 @@ import jdk.incubator.vector.ByteVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
-/** The Vector API: the product of a byte is the sum of two table lookups, one for each nibble, done by byte shuffles. */
+/**
+ * The Vector API: the product of a byte is the sum of two table lookups, one for each nibble, done by byte shuffles.
+ */
 final class VectorMultiplier implements Multiplier {
     /** Byte shuffles of 512 bits are slow without AVX-512 VBMI. */
     private static final VectorSpecies<Byte> SPECIES = ByteVector.SPECIES_PREFERRED.vectorBitSize() >= 256
@@ -45,7 +47,10 @@ final class VectorMultiplier implements Multiplier {
         }
     }
 
-    /** Without AVX2 or NEON, or without the optimising compiler, vectors may be emulated, which is slower than plain Java. */
+    /**
+     * Without AVX2 or NEON, or without the optimising compiler, vectors may be emulated, which is slower than plain
+     * Java.
+     */
     static boolean isAccelerated() {
         return (LANES > 16 || "aarch64".equals(System.getProperty("os.arch")))
                 && ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class).getVMOption("TieredStopAtLevel")
@@ -57,7 +62,8 @@ final class VectorMultiplier implements Multiplier {
         int whole = SPECIES.loopBound((int) inputs[0].byteSize());
         long deadline = System.nanoTime() + TABLE_NANOS * inputs.length * outputs.length;
         for (int from = 0; from < whole; from += BLOCK) {
-            // Until the JIT compiler has reached them, vectors are so slow that they would starve the node's heartbeats.
+            // Until the JIT compiler has reached them, vectors are so slow that they would starve the node's
+            // heartbeats.
             if (Integer.bitCount(from) == 1 && System.nanoTime() - deadline > 0) {
                 whole = from;
                 break;
@@ -94,7 +100,10 @@ final class VectorMultiplier implements Multiplier {
         }
     }
 
-    /** Halves the loads and stores of the output. No method is shared with {@link #add}: vectors that cross a call may be boxed. */
+    /**
+     * Halves the loads and stores of the output. No method is shared with {@link #add}: vectors that cross a call may
+     * be boxed.
+     */
     private static void addTwo(byte[][] row, MemorySegment[] inputs, int column, MemorySegment output, long from,
             long to) {
         MemorySegment inputA = inputs[column];

@@ -50,11 +50,13 @@ import io.spillway.cluster.directory.sqlite.Row;
 import static io.spillway.format1.RowAction.forEach;
 
 /**
- * Imports a container file of format 1. Uncommitted moves and recalls are dropped, and a remote key that such a move may have written
- * becomes garbage.
+ * Imports a container file of format 1. Uncommitted moves and recalls are dropped, and a remote key that such a move
+ * may have written becomes garbage.
  */
 final class ContainerReader {
-    /** Format 1 knew a remote object by its SHA-256. Nothing reads the CRC-32C of a pack that is stored and verified. */
+    /**
+     * Format 1 knew a remote object by its SHA-256. Nothing reads the CRC-32C of a pack that is stored and verified.
+     */
     private static final String NO_CRC32C = "00000000";
     /** The write states, indexed by their stored numbers. */
     private static final List<WriteState> WRITE_STATES = List.of(WriteState.OPEN, WriteState.COMMITTED,
@@ -103,14 +105,16 @@ final class ContainerReader {
         forEach(old, "SELECT id, state, live, time FROM write", row -> into.addWrite(new WriteId(hex(row, 1)),
                 WRITE_STATES.get(row.integer(2)), row.number(3), time(row, 4)));
         forEach(old,
-                "SELECT owner, write, idx, position, length, blocks, inline IS NOT NULL, inline, local, remote FROM metachunk",
+                "SELECT owner, write, idx, position, length, blocks, inline IS NOT NULL, inline, local, remote"
+                        + " FROM metachunk",
                 this::importMetachunk);
         forEach(old, "SELECT due, write, note FROM garbage ORDER BY id", this::importGarbage);
         forEach(old, "SELECT id, head, begun, completed FROM upload", this::importUpload);
         forEach(old, "SELECT upload, write, number, size, etag, checksums, modified FROM part", this::importPart);
         forEach(old, """
                 SELECT version, key, size, etag, policy, created, modified, last_read, attributes.value, remote.object
-                FROM version LEFT JOIN attributes USING (version) LEFT JOIN remote USING (version)""", this::importVersion);
+                FROM version LEFT JOIN attributes USING (version) LEFT JOIN remote USING \
+                (version)""", this::importVersion);
         forEach(old, "SELECT body FROM intent WHERE open=1", this::importAttempt);
     }
 

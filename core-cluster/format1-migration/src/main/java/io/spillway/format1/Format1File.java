@@ -35,7 +35,9 @@ enum Format1File {
         }
     }
 
-    /** Opens a copy, which replaces any earlier one: even a reader of the original would checkpoint its write-ahead log. */
+    /**
+     * Opens a copy, which replaces any earlier one: even a reader of the original would checkpoint its write-ahead log.
+     */
     Database openCopy(Path original, Path copy) throws IOException {
         Database.deleteWithCompanions(copy);
         Files.copy(original, copy);

@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Migrates a node's metadata in three steps: {@link #prepare}; the caller durably records the new format, which is the commit point
- * and locks the first release out; {@link #install}. After a crash, repeat the step on that side of the commit point.
+ * Migrates a node's metadata in three steps: {@link #prepare}; the caller durably records the new format, which is the
+ * commit point and locks the first release out; {@link #install}. After a crash, repeat the step on that side of the
+ * commit point.
  */
 public final class Format1Migration {
     /** The oldest level whose releases read the targets of format 1. */
@@ -65,7 +66,8 @@ public final class Format1Migration {
         if (!Files.getAttribute(directory, "unix:dev")
                 .equals(Files.getAttribute(staging.resolveSibling("."), "unix:dev"))) {
             throw new IOException(directory
-                    + " is on a file system of its own, so it cannot be swapped; move its files into a plain folder of that name for the migration");
+                    + " is on a file system of its own, so it cannot be swapped; move its files into a plain folder"
+                    + " of that name for the migration");
         }
         LOG.info("Migrating the metadata from format 1; object data stays where it is");
         DirectoryImport into = DirectoryImport.begin(staging);
@@ -121,7 +123,8 @@ public final class Format1Migration {
         Path original = directory.resolve("containers", container.value().substring(0, 2), container.value() + ".db");
         if (Files.notExists(original)) {
             LOG.warn(
-                    "{} is missing, so its bucket is not migrated. Copy {} elsewhere before spillway cluster upgrade finish deletes it",
+                    "{} is missing, so its bucket is not migrated. Copy {} elsewhere before spillway cluster upgrade"
+                            + " finish deletes it",
                     original, retained);
             return Optional.empty();
         }
@@ -130,7 +133,8 @@ public final class Format1Migration {
             return Optional.of(ContainerReader.importTo(file, ContainerImport.Use.LIVE, old, container, site, now));
         } catch (DamagedFileException | UncheckedIOException | IllegalArgumentException e) {
             throw unreadable(original, copy, e,
-                    "put back a sound copy, or move the file away to migrate the other buckets; that bucket cannot be migrated later");
+                    "put back a sound copy, or move the file away to migrate the other buckets; that bucket cannot be"
+                            + " migrated later");
         }
     }
 
@@ -147,7 +151,8 @@ public final class Format1Migration {
             }
             FileTrees.move(staging, directory);
             LOG.info(
-                    "Migrated from format 1. Policies are paused. {} stays until you run: spillway cluster upgrade finish",
+                    "Migrated from format 1. Policies are paused. {} stays until you run: spillway cluster"
+                            + " upgrade finish",
                     retained);
         }
     }

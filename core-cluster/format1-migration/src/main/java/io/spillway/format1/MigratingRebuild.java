@@ -18,7 +18,10 @@ import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 
-/** Lets a restore take backups of format 1: each downloaded copy is migrated before the rebuild sees it. Others pass unchanged. */
+/**
+ * Lets a restore take backups of format 1: each downloaded copy is migrated before the rebuild sees it. Others pass
+ * unchanged.
+ */
 public final class MigratingRebuild implements DirectoryRebuild {
     private final DirectoryRebuild rebuild;
     private final ClusterId site;

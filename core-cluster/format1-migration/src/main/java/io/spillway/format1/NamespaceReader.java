@@ -38,10 +38,13 @@ final class NamespaceReader {
             forEach(old, "SELECT id, account, secret FROM access_key",
                     row -> into.addAccessKey(new KeyEntry(row.text(1), new AccountName(row.text(2)), KeyRights.ALL, now,
                             Optional.empty(), Optional.empty()), new SealedSecret(row.bytes(3))));
-            forEach(old, "SELECT value FROM target", row -> into.addTarget(Cbor.decode(row.bytes(1), SealedTarget.class)));
-            forEach(old, "SELECT name, number, text, registered FROM policy ORDER BY name, number", row -> into.addPolicy(
-                    new PolicyRecord(row.text(1), row.number(2), row.text(3), Instant.ofEpochMilli(row.number(4))),
-                    now));
+            forEach(old, "SELECT value FROM target", row -> into.addTarget(Cbor.decode(row.bytes(1),
+                    SealedTarget.class)));
+            forEach(old, "SELECT name, number, text, registered FROM policy ORDER BY name, number",
+                    row -> into.addPolicy(
+                            new PolicyRecord(row.text(1), row.number(2), row.text(3),
+                                    Instant.ofEpochMilli(row.number(4))),
+                            now));
         });
     }
 

@@ -106,9 +106,11 @@ public final class AccountKeys {
      * @param signing the secret that signs key backups
      * @param confirmed when the operator proved possession of the private key
      */
-    public record RecoveryKeyState(RecoveryPublicKey publicHalf, Secret signing, Instant made, Optional<Instant> confirmed) {}
+    public record RecoveryKeyState(RecoveryPublicKey publicHalf, Secret signing, Instant made,
+            Optional<Instant> confirmed) {}
 
-    private AccountKeys(Path data, MasterKey master, KeyReplicator replicator, SecureRandom random, InstantSource clock) {
+    private AccountKeys(Path data, MasterKey master, KeyReplicator replicator, SecureRandom random,
+            InstantSource clock) {
         this.replicator = replicator;
         this.data = data;
         this.folder = data.resolve(SecretFiles.ACCOUNT_KEYS);
@@ -124,7 +126,10 @@ public final class AccountKeys {
         return open(dataDirectory, master, () -> {}, random, clock);
     }
 
-    /** Opens the keys of a cluster node. {@code replicator} replicates each new key before anything is encrypted with it. */
+    /**
+     * Opens the keys of a cluster node. {@code replicator} replicates each new key before anything is encrypted with
+     * it.
+     */
     public static AccountKeys open(Path dataDirectory, MasterKey master, KeyReplicator replicator, SecureRandom random,
             InstantSource clock) throws IOException {
         AccountKeys keys = new AccountKeys(dataDirectory, master, replicator, random, clock);
@@ -191,7 +196,8 @@ public final class AccountKeys {
             RecoveryPublicKey wrappedFor = new RecoveryPublicKey(lines.getProperty("recovery", ""));
             String wrapped = lines.getProperty("wrapped", "");
             Secret secret = decrypt(lines.getProperty("sealed", ""), associatedData(id, owner, wrappedFor, wrapped));
-            keys.put(id, new StoredKey(owner, new EncryptionKey(id, HexFormat.of().parseHex(secret.reveal())), wrappedFor,
+            keys.put(id, new StoredKey(owner, new EncryptionKey(id, HexFormat.of().parseHex(secret.reveal())),
+                    wrappedFor,
                     wrapped));
         } else if (name.equals(SupersededKeys.FILE)) {
             superseded = SupersededKeys.read(file);
@@ -200,7 +206,8 @@ public final class AccountKeys {
             RecoveryPublicKey half = new RecoveryPublicKey(lines.getProperty("public", ""));
             retired = words(lines.getProperty(RETIRED, ""));
             adoptedIn = lines.getProperty("adopted", "");
-            recovery = Optional.of(new RecoveryKeyState(half, decrypt(lines.getProperty("signing", ""), RECOVERY + " " + half),
+            recovery = Optional.of(new RecoveryKeyState(half, decrypt(lines.getProperty("signing", ""), RECOVERY + " "
+                    + half),
                     Instant.parse(lines.getProperty("made", "")),
                     Optional.ofNullable(lines.getProperty("confirmed")).map(Instant::parse)));
         }
@@ -248,7 +255,9 @@ public final class AccountKeys {
         return wrappingKey().isPresent();
     }
 
-    /** The pair that copies in targets are wrapped for; empty if there is nothing to copy, or the recovery file is lost. */
+    /**
+     * The pair that copies in targets are wrapped for; empty if there is nothing to copy, or the recovery file is lost.
+     */
     public Optional<RecoveryKeyState> wrappingKey() {
         return dependsOnMasterKey() || keys.isEmpty() && !destroyed.isEmpty()
                 ? Optional.of(recoveryOrDerived())
@@ -259,7 +268,8 @@ public final class AccountKeys {
     private RecoveryKeyState recoveryOrDerived() {
         return recovery.orElseGet(() -> {
             RecoveryKey derived = RecoveryKey.derivedFrom(master).getFirst();
-            return new RecoveryKeyState(derived.publicHalf(), new Secret(HexFormat.of().formatHex(derived.signingSecret())),
+            return new RecoveryKeyState(derived.publicHalf(),
+                    new Secret(HexFormat.of().formatHex(derived.signingSecret())),
                     Instant.EPOCH, Optional.empty());
         });
     }
@@ -311,13 +321,15 @@ public final class AccountKeys {
     public synchronized boolean confirmRecoveryKey(RecoveryPublicKey given) throws IOException {
         Optional<RecoveryKeyState> right = recovery.filter(pair -> pair.publicHalf().equals(given));
         if (right.isPresent()) {
-            saveRecoveryKey(new RecoveryKeyState(given, right.get().signing(), right.get().made(), Optional.of(clock.instant())));
+            saveRecoveryKey(new RecoveryKeyState(given, right.get().signing(), right.get().made(),
+                    Optional.of(clock.instant())));
         }
         return right.isPresent();
     }
 
     private void saveRecoveryKey(RecoveryKey key, Optional<Instant> confirmed) throws IOException {
-        saveRecoveryKey(new RecoveryKeyState(key.publicHalf(), new Secret(HexFormat.of().formatHex(key.signingSecret())), clock.instant(),
+        saveRecoveryKey(new RecoveryKeyState(key.publicHalf(),
+                new Secret(HexFormat.of().formatHex(key.signingSecret())), clock.instant(),
                 confirmed), "");
     }
 
@@ -390,7 +402,8 @@ public final class AccountKeys {
     /** Switches the accounts of a namespace to new encryption keys; see {@link SupersededKeys}. */
     public synchronized void supersede(NamespaceName namespace) throws IOException {
         List<String> ids = keys.values().stream()
-                .filter(storedKey -> !storedKey.owner().equals(NAMESPACE_OWNER) && namespace.contains(storedKey.account()))
+                .filter(storedKey -> !storedKey.owner().equals(NAMESPACE_OWNER)
+                        && namespace.contains(storedKey.account()))
                 .map(storedKey -> storedKey.key().id()).toList();
         if (!ids.isEmpty()) {
             superseded = superseded.with(ids, folder);
@@ -434,7 +447,10 @@ public final class AccountKeys {
 
     private StoredKey rewrapIfNeeded(StoredKey storedKey) throws IOException {
         RecoveryPublicKey current = publicHalf(storedKey.owner());
-        return storedKey.recovery().equals(current) ? storedKey : storeAndReplicate(storedKey.owner(), storedKey.key(), current);
+        return storedKey.recovery().equals(current)
+                ? storedKey
+                : storeAndReplicate(storedKey.owner(), storedKey.key(),
+                        current);
     }
 
     private RecoveryPublicKey publicHalf(String owner) throws IOException {
@@ -468,7 +484,8 @@ public final class AccountKeys {
         makeFolder();
         PrivateFile.write(folder.resolve(id + SecretFiles.KEY_SUFFIX),
                 """
-                        # An encryption key, sealed with the master key. Never copy this file: "spillway account shred" destroys it.
+                        # An encryption key, sealed with the master key. Never copy this file: "spillway account \
+                        shred" destroys it.
                         owner=%s
                         sealed=%s
                         recovery=%s
@@ -562,7 +579,8 @@ public final class AccountKeys {
 
     private String exportKeys(List<String> lines, Set<String> owners) {
         keys.values().stream().filter(storedKey -> owners.contains(storedKey.owner()))
-                .map(storedKey -> String.join(" ", "key", storedKey.key().id(), HexFormat.of().formatHex(storedKey.key().secret()),
+                .map(storedKey -> String.join(" ", "key", storedKey.key().id(), HexFormat.of().formatHex(storedKey.key()
+                        .secret()),
                         storedKey.owner()))
                 .sorted().forEach(lines::add);
         destroyed.stream().sorted().forEach(id -> lines.add("destroyed " + id));
@@ -596,19 +614,22 @@ public final class AccountKeys {
             } else if (words[0].equals(RECOVERY)
                     && (renewed || recovery.map(pair -> pair.publicHalf().hex().equals(words[1])
                             && pair.confirmed().isEmpty() && !words[4].equals("-")).orElse(true))) {
-                saveRecoveryKey(new RecoveryKeyState(new RecoveryPublicKey(words[1]), new Secret(words[2]), Instant.parse(words[3]),
+                saveRecoveryKey(new RecoveryKeyState(new RecoveryPublicKey(words[1]), new Secret(words[2]),
+                        Instant.parse(words[3]),
                         words[4].equals("-") ? Optional.empty() : Optional.of(Instant.parse(words[4]))),
                         recovery.isEmpty() || renewed ? namespace.value() : adoptedIn);
             } else if (words[0].equals("key") && namespace.contains(words[3]) && !keys.containsKey(words[1])
                     && !destroyed.contains(words[1])) {
-                StoredKey _ = storeAndReplicate(words[3], new EncryptionKey(words[1], HexFormat.of().parseHex(words[2])),
+                StoredKey _ = storeAndReplicate(words[3], new EncryptionKey(words[1],
+                        HexFormat.of().parseHex(words[2])),
                         publicHalf(words[3]));
             }
         }
     }
 
     /** Imports the keys that a recovery key has unwrapped, and marks that recovery key as confirmed. */
-    public synchronized void importRecoveredKeys(RecoveryKey key, Collection<String> shredded, Map<EncryptionKey, String> owners)
+    public synchronized void importRecoveredKeys(RecoveryKey key, Collection<String> shredded,
+            Map<EncryptionKey, String> owners)
             throws IOException {
         RecoveryPublicKey current = key.publicHalf();
         makeFolder();

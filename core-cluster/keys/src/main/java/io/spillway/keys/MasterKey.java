@@ -77,7 +77,9 @@ public final class MasterKey {
         return new MasterKey(file, read(file), source, random);
     }
 
-    /** Returns a key that proves read access to the file and needs no Vault. It must not seal anything that is stored. */
+    /**
+     * Returns a key that proves read access to the file and needs no Vault. It must not seal anything that is stored.
+     */
     public static MasterKey forReadAccessCheck(Path file, SecureRandom random) throws IOException {
         List<Entry> entries = read(file).stream().map(entry -> entry instanceof Wrapped(String text)
                 ? Plain.of(derive(new SecretKeySpec(text.getBytes(StandardCharsets.US_ASCII), "Generic"), "readers"))
@@ -148,7 +150,8 @@ public final class MasterKey {
     public synchronized void prepareNewKey() throws IOException {
         if (keys.size() == MasterKeyFile.MAX_KEYS) {
             throw new IOException(
-                    "master key rotation was started " + MasterKeyFile.MAX_KEYS + " times without completing; restore the file "
+                    "master key rotation was started " + MasterKeyFile.MAX_KEYS
+                            + " times without completing; restore the file "
                             + file
                             + " from its backup");
         }

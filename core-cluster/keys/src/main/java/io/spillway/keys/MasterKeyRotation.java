@@ -48,7 +48,9 @@ public final class MasterKeyRotation {
         void sealAgain() throws IOException;
     }
 
-    /** @throws IllegalStateException if a sealed kind of the catalogue has no store, since a rotation would destroy it */
+    /**
+     * @throws IllegalStateException if a sealed kind of the catalogue has no store, since a rotation would destroy it
+     */
     public MasterKeyRotation(MasterKey master, List<SecretStore> stores, AccountKeys accounts, ClusterPeers peers) {
         this(master, accounts,
                 Stream.<Resealable>concat(stores.stream().map(store -> store::reseal), Stream.of(accounts::sealAgain))
@@ -84,7 +86,8 @@ public final class MasterKeyRotation {
 
     private void requireIntactKeyFiles() throws IOException {
         if (!accounts.damagedFiles().isEmpty()) {
-            throw new IOException("restore the damaged key files " + accounts.damagedFiles() + " first: their backups would be unreadable after a rotation");
+            throw new IOException("restore the damaged key files " + accounts.damagedFiles()
+                    + " first: their backups would be unreadable after a rotation");
         }
     }
 
@@ -121,7 +124,8 @@ public final class MasterKeyRotation {
     /** Resumes an interrupted rotation at startup. A failure is only logged, since the node works with both keys. */
     public void resume() {
         if (master.isRotating() && peers.hasPeers()) {
-            LOG.warn("a master key rotation was interrupted, so the previous key is still valid; to finish it: spillway key master rotate");
+            LOG.warn("a master key rotation was interrupted, so the previous key is still valid; to finish it:"
+                    + " spillway key master rotate");
         } else if (master.isRotating()) {
             try {
                 run();

@@ -131,7 +131,8 @@ public final class RecoveryKey {
     public byte[] unwrap(byte[] wrapped, String purpose) {
         byte[] ephemeral = Arrays.copyOf(wrapped, KEY_BYTES);
         try {
-            return crypt(Cipher.DECRYPT_MODE, deriveWrappingKey(sharedSecret(fromLittleEndian(ephemeral)), ephemeral, publicHalf()), purpose,
+            return crypt(Cipher.DECRYPT_MODE, deriveWrappingKey(sharedSecret(fromLittleEndian(ephemeral)), ephemeral,
+                    publicHalf()), purpose,
                     Arrays.copyOfRange(wrapped, KEY_BYTES, wrapped.length));
         } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException("it was wrapped for another recovery key", e);
@@ -150,7 +151,9 @@ public final class RecoveryKey {
             byte[] own = HexFormat.of().parseHex(ephemeral.publicHalf().hex());
             try {
                 byte[] sealed = crypt(Cipher.ENCRYPT_MODE,
-                        deriveWrappingKey(ephemeral.sharedSecret(fromLittleEndian(HexFormat.of().parseHex(hex))), own, this), purpose, clear);
+                        deriveWrappingKey(ephemeral.sharedSecret(fromLittleEndian(HexFormat.of().parseHex(hex))), own,
+                                this),
+                        purpose, clear);
                 return ByteBuffer.allocate(own.length + sealed.length).put(own).put(sealed).array();
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException("a key cannot be wrapped", e);
@@ -179,7 +182,8 @@ public final class RecoveryKey {
     }
 
     /** Derives a single-use key, which makes a constant nonce safe. */
-    private static SecretKey deriveWrappingKey(byte[] shared, byte[] ephemeral, RecoveryPublicKey recovery) throws GeneralSecurityException {
+    private static SecretKey deriveWrappingKey(byte[] shared, byte[] ephemeral, RecoveryPublicKey recovery)
+            throws GeneralSecurityException {
         byte[] purpose = ("spillway recovery 1 " + recovery).getBytes(StandardCharsets.US_ASCII);
         return KDF.getInstance("HKDF-SHA256").deriveKey("AES",
                 HKDFParameterSpec.ofExtract().addIKM(shared).addSalt(ephemeral).thenExpand(purpose, KEY_BYTES));

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import io.spillway.cluster.datadirectory.PrivateFile;
 
 /**
- * The keys that a site had when it lost touch with its primary, which may have shredded them. They encrypt nothing new, so that the
- * shred can be completed later without destroying what was written since.
+ * The keys that a site had when it lost touch with its primary, which may have shredded them. They encrypt nothing new,
+ * so that the shred can be completed later without destroying what was written since.
  */
 record SupersededKeys(Set<String> ids) {
     static final String FILE = "superseded";

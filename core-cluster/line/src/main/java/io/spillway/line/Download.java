@@ -15,8 +15,8 @@ import io.spillway.line.meter.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One range that is fetched into memory in the background, and can be read while it arrives. Thread-safe. The buffer is off the
- * heap, where it would live just long enough to cause full collections.
+ * One range that is fetched into memory in the background, and can be read while it arrives. Thread-safe. The buffer is
+ * off the heap, where it would live just long enough to cause full collections.
  */
 public final class Download implements AutoCloseable {
     private static final int READ_BYTES = 64 << 10;
@@ -72,7 +72,8 @@ public final class Download implements AutoCloseable {
     }
 
     /**
-     * Waits for bytes at this offset, and copies as many as have arrived and fit. A download that is waited for leaves the queue.
+     * Waits for bytes at this offset, and copies as many as have arrived and fit. A download that is waited for leaves
+     * the queue.
      *
      * @throws IOException of the source, once all bytes before the failure were read
      */
@@ -98,8 +99,8 @@ public final class Download implements AutoCloseable {
     }
 
     /**
-     * A repeat asks only for what is missing. The earlier attempt ends at its next bytes or its timeout. It is not interrupted,
-     * which would count as a failure of the service.
+     * A repeat asks only for what is missing. The earlier attempt ends at its next bytes or its timeout. It is not
+     * interrupted, which would count as a failure of the service.
      */
     private synchronized void newAttempt() {
         int from = filled;

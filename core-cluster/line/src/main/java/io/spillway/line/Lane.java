@@ -18,9 +18,10 @@ import io.spillway.line.meter.Work;
 /**
  * The adaptive number of concurrent requests in one direction of a line.
  *
- * <p>As TCP Vegas does, it compares how long requests take with how long they took before the line was full. While they are no
- * slower, the limit doubles with each round. It settles at about twice the number that fills the line, so that other requests
- * cover each one's round trip. Only finished requests count, because socket buffers hide how fast an upload really is.
+ * <p>As TCP Vegas does, it compares how long requests take with how long they took before the line was full. While they
+ * are no slower, the limit doubles with each round. It settles at about twice the number that fills the line, so that
+ * other requests cover each one's round trip. Only finished requests count, because socket buffers hide how fast an
+ * upload really is.
  */
 public final class Lane {
     public static final int MAX_STREAMS = maxStreams(TransferMemory.NODE.capacity(),
@@ -86,7 +87,9 @@ public final class Lane {
         singleStream = new SingleStream(() -> state().bytesPerSecond(), nanos);
     }
 
-    /** Each stream has a thread and about a MiB of buffers. A core serves 16; site replication numbers them in a byte. */
+    /**
+     * Each stream has a thread and about a MiB of buffers. A core serves 16; site replication numbers them in a byte.
+     */
     static int maxStreams(long transferMemory, int cores) {
         return Math.clamp(transferMemory / (5 << 18), 8, Math.clamp(16L * cores, 64, 256));
     }
@@ -95,7 +98,10 @@ public final class Lane {
         return singleStream;
     }
 
-    /** Nanoseconds for each byte, of requests of about one size. Averages are compared, since single requests vary widely. */
+    /**
+     * Nanoseconds for each byte, of requests of about one size. Averages are compared, since single requests vary
+     * widely.
+     */
     private static final class Cost {
         private double recent;
         private double unloaded;
@@ -207,7 +213,8 @@ public final class Lane {
         recentNanos = DECAY * recentNanos + took / concurrency;
         retryCredit = Math.min(MAX_RETRY_CREDIT, retryCredit + RETRY_CREDIT_PER_SUCCESS);
         Cost cost = costs.computeIfAbsent(sizeClass(bytes), _ -> new Cost());
-        cost.recent += ((double) took / (bytes + ROUND_TRIP_BYTES) - cost.recent) / Math.min(++cost.samples, 2 * INITIAL_LIMIT);
+        cost.recent += ((double) took / (bytes + ROUND_TRIP_BYTES) - cost.recent) / Math.min(++cost.samples,
+                2 * INITIAL_LIMIT);
         // At the lowest limit we cause no congestion, so a slowdown resets the baseline.
         cost.unloaded = cost.samples <= INITIAL_LIMIT || limit <= INITIAL_LIMIT && concurrency < INITIAL_LIMIT + 1
                 ? cost.recent
@@ -285,7 +292,10 @@ public final class Lane {
             }
         }
 
-        /** Whether the caller should give this request up and send it again, as it is far slower than others. True once at most. */
+        /**
+         * Whether the caller should give this request up and send it again, as it is far slower than others. True once
+         * at most.
+         */
         public boolean repeatAsStraggler() {
             synchronized (Lane.this) {
                 if (!isRunning || wasRepeated || wasThrottled || retryCredit < 1 || costs.isEmpty()) {

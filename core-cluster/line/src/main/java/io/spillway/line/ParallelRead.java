@@ -11,11 +11,15 @@ import java.util.Optional;
 
 import org.jspecify.annotations.Nullable;
 
-/** A long range as one stream, fetched by concurrent requests. Without memory it falls back to one request at a time. */
+/**
+ * A long range as one stream, fetched by concurrent requests. Without memory it falls back to one request at a time.
+ */
 public final class ParallelRead extends BulkInput {
     /** An unbuffered request ends after so much, and memory is tried again. */
     private static final int MAX_UNBUFFERED_BYTES = 4 * ReadAheadWindow.MAX_RANGE;
-    /** Consecutive failures without a byte between them. The source retries a request, but not a body that breaks off. */
+    /**
+     * Consecutive failures without a byte between them. The source retries a request, but not a body that breaks off.
+     */
     private static final int MAX_RESUMES = 2;
 
     private final Lane lane;

@@ -11,8 +11,8 @@ import io.spillway.line.meter.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the parts of one transfer concurrently, as a lane admits them. Parts run on platform threads, because they read files and
- * encrypt, which would hold up the carriers that serve clients. For one thread.
+ * Sends the parts of one transfer concurrently, as a lane admits them. Parts run on platform threads, because they read
+ * files and encrypt, which would hold up the carriers that serve clients. For one thread.
  *
  * @param <E> what a part throws besides {@link IOException}
  */
@@ -70,7 +70,9 @@ public final class Parts<E extends Exception> implements AutoCloseable {
         }
     }
 
-    /** Returns when no part runs any more, so that the upload can be cancelled. An interrupt is passed on to the parts. */
+    /**
+     * Returns when no part runs any more, so that the upload can be cancelled. An interrupt is passed on to the parts.
+     */
     @Override
     public void close() {
         try (var _ = Work.waitFor(Wait.QUEUE)) {

@@ -1,8 +1,8 @@
 package io.spillway.line;
 
 /**
- * How far downloads run ahead of one reader. It grows only while the reader has to wait, as the prefetcher of mountpoint-s3 does,
- * so a slow reader holds little memory and one that stops early wastes little. Thread-safe.
+ * How far downloads run ahead of one reader. It grows only while the reader has to wait, as the prefetcher of
+ * mountpoint-s3 does, so a slow reader holds little memory and one that stops early wastes little. Thread-safe.
  */
 public final class ReadAheadWindow {
     /** Larger ranges need more memory for the same rate, and smaller ones more requests. */
@@ -24,7 +24,10 @@ public final class ReadAheadWindow {
         return Integer.highestOneBit(Math.clamp(window / RANGES_PER_WINDOW, MIN_RANGE, MAX_RANGE));
     }
 
-    /** Counts a request and returns its size. A reader that has long not waited needs no more streams, so it gets large ranges. */
+    /**
+     * Counts a request and returns its size. A reader that has long not waited needs no more streams, so it gets large
+     * ranges.
+     */
     public synchronized int nextRange() {
         int range = range(Math.max(bytes, requestedSinceResize));
         requestedSinceResize += range;

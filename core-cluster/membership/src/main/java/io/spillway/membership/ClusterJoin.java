@@ -47,11 +47,13 @@ public final class ClusterJoin {
      * @param address the new node's cluster address
      * @param volumes its existing volumes; it reuses the first one's node ID, unless that node was removed
      */
-    public static ClusterJoin requestAdmission(String token, NodeAddress address, List<VolumeIdentity> volumes, Clock clock)
+    public static ClusterJoin requestAdmission(String token, NodeAddress address, List<VolumeIdentity> volumes,
+            Clock clock)
             throws IOException {
         Invitation invitation = Invitation.parse(token);
         try {
-            return requestAdmission(invitation, address, volumes.stream().findFirst().map(VolumeIdentity::node), volumes, clock);
+            return requestAdmission(invitation, address, volumes.stream().findFirst().map(VolumeIdentity::node),
+                    volumes, clock);
         } catch (RefusedCall e) {
             if (e.status() != RefusedCall.GONE) {
                 throw e;
@@ -60,7 +62,10 @@ public final class ClusterJoin {
         }
     }
 
-    /** Whether the cluster that issued the token has admitted this data directory already, so that a start resumes the join. */
+    /**
+     * Whether the cluster that issued the token has admitted this data directory already, so that a start resumes the
+     * join.
+     */
     public static boolean isAdmitted(Path data, String token) throws IOException {
         try {
             return DataDirectory.isComplete(data) && MemberFile.read(data).isPresent()
@@ -82,7 +87,8 @@ public final class ClusterJoin {
                             client.call("POST", ClusterMembership.JOIN_PATH, request.encode(), TIMEOUT)));
             ClusterId cluster = new ClusterId(UUID.fromString(granted.readUTF()));
             return new ClusterJoin(new NodeIdentity(FormatLevel.BASE.number(), cluster, node,
-                    clock.instant().truncatedTo(ChronoUnit.SECONDS)), former.map(GroupMember::newMemberName).orElse(""), address,
+                    clock.instant().truncatedTo(ChronoUnit.SECONDS)), former.map(GroupMember::newMemberName).orElse(""),
+                    address,
                     granted);
         }
     }

@@ -25,10 +25,10 @@ import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.datadirectory.NodeIdentity;
-import io.spillway.cluster.directory.engine.recovery.DirectoryService;
 import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.port.MemberDirectory;
 import io.spillway.cluster.directory.engine.placement.NodeAdmission;
+import io.spillway.cluster.directory.engine.port.MemberDirectory;
+import io.spillway.cluster.directory.engine.recovery.DirectoryService;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCall;
@@ -153,7 +153,10 @@ public final class ClusterMembership implements AutoCloseable {
         return GroupMember.of(identity.node(), address, certificates());
     }
 
-    /** Called before the directory is opened: copies it for a join, and keeps a node out that a recovery has left behind. */
+    /**
+     * Called before the directory is opened: copies it for a join, and keeps a node out that a recovery has left
+     * behind.
+     */
     public void prepare(Path directory) throws IOException {
         if (membership.isPresent()) {
             QuorumRecovery.requireNotRetired(directory, membership.get().address(), certificates());
@@ -189,7 +192,8 @@ public final class ClusterMembership implements AutoCloseable {
 
     private static void logJoined(int nodes) {
         LOG.info(nodes == 2
-                ? "this node has joined: there are 2 nodes, and reads and writes stop while either is down; add a third node"
+                ? "this node has joined: there are 2 nodes, and reads and writes stop while either is down; add"
+                        + " a third node"
                 : "this node has joined: there are {} nodes", nodes);
     }
 
@@ -221,7 +225,8 @@ public final class ClusterMembership implements AutoCloseable {
     static byte[] readBody(NodeCall call) throws IOException {
         byte[] body = call.body().readNBytes(MAX_REQUEST_BYTES + 1);
         if (body.length > MAX_REQUEST_BYTES) {
-            throw new RefusedCall(RefusedCall.BAD_REQUEST, "a request between nodes may have " + MAX_REQUEST_BYTES + " bytes at most");
+            throw new RefusedCall(RefusedCall.BAD_REQUEST, "a request between nodes may have " + MAX_REQUEST_BYTES
+                    + " bytes at most");
         }
         return body;
     }
@@ -261,7 +266,8 @@ public final class ClusterMembership implements AutoCloseable {
             cluster().registry().awaitCurrent();
         } catch (ObjectStoreException.Unavailable e) {
             throw new IllegalArgumentException(
-                    "too few nodes answer to change the cluster's membership; start another one, and try again. If most nodes are permanently lost, stop this one and run: spillway cluster recover",
+                    "too few nodes answer to change the cluster's membership; start another one, and try again. If"
+                            + " most nodes are permanently lost, stop this one and run: spillway cluster recover",
                     e);
         }
     }
@@ -277,14 +283,16 @@ public final class ClusterMembership implements AutoCloseable {
         try (ServerSocket _ = new ServerSocket(address.raftAddress().port())) {
             // The port that the Raft log needs is free.
         } catch (IOException e) {
-            throw new IllegalArgumentException("port " + address.raftAddress().port() + " of this machine cannot be used ("
+            throw new IllegalArgumentException("port " + address.raftAddress().port()
+                    + " of this machine cannot be used ("
                     + e.getMessage() + "); name another address with --address HOST:PORT, whose next port is free too");
         }
         if (storageOnly) {
             throw new IllegalArgumentException(
                     "the first node of a cluster must hold metadata; restart it with cluster.role=auto");
         }
-        certificates = NodeCertificates.createForNewCluster(MemberFile.certificateFile(data), identity.cluster(), identity.node(),
+        certificates = NodeCertificates.createForNewCluster(MemberFile.certificateFile(data), identity.cluster(),
+                identity.node(),
                 address.host());
         listen(address);
         new MemberFile("", address, List.of(), "").write(data);
@@ -313,7 +321,8 @@ public final class ClusterMembership implements AutoCloseable {
         ByteArrayOutputStream answer = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(answer);
         out.writeUTF(identity.cluster().toString());
-        out.writeUTF(MemberFile.formatAddresses(cluster().member().members().stream().map(GroupMember::addressOf).toList()));
+        out.writeUTF(MemberFile.formatAddresses(cluster().member().members().stream().map(GroupMember::addressOf)
+                .toList()));
         out.writeUTF(replaced);
         for (byte[] part : List.of(certificates().issueFor(request.node(), request.address().host()), secrets.read())) {
             out.writeInt(part.length);
@@ -427,7 +436,8 @@ public final class ClusterMembership implements AutoCloseable {
                 LOG.info("this node has a new certificate, until {}", certificates().expiresAt());
             }
         } catch (IOException e) {
-            LOG.warn("this node's certificate expires at {}, and there is no new one yet: {}", certificates().expiresAt(),
+            LOG.warn("this node's certificate expires at {}, and there is no new one yet: {}",
+                    certificates().expiresAt(),
                     e.getMessage());
         }
     }

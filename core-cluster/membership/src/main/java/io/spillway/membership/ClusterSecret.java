@@ -14,7 +14,10 @@ import io.spillway.cluster.api.digest.Digests;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** The secret that peers share. It is never sent: it yields the AES-GCM key of the messages by which they find each other. */
+/**
+ * The secret that peers share. It is never sent: it yields the AES-GCM key of the messages by which they find each
+ * other.
+ */
 public final class ClusterSecret {
     /** Anyone who captures a message can try guesses offline, so a password is not enough. */
     private static final int MIN_LENGTH = 32;

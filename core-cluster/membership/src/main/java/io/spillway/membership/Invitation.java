@@ -35,7 +35,8 @@ record Invitation(NodeAddress node, byte[] authority, byte[] secret) {
             // The message below says more.
         }
         throw new IllegalArgumentException("\"" + token
-                + "\" is not a valid invitation; copy all of what \"spillway node invite\" prints on a node of the cluster");
+                + "\" is not a valid invitation; copy all of what \"spillway node invite\" prints on a node of"
+                + " the cluster");
     }
 
     boolean matches(byte[] given) {

@@ -54,7 +54,8 @@ final class Invitations {
     /** Reserves an invitation for an address, which may ask again if the answer is lost. */
     synchronized void claim(byte[] secret, NodeId node, NodeAddress from) throws RefusedCall {
         open.computeIfPresent(find(secret, from).getKey(),
-                (_, invited) -> new InvitationState(invited.until, invited.replaced, Optional.of(new Claim(node, from))));
+                (_, invited) -> new InvitationState(invited.until, invited.replaced,
+                        Optional.of(new Claim(node, from))));
     }
 
     /** Uses up the invitation of a node that has shown its certificate. */
@@ -70,6 +71,7 @@ final class Invitations {
                         && entry.getValue().claim.map(claim -> claim.address.equals(from)).orElse(true))
                 .findAny()
                 .orElseThrow(() -> new RefusedCall(RefusedCall.FORBIDDEN,
-                        "the invitation is wrong, used, or older than an hour; make a new one with: spillway node invite"));
+                        "the invitation is wrong, used, or older than an hour; make a new one with: spillway"
+                                + " node invite"));
     }
 }

@@ -50,7 +50,8 @@ public final class LeaderForwarding {
      *
      * @return empty if this node must handle it, because it is the leader or there is none
      */
-    public Optional<AdminRequestHandler.Answer> forwardAdminRequest(AdminRequestHandler.Request request) throws IOException {
+    public Optional<AdminRequestHandler.Answer> forwardAdminRequest(AdminRequestHandler.Request request)
+            throws IOException {
         long end = System.nanoTime() + ELECTION_WAIT.toNanos();
         while (true) {
             Optional<NodeClient> leader = nodes.routes().leaderClient();

@@ -62,13 +62,15 @@ final class PeerAdmission implements NodeCall.Service {
         }
         Optional<String> former = members.stream()
                 .filter(member -> GroupMember.addressOf(member).equals(request.from())).map(Peer::name).findFirst();
-        // A disk that is not mounted looks like a lost one, and a replacement gives up the member's data: an operator decides.
+        // A disk that is not mounted looks like a lost one, and a replacement gives up the member's data: an operator
+        // decides.
         Optional<String> invitation = former.isPresent()
                 ? invitations.findReplacing(former.get()).map(Invitation::toString)
                 : Optional.of(nodes.invite(Optional.empty(), Optional.empty()));
         if (invitation.isEmpty()) {
             return new Reply(State.MEMBER,
-                    "this node's address belongs to a member, but its data directory is empty. Mount the disk and restart;"
+                    "this node's address belongs to a member, but its data directory is empty. Mount the disk"
+                            + " and restart;"
                             + " if the disk is lost, run on another node: spillway node replace "
                             + GroupMember.nodeOf(former.orElseThrow()));
         }

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides whether a node outside a cluster founds one or joins one.
  *
- * <p>Only the first peer founds, and only after every other peer has confirmed that it is new and has the same list. A peer that does
- * not answer may hold a cluster's data, so no timeout ends the wait: that could cause a split brain.
+ * <p>Only the first peer founds, and only after every other peer has confirmed that it is new and has the same list. A
+ * peer that does not answer may hold a cluster's data, so no timeout ends the wait: that could cause a split brain.
  */
 public final class PeerDiscovery {
     private static final Logger LOG = LoggerFactory.getLogger(PeerDiscovery.class);
@@ -49,7 +49,10 @@ public final class PeerDiscovery {
         VOLUMES_ONLY,
         /** A complete single node. */
         STANDALONE,
-        /** A single node that was restored from a backup. It has taken the place of its cluster, so it waits for no peer. */
+        /**
+         * A single node that was restored from a backup. It has taken the place of its cluster, so it waits for no
+         * peer.
+         */
         RESTORED
     }
 
@@ -63,13 +66,17 @@ public final class PeerDiscovery {
         return MemberFile.read(data).map(MemberFile::address);
     }
 
-    /** Waits until the known address, or else one of the peers, resolves to this machine. DNS lags behind the start of a pod. */
+    /**
+     * Waits until the known address, or else one of the peers, resolves to this machine. DNS lags behind the start of a
+     * pod.
+     */
     public NodeAddress awaitOwnAddress(Optional<NodeAddress> known) throws IOException, InterruptedException {
         List<NodeAddress> candidates = known.map(List::of).orElse(peers);
         while (true) {
             List<NodeAddress> local = candidates.stream().filter(PeerDiscovery::isLocal).toList();
             if (local.size() > 1) {
-                throw new IOException("several of cluster.peers are on this machine (" + MemberFile.formatAddresses(local)
+                throw new IOException("several of cluster.peers are on this machine ("
+                        + MemberFile.formatAddresses(local)
                         + "); set cluster.address to one of them");
             }
             if (local.size() == 1) {
@@ -111,7 +118,8 @@ public final class PeerDiscovery {
                 if (disks == DiskContents.RESTORED) {
                     if (poll.clusterExists) {
                         throw new IOException(
-                                "it was restored from a backup, and some of its peers still run a cluster; stop them first");
+                                "it was restored from a backup, and some of its peers still run a cluster;"
+                                        + " stop them first");
                     }
                     return Optional.empty();
                 }
@@ -130,7 +138,8 @@ public final class PeerDiscovery {
                     pause(poll.obstacles);
                 } else if (disks == DiskContents.VOLUMES_ONLY) {
                     throw new IOException(
-                            "its volumes belong to an earlier node, and no peer has a cluster; mount the data directory, or name empty volumes");
+                            "its volumes belong to an earlier node, and no peer has a cluster; mount the data"
+                                    + " directory, or name empty volumes");
                 } else if (first) {
                     LOG.info("All peers are new; founding the cluster");
                     return Optional.empty();

@@ -12,13 +12,16 @@ import io.spillway.cluster.link.RefusedCall;
 /**
  * The one request by which a node outside a cluster learns the state of a peer.
  *
- * <p>The caller cannot verify the peer's certificate yet, so the {@link ClusterSecret} encrypts and authenticates both messages. A
- * reply is bound to the bytes of its request and cannot be replayed. An invitation in a reply pins the cluster's certificate authority
- * for the join that follows.
+ * <p>The caller cannot verify the peer's certificate yet, so the {@link ClusterSecret} encrypts and authenticates both
+ * messages. A reply is bound to the bytes of its request and cannot be replayed. An invitation in a reply pins the
+ * cluster's certificate authority for the join that follows.
  */
 public final class PeerProtocol {
     static final String PATH = "/discover";
-    /** The status with which a member rejects another secret. A node outside a cluster cannot tell whose secret is wrong. */
+    /**
+     * The status with which a member rejects another secret. A node outside a cluster cannot tell whose secret is
+     * wrong.
+     */
     static final int REJECTED_BY_MEMBER = 401;
     private static final int MAX_MESSAGE_BYTES = 16 << 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -51,7 +54,8 @@ public final class PeerProtocol {
     }
 
     Reply ask(Request request) throws IOException {
-        byte[] sent = secret.encrypt(request.from + "\n" + request.to + "\n" + MemberFile.formatAddresses(request.peers),
+        byte[] sent = secret.encrypt(request.from + "\n" + request.to + "\n"
+                + MemberFile.formatAddresses(request.peers),
                 NO_CONTEXT);
         try (NodeClient client = NodeClient.unverified(request.to);
                 NodeClient.StreamedResponse answer = client.open("POST", PATH, sent, TIMEOUT)) {
@@ -73,7 +77,8 @@ public final class PeerProtocol {
                 "it has a different cluster secret; give cluster.secret-file the same content on every node"))
                 .split("\n", -1);
         Reply reply = responder.reply(
-                new Request(NodeAddress.parse(lines[0]), NodeAddress.parse(lines[1]), MemberFile.parseAddresses(lines[2])));
+                new Request(NodeAddress.parse(lines[0]), NodeAddress.parse(lines[1]),
+                        MemberFile.parseAddresses(lines[2])));
         call.respond(200, secret.encrypt(reply.state + "\n" + reply.detail, received));
     }
 }

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The client reads that nodes have only noted in memory. Every member serves reads, so this does not go through {@code Peers},
- * which calls no other node in a cluster of one metadata group.
+ * The client reads that nodes have only noted in memory. Every member serves reads, so this does not go through
+ * {@code Peers}, which calls no other node in a cluster of one metadata group.
  */
 public final class PendingReads {
     private static final String ROUTE = "/store-reads";

@@ -13,8 +13,8 @@ import java.util.Set;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.datadirectory.PrivateFile;
-import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
 import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.rebuild.RestoredMark;
@@ -50,7 +50,8 @@ public final class QuorumRecovery {
         this.clock = clock;
         this.member = MemberFile.read(data).filter(known -> known.joining().isEmpty())
                 .orElseThrow(() -> new IOException("the node in " + data
-                        + " is not a member of a cluster; start it with spillway serve, or name a member's data directory"));
+                        + " is not a member of a cluster; start it with spillway serve, or name a member's"
+                        + " data directory"));
         this.quorum = new ForcedQuorum(directory, clock);
         if (quorum.keepsNodes() && !Files.exists(directory)) {
             throw new IOException(
@@ -84,7 +85,8 @@ public final class QuorumRecovery {
         if (!running.isEmpty()) {
             throw new IOException("other members are running (" + MemberFile.formatAddresses(running) + "). "
                     + (2 * (running.size() + 1) > quorum.members().size()
-                            ? "With this node they have a quorum: start it, and use \"spillway node replace\" for lost nodes"
+                            ? "With this node they have a quorum: start it, and use \"spillway node replace\""
+                                    + " for lost nodes"
                             : "Stop them first"));
         }
     }
@@ -105,7 +107,8 @@ public final class QuorumRecovery {
         NodeCertificates certificates = NodeCertificates.open(file);
         if (!keepsNodes()) {
             PrivateFile.write(tokenFile(data), tokens(data) + certificates.retirementToken() + "\n");
-            certificates = NodeCertificates.createForNewCluster(file, identity.cluster(), identity.node(), member.address().host());
+            certificates = NodeCertificates.createForNewCluster(file, identity.cluster(), identity.node(),
+                    member.address().host());
         }
         // Chunks of writes that this node never heard of must not be swept as orphans.
         new RestoredMark(clock.instant(), RestoredMark.of(directory).map(RestoredMark::lost).orElse(Set.of()))
@@ -133,7 +136,8 @@ public final class QuorumRecovery {
             List<String> tokens = address.equals(self) ? List.of() : tokensAt(address);
             if (!tokens.isEmpty() && tokens.contains(certificates.retirementToken())) {
                 throw new IOException("the cluster was recovered at " + address
-                        + " without this node. Run \"spillway node invite\" there, and join with a new data directory and this node's volumes");
+                        + " without this node. Run \"spillway node invite\" there, and join with a new data directory"
+                        + " and this node's volumes");
             }
         }
     }

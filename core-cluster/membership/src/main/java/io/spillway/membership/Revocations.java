@@ -39,7 +39,10 @@ final class Revocations {
                 .map(node -> GroupMember.nodeOf(node.getKey().substring(prefix.length()))).collect(Collectors.toSet()));
     }
 
-    /** Within one term, a record is committed only after the change of members that it follows. A failed one is tried again. */
+    /**
+     * Within one term, a record is committed only after the change of members that it follows. A failed one is tried
+     * again.
+     */
     private static void record(MemberDirectory directory, String prefix, long term) {
         Map<String, String> recorded = directory.stateStore().list(prefix);
         List<Peer> members = directory.members();

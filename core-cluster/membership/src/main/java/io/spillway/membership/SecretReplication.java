@@ -45,7 +45,8 @@ final class SecretReplication {
     }
 
     byte[] encodeFiles() throws IOException {
-        List<Path> files = new ArrayList<>(SHARED_FILE_NAMES.stream().map(data::resolve).filter(Files::isRegularFile).toList());
+        List<Path> files = new ArrayList<>(SHARED_FILE_NAMES.stream().map(data::resolve).filter(Files::isRegularFile)
+                .toList());
         files.addAll(accountKeyFiles());
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(all);

@@ -61,7 +61,8 @@ public final class SharedSecrets {
                 byte[] _ = other.call("POST", CHANGED_PATH, all, TIMEOUT);
                 have++;
             } catch (IOException e) {
-                LOG.warn("the node at {} did not receive the newest keys, and will fetch them later: {}", other.address(),
+                LOG.warn("the node at {} did not receive the newest keys, and will fetch them later: {}",
+                        other.address(),
                         e.getMessage());
             }
         }
@@ -118,7 +119,10 @@ public final class SharedSecrets {
     void pollPeers() {
         try {
             // A new leader may have been offline when a key was created.
-            (nodes.cluster().member().isLeader() ? nodes.routes().peerClients() : nodes.routes().leaderClient().stream().toList())
+            (nodes.cluster().member().isLeader()
+                    ? nodes.routes().peerClients()
+                    : nodes.routes().leaderClient().stream()
+                            .toList())
                     .forEach(this::mergeFrom);
         } catch (RuntimeException e) {
             LOG.debug("the other nodes are not known now", e);

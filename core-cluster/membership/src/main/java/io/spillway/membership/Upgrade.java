@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Raises the format level once every node runs a release that supports it. Any node can do so, also beside an older leader. */
+/**
+ * Raises the format level once every node runs a release that supports it. Any node can do so, also beside an older
+ * leader.
+ */
 public final class Upgrade {
     /** This path serves the highest format level that a node supports. */
     static final String SUPPORTED_LEVEL_PATH = "/format-level";
@@ -39,7 +42,9 @@ public final class Upgrade {
         return Integer.toString(FormatLevel.NEWEST.number()).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The format level in force, the highest of this release, what each node supports, and this node's old metadata. */
+    /**
+     * The format level in force, the highest of this release, what each node supports, and this node's old metadata.
+     */
     public record Status(int level, int newest, List<NodeLevel> nodes, Optional<Path> format1Files) {
         public boolean isFinished() {
             return level >= newest;
@@ -71,7 +76,8 @@ public final class Upgrade {
             return FormatLevel.NEWEST.number();
         }
         try {
-            return Integer.valueOf(new String(nodes.client(node.address()).call("GET", SUPPORTED_LEVEL_PATH, new byte[0], TIMEOUT),
+            return Integer.valueOf(new String(nodes.client(node.address()).call("GET", SUPPORTED_LEVEL_PATH,
+                    new byte[0], TIMEOUT),
                     StandardCharsets.US_ASCII));
         } catch (IOException e) {
             // A release of format 23 does not have this path.

@@ -37,7 +37,8 @@ class InvitationsTest {
         assertRefused(new byte[0]);
         NodeId node = new NodeId(UUID.randomUUID());
         invitations.claim(Invitation.parse(invitation.toString()).secret(), node, FROM);
-        assertThat(invitations.replacedMember(invitation.secret(), FROM)).as("the answer was lost").isEqualTo("the lost one");
+        assertThat(invitations.replacedMember(invitation.secret(), FROM)).as("the answer was lost")
+                .isEqualTo("the lost one");
         assertThatThrownBy(() -> invitations.claim(invitation.secret(), node, FROM.raftAddress()))
                 .isInstanceOf(RefusedCall.class);
         invitations.confirm(node);

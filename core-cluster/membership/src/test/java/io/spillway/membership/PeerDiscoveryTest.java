@@ -44,7 +44,8 @@ class PeerDiscoveryTest {
 
     @BeforeAll
     static void sign(@TempDir Path folder) throws IOException {
-        certificates = NodeCertificates.createForNewCluster(folder.resolve("node.p12"), new ClusterId(UUID.randomUUID()),
+        certificates = NodeCertificates.createForNewCluster(folder.resolve("node.p12"),
+                new ClusterId(UUID.randomUUID()),
                 new NodeId(UUID.randomUUID()), "127.0.0.1");
     }
 
@@ -89,7 +90,8 @@ class PeerDiscoveryTest {
     void aNewPeerAgreesOnlyToItsOwnListAndSecret() throws Exception {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<?> waiting = threads
-                    .submit(() -> new PeerDiscovery(List.of(first, second), SECRET).discover(second, DiskContents.EMPTY));
+                    .submit(() -> new PeerDiscovery(List.of(first, second), SECRET).discover(second,
+                            DiskContents.EMPTY));
             try {
                 assertThat(discovery.discover(first, DiskContents.EMPTY)).isEmpty();
                 Request reordered = new Request(first, second, List.of(second, first));

@@ -56,7 +56,8 @@ public class AlertPages {
     @Post
     HttpResponse<String> add(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Map<String, Object> channel = new HashMap<>(Visit.nonBlankFields(form, "name", "url", "from", "to", "user", "password"));
+        Map<String, Object> channel = new HashMap<>(Visit.nonBlankFields(form, "name", "url", "from", "to", "user",
+                "password"));
         channel.putIfAbsent("url", form.get("scheme") + "://" + form.getOrDefault("server", "").strip());
         channel.put("inside", form.containsKey("inside"));
         PageAccess.visit(request).execute(AlertCalls.add(channel));

@@ -79,7 +79,8 @@ public class NodePages {
     @Post("/invite")
     HttpResponse<String> invite(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        String token = PageAccess.visit(request).call(ClusterCalls.invite(Visit.nonBlankFields(form, "address", "replaces")))
+        String token = PageAccess.visit(request).call(ClusterCalls.invite(Visit.nonBlankFields(form, "address",
+                "replaces")))
                 .token();
         return Visit.show(out -> JteinvitationGenerated.render(out, null, "Run this on the new machine.",
                 "spillway serve --join " + token));

@@ -58,7 +58,8 @@ public class FunctionPages {
     HttpResponse<String> upload(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         return HttpResponse.ok(
-                PageAccess.visit(request).call(FunctionCalls.upload(Visit.nonBlankFields(form, "account", "module"))).part());
+                PageAccess.visit(request).call(FunctionCalls.upload(Visit.nonBlankFields(form, "account", "module")))
+                        .part());
     }
 
     @Post
@@ -127,7 +128,8 @@ public class FunctionPages {
     HttpResponse<String> setQuota(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request)
-                .execute(FunctionCalls.setQuota(Visit.nonBlankFields(form, "account", "functions", "modules", "runTime")));
+                .execute(FunctionCalls.setQuota(Visit.nonBlankFields(form, "account", "functions", "modules",
+                        "runTime")));
         return Visit.reloadPage();
     }
 

@@ -65,7 +65,10 @@ public class BucketPages {
         }
         Visit visit = PageAccess.visit(request);
         S3Answer.S3Endpoint endpoint = visit.call(S3Calls.endpoint(""));
-        BucketList list = visit.isTenant() ? listTenantBuckets(visit, endpoint) : listAllBuckets(visit, endpoint, after);
+        BucketList list = visit.isTenant()
+                ? listTenantBuckets(visit, endpoint)
+                : listAllBuckets(visit, endpoint,
+                        after);
         return Visit.show(out -> JtebucketsGenerated.render(out, null, visit, list));
     }
 

@@ -142,7 +142,10 @@ public class BucketSettingsPages {
         return Visit.reloadPage();
     }
 
-    /** Never resumes an ended replication, because the secondary would delete objects of which it may hold the only copy. */
+    /**
+     * Never resumes an ended replication, because the secondary would delete objects of which it may hold the only
+     * copy.
+     */
     @Post("/replication/start")
     HttpResponse<String> startReplication(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
@@ -150,7 +153,8 @@ public class BucketSettingsPages {
         if (site.buckets().stream()
                 .noneMatch(replicated -> NamespaceName.local(replicated.name()).equals(NamespaceName.local(bucket)))) {
             throw new RefusedException(
-                    "Replication of this bucket was ended. Resuming deletes from the secondary what this site no longer has; to do so, run: spillway site replicate --again "
+                    "Replication of this bucket was ended. Resuming deletes from the secondary what this site no"
+                            + " longer has; to do so, run: spillway site replicate --again "
                             + bucket,
                     409);
         }

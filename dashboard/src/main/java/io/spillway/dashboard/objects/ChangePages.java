@@ -42,7 +42,10 @@ public class ChangePages {
         return Visit.redirectTo(object.folder().link());
     }
 
-    /** Removes the current delete marker. It is looked up again, because an object may have reused the version ID "null". */
+    /**
+     * Removes the current delete marker. It is looked up again, because an object may have reused the version ID
+     * "null".
+     */
     @Post("/undelete")
     @ForTenants
     HttpResponse<String> undelete(HttpRequest<?> request, @PathVariable String bucket)

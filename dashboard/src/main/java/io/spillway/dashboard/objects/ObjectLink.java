@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 import static io.spillway.admin.AdminClient.encode;
 
 /**
- * An object in the dashboard's URLs. Keys travel percent-encoded in the query, because paths and form fields would change some.
+ * An object in the dashboard's URLs. Keys travel percent-encoded in the query, because paths and form fields would
+ * change some.
  *
  * @param version empty for the current one
  * @param ifMatch the quoted ETag that a deletion requires; empty for none

@@ -130,7 +130,8 @@ public class ObjectPages {
         RecallAnswer answer = PageAccess.visit(request)
                 .call(RecallCalls.recallObject(bucket, form.getOrDefault("key", "")));
         if (answer.busy() > 0) {
-            throw new RefusedException("Another move of this object is in progress. Try again when it has finished.", 409);
+            throw new RefusedException("Another move of this object is in progress. Try again when it has finished.",
+                    409);
         }
         return Visit.reloadPage();
     }
@@ -188,9 +189,11 @@ public class ObjectPages {
         public Band band() {
             long here = placement.metachunks().stream().filter(Explained::isHere)
                     .mapToLong(PlacementAnswer.Metachunk::length).sum();
-            Stream<Part> there = remoteLocations().stream().map(target -> new Part(target, placement.metachunks().stream()
-                    .filter(slice -> !isHere(slice) && slice.remote() != null && slice.remote().target().equals(target))
-                    .mapToLong(PlacementAnswer.Metachunk::length).sum()));
+            Stream<Part> there = remoteLocations().stream().map(target -> new Part(target,
+                    placement.metachunks().stream()
+                            .filter(slice -> !isHere(slice) && slice.remote() != null
+                                    && slice.remote().target().equals(target))
+                            .mapToLong(PlacementAnswer.Metachunk::length).sum()));
             return places.band(Stream.concat(Stream.of(new Part(null, here)), there)
                     .filter(part -> part.bytes() > 0).toList());
         }
@@ -210,7 +213,8 @@ public class ObjectPages {
                         + (isHere() ? " Its data is still on local volumes." : "");
             }
             // One target of a pair is enough.
-            Optional<String> trouble = remoteLocations().stream().map(Places::members).filter(troubles.keySet()::containsAll)
+            Optional<String> trouble = remoteLocations().stream().map(Places::members)
+                    .filter(troubles.keySet()::containsAll)
                     .map(List::getFirst).findFirst();
             if (trouble.isPresent() && !isHere()) {
                 return "Its data is in " + there + " only, and cannot be read now: " + trouble.get() + " is "
@@ -252,7 +256,8 @@ public class ObjectPages {
                 return Words.sentence(remedy);
             }
             if (history.staysForGood()) {
-                return "It was recalled indefinitely, so no rule moves it out or deletes it. A recall with --stay 0s ends that.";
+                return "It was recalled indefinitely, so no rule moves it out or deletes it. A recall with --stay"
+                        + " 0s ends that.";
             }
             HistoryAnswer.Outlook outlook = history.outlook();
             if (outlook == null) {

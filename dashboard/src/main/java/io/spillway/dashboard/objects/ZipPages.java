@@ -27,7 +27,10 @@ import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.PageAccess.ForTenants;
 import io.spillway.dashboard.Visit;
 
-/** Downloads a selection. A browser saves only what it navigates to, and a selection does not fit a URL, so it waits here in between. */
+/**
+ * Downloads a selection. A browser saves only what it navigates to, and a selection does not fit a URL, so it waits
+ * here in between.
+ */
 @Controller("/objects/{bucket}/zip")
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)

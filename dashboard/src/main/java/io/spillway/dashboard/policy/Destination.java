@@ -22,8 +22,8 @@ import io.spillway.policy.scope.Glob;
 import io.spillway.policy.scope.Scope;
 
 /**
- * A policy that a new rule can go into. A bucket has one policy and a policy has one account, so a rule for all buckets can need
- * several.
+ * A policy that a new rule can go into. A bucket has one policy and a policy has one account, so a rule for all buckets
+ * can need several.
  *
  * @param policy empty for a new policy
  * @param buckets names or patterns

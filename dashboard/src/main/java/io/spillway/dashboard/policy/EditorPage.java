@@ -60,7 +60,9 @@ import io.spillway.policy.lifecycle.LifecycleConversion;
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class EditorPage {
 
-    /** Opens an active {@code policy}, or a new rule from a {@code template} or from a {@code bar} of the Insights page. */
+    /**
+     * Opens an active {@code policy}, or a new rule from a {@code template} or from a {@code bar} of the Insights page.
+     */
     @Get
     HttpResponse<String> edit(HttpRequest<?> request, @Nullable @QueryValue String policy,
             @Nullable @QueryValue Long version) throws UnreachableException, RefusedException {
@@ -147,7 +149,8 @@ public class EditorPage {
     }
 
     /** Shows a 400 as an ordinary message: the text may have changed since validation, and will be checked again. */
-    private static HttpResponse<String> showingValidationErrors(PageAction answer) throws UnreachableException, RefusedException {
+    private static HttpResponse<String> showingValidationErrors(PageAction answer) throws UnreachableException,
+            RefusedException {
         try {
             return answer.get();
         } catch (RefusedException e) {

@@ -45,7 +45,8 @@ public record RuleTemplate(String name, String description, String condition, St
             new RuleTemplate("keep five versions", "Deletes all but the five latest versions of each object.",
                     "object.versions > 5", EXPIRE),
             new RuleTemplate("keep disks under 80%",
-                    "Moves the coldest objects of all buckets when the disks fill up, beside the buckets' own policies.",
+                    "Moves the coldest objects of all buckets when the disks fill up, beside the buckets'"
+                            + " own policies.",
                     POOL_FULL_CONDITION, TIER),
             new RuleTemplate("protect",
                     "Copies every write to the target within a minute, and keeps 7 days of history.",
@@ -59,7 +60,10 @@ public record RuleTemplate(String name, String description, String condition, St
         return action.equals(EXPIRE);
     }
 
-    /** Without a target, a rule that would move objects holds them, so that the policy is valid. A capacity rule cannot, and asks for one. */
+    /**
+     * Without a target, a rule that would move objects holds them, so that the policy is valid. A capacity rule cannot,
+     * and asks for one.
+     */
     RuleTemplate to(Optional<String> target) {
         return !action.contains("TARGET")
                 ? this

@@ -123,7 +123,9 @@ public class ProtectionPages {
     HttpResponse<String> cancel(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String id)
             throws UnreachableException, RefusedException {
         Visit visit = visit(request, bucket);
-        return visit.call(ProtectionCalls.cancel(id)).undo() == null ? Visit.redirectTo(link(visit, bucket)) : Visit.reloadPage();
+        return visit.call(ProtectionCalls.cancel(id)).undo() == null
+                ? Visit.redirectTo(link(visit, bucket))
+                : Visit.reloadPage();
     }
 
     @Post("/{bucket}/dismiss")

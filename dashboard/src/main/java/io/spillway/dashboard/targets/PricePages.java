@@ -39,7 +39,8 @@ public class PricePages {
     HttpResponse<String> set(HttpRequest<?> request, @PathVariable String target, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(
-                TargetCalls.setPrice(target, Visit.nonBlankFields(form, "currency", "storage", "download", "put", "get")));
+                TargetCalls.setPrice(target, Visit.nonBlankFields(form, "currency", "storage", "download", "put",
+                        "get")));
         return changed();
     }
 

@@ -52,7 +52,10 @@ public class TargetSetupPages {
         return Visit.show(out -> JteaddGenerated.render(out, null, PageAccess.visit(request), all, chosen));
     }
 
-    /** The result replaces the form, and with it the credentials. It requests the probe itself, so that no probe delays the recovery key. */
+    /**
+     * The result replaces the form, and with it the credentials. It requests the probe itself, so that no probe delays
+     * the recovery key.
+     */
     @Post("/new")
     HttpResponse<String> add(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
@@ -65,7 +68,8 @@ public class TargetSetupPages {
                     HttpStatus.CONFLICT.getCode());
         }
         Map<String, String> settings = new HashMap<>(
-                Visit.nonBlankFields(form, Stream.concat(provider(form).form().location().stream().map(TargetForm.Field::name),
+                Visit.nonBlankFields(form, Stream.concat(provider(form).form().location().stream()
+                        .map(TargetForm.Field::name),
                         Stream.of("proxy", "ca")).toArray(String[]::new)));
         settings.put("encryption", form.containsKey("encryption") ? "on" : "off");
         TargetAnswer added = save(visit, name, settings, form);

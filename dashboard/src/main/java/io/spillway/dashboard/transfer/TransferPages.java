@@ -85,7 +85,8 @@ public class TransferPages {
     @Post("/import")
     HttpResponse<String> planImport(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Map<String, Object> wanted = requestFields(form, "source", "bucket", "prefix", "endpoint", "region", "sourceCa");
+        Map<String, Object> wanted = requestFields(form, "source", "bucket", "prefix", "endpoint", "region",
+                "sourceCa");
         wanted.put("credentials", Visit.nonBlankFields(form, "aws_access_key_id", "aws_secret_access_key"));
         return redirectToTransfer(PageAccess.visit(request).call(TransferCalls.planImport(wanted)));
     }
@@ -93,7 +94,8 @@ public class TransferPages {
     @Post("/export")
     HttpResponse<String> planExport(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        return redirectToTransfer(PageAccess.visit(request).call(TransferCalls.planExport(requestFields(form, "bucket", "prefix", "folder"))));
+        return redirectToTransfer(PageAccess.visit(request).call(TransferCalls.planExport(requestFields(form, "bucket",
+                "prefix", "folder"))));
     }
 
     @Post("/{id}/resume")
@@ -123,7 +125,8 @@ public class TransferPages {
         return redirectToTransfer(PageAccess.visit(request).call(TransferCalls.setRate(id, requestFields(form))));
     }
 
-    private static Map<String, Object> requestFields(Map<String, String> form, String... names) throws RefusedException {
+    private static Map<String, Object> requestFields(Map<String, String> form, String... names)
+            throws RefusedException {
         Map<String, Object> wanted = new HashMap<>(Visit.nonBlankFields(form, names));
         Visit.nonBlankFields(form, "overwrite", "checksum", "allFolders", "opaqueEtags", "retainFromMtime").keySet()
                 .forEach(option -> wanted.put(option, true));

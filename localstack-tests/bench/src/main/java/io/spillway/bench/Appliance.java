@@ -157,6 +157,7 @@ final class Appliance implements AutoCloseable {
         if (jcmd.waitFor() != 0) {
             throw new IOException("jcmd GC.class_histogram failed: " + histogram);
         }
-        return Long.parseLong(Pattern.compile("Total +\\d+ +(\\d+)").matcher(histogram).results().findFirst().orElseThrow().group(1));
+        return Long.parseLong(Pattern.compile("Total +\\d+ +(\\d+)").matcher(histogram).results().findFirst()
+                .orElseThrow().group(1));
     }
 }

@@ -38,8 +38,8 @@ import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.BulkCommit;
 
 /**
- * A bucket of an appliance that does not run, which gets millions of objects in minutes: its file gets the rows that as many PUTs
- * would have left. Each object has the same few bytes.
+ * A bucket of an appliance that does not run, which gets millions of objects in minutes: its file gets the rows that as
+ * many PUTs would have left. Each object has the same few bytes.
  */
 record BulkBucket(Path file, ContainerRef ref) {
     private static final byte[] BYTES = "a few bytes only".getBytes(StandardCharsets.US_ASCII);

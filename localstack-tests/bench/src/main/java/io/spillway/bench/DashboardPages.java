@@ -13,7 +13,10 @@ import java.util.OptionalLong;
 
 import io.spillway.bench.Measurement.Figure;
 
-/** The time of each dashboard page over one large bucket with a policy, and the memory that the pages add to a restarted node. */
+/**
+ * The time of each dashboard page over one large bucket with a policy, and the memory that the pages add to a restarted
+ * node.
+ */
 record DashboardPages(Testbed bed, long objects) implements Scenario {
     private static final String BUCKET = "many";
     private static final List<String> PAGES = List.of("/", "/?range=year", "/objects", "/objects/many",

@@ -10,13 +10,15 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "disk", mixinStandardHelpOptions = true, description = "Measures the raw disk: writes, syncs and renames files, and syncs their folder.")
+@Command(name = "disk", mixinStandardHelpOptions = true,
+        description = "Measures the raw disk: writes, syncs and renames files, and syncs their folder.")
 final class DiskCommand implements Callable<Integer> {
     @Option(names = "--folder", required = true, description = "where to write; what is written is removed again")
     private Path folder = Path.of("");
     @Option(names = "--size", defaultValue = "4KiB", description = "file size; default: ${DEFAULT-VALUE}")
     private Size size = new Size(0);
-    @Option(names = "--count", defaultValue = "100000", description = "maximum number of files; default: ${DEFAULT-VALUE}")
+    @Option(names = "--count", defaultValue = "100000",
+            description = "maximum number of files; default: ${DEFAULT-VALUE}")
     private long count;
     @Option(names = "--concurrency", defaultValue = "16", description = "threads; default: ${DEFAULT-VALUE}")
     private int concurrency;

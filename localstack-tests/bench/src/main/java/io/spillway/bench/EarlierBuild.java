@@ -8,7 +8,10 @@ import io.spillway.bench.AlternatingLoads.Side;
 import io.spillway.bench.Measurement.Figure;
 import io.spillway.bench.Sizes.Cell;
 
-/** Start, memory, PUT and GET of this build and of an earlier one, by turns. Two runs of {@link Sizes} differ more than two builds do. */
+/**
+ * Start, memory, PUT and GET of this build and of an earlier one, by turns. Two runs of {@link Sizes} differ more than
+ * two builds do.
+ */
 record EarlierBuild(Testbed bed, Launcher earlier) implements Scenario {
     private static final int TURNS = 8;
     private static final Duration TURN = Duration.ofSeconds(2);

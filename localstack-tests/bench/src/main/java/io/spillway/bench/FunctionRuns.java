@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.OptionalLong;
 
 import io.spillway.bench.Measurement.Figure;
-/** The first call after a deployment, the overhead of a warm call, and the rate at which the tagger drains a backlog of events. */
+/**
+ * The first call after a deployment, the overhead of a warm call, and the rate at which the tagger drains a backlog of
+ * events.
+ */
 record FunctionRuns(Testbed bed) implements Scenario {
     private static final int TURNS = 7;
     private static final int EVENTS = 20_000;

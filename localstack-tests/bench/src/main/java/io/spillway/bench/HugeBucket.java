@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** PUT and a listing page in a huge bucket beside a small one, and what its backups cost. PUTs overwrite, so the sizes stay. */
+/**
+ * PUT and a listing page in a huge bucket beside a small one, and what its backups cost. PUTs overwrite, so the sizes
+ * stay.
+ */
 record HugeBucket(Testbed bed, long objects, Duration turn) implements Scenario {
     private static final long SMALL = 10_000;
     private static final int CLIENTS = 16;

@@ -46,23 +46,32 @@ final class LineOptions {
         }
     }
 
-    @Option(names = "--rows", split = ",", description = "for the part LINE: some of ${COMPLETION-CANDIDATES}; default: all")
+    @Option(names = "--rows", split = ",",
+            description = "for the part LINE: some of ${COMPLETION-CANDIDATES}; default: all")
     Set<Row> rows = EnumSet.allOf(Row.class);
-    @Option(names = "--loads", split = ",", defaultValue = "LARGE,MEDIUM,SMALL", description = "for the part LINE: some of ${COMPLETION-CANDIDATES}; default: ${DEFAULT-VALUE}")
+    @Option(names = "--loads", split = ",", defaultValue = "LARGE,MEDIUM,SMALL",
+            description = "for the part LINE: some of ${COMPLETION-CANDIDATES}; default: ${DEFAULT-VALUE}")
     List<Workload> loads = List.of();
-    @Option(names = "--size", defaultValue = "2GiB", description = "for the part LINE: size of a load; SMALL, B2 and AZURE take a quarter; default: ${DEFAULT-VALUE}")
+    @Option(names = "--size", defaultValue = "2GiB",
+            description = "for the part LINE: size of a load; SMALL, B2 and AZURE take a quarter; default:"
+            + " ${DEFAULT-VALUE}")
     Size size = new Size(0);
-    @Option(names = "--read-seconds", defaultValue = "30", description = "for the part LINE: time limit for starting reads; default: ${DEFAULT-VALUE}")
+    @Option(names = "--read-seconds", defaultValue = "30",
+            description = "for the part LINE: time limit for starting reads; default: ${DEFAULT-VALUE}")
     int readSeconds;
-    @Option(names = "--set", description = "for the part LINE: KEY=VALUE for the appliance's configuration; may be repeated")
+    @Option(names = "--set",
+            description = "for the part LINE: KEY=VALUE for the appliance's configuration; may be repeated")
     List<String> settings = new ArrayList<>();
     @Option(names = "--small-profile", description = "for the part LINE: runs the appliance in the profile small")
     boolean smallProfile;
-    @Option(names = "--round-trip", defaultValue = "60", description = "for the part LINE: milliseconds; default: ${DEFAULT-VALUE}")
+    @Option(names = "--round-trip", defaultValue = "60",
+            description = "for the part LINE: milliseconds; default: ${DEFAULT-VALUE}")
     private int roundTrip;
-    @Option(names = "--connection-rate", defaultValue = "16MiB", description = "for the part LINE: per second and connection; default: ${DEFAULT-VALUE}")
+    @Option(names = "--connection-rate", defaultValue = "16MiB",
+            description = "for the part LINE: per second and connection; default: ${DEFAULT-VALUE}")
     private Size connectionRate = new Size(0);
-    @Option(names = "--line-rate", defaultValue = "110MiB", description = "for the part LINE: per second in each direction; default: ${DEFAULT-VALUE}")
+    @Option(names = "--line-rate", defaultValue = "110MiB",
+            description = "for the part LINE: per second in each direction; default: ${DEFAULT-VALUE}")
     private Size lineRate = new Size(0);
     @Option(names = "--loopback", description = "for the part LINE: no delay and no rate limit")
     private boolean loopback;

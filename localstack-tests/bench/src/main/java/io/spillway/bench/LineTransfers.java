@@ -80,7 +80,8 @@ record LineTransfers(Testbed bed, LineOptions options, Path minio, Path rclone,
                     String blobs = ":azureblob:" + Azurite.CONTAINER + "/rclone";
                     bed.withFolder("upload", files -> {
                         objects.write(files);
-                        meter.measureProgram(Row.UPLOAD, () -> copy(azurite.rcloneRemote(far), files.toString(), blobs));
+                        meter.measureProgram(Row.UPLOAD, () -> copy(azurite.rcloneRemote(far), files.toString(),
+                                blobs));
                     });
                     download(azurite.rcloneRemote(far), blobs);
                 }
@@ -114,7 +115,8 @@ record LineTransfers(Testbed bed, LineOptions options, Path minio, Path rclone,
                         "--credentials", keyFile));
                 if (wants(Row.IMPORT)) {
                     try (Appliance node = start(folder.resolve("import"))) {
-                        meter.measureCommand(Row.IMPORT, List.of(node), () -> bed.spillway(node, "import", "s3://source",
+                        meter.measureCommand(Row.IMPORT, List.of(node), () -> bed.spillway(node, "import",
+                                "s3://source",
                                 "copy", "--endpoint", far.toString(), "--credentials", keyFile, "--wait", "--yes"));
                         objects.verify(node.load("copy"));
                     }

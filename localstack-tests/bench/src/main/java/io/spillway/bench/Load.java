@@ -79,7 +79,8 @@ record Load(String what, int clients, long count, Duration time, OptionalLong se
                 shares.stream().mapToLong(ClientResult::errors).sum(), all, used);
     }
 
-    private ClientResult runClient(Clients factory, AtomicLong next, long end) throws IOException, InterruptedException {
+    private ClientResult runClient(Clients factory, AtomicLong next, long end) throws IOException,
+            InterruptedException {
         Latencies latencies = new Latencies();
         long operations = 0;
         long bytes = 0;

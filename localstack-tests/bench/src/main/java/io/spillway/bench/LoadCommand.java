@@ -11,7 +11,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "load", mixinStandardHelpOptions = true, description = "Puts, gets or lists objects of one size in one bucket, and prints what it took.")
+@Command(name = "load", mixinStandardHelpOptions = true,
+        description = "Puts, gets or lists objects of one size in one bucket, and prints what it took.")
 final class LoadCommand implements Callable<Integer> {
     private enum Kind {
         PUT, GET, LIST
@@ -29,7 +30,8 @@ final class LoadCommand implements Callable<Integer> {
     private boolean createBucket;
     @Option(names = "--size", defaultValue = "4KiB", description = "object size; default: ${DEFAULT-VALUE}")
     private Size size = new Size(0);
-    @Option(names = "--count", defaultValue = "100000", description = "maximum number of operations; default: ${DEFAULT-VALUE}")
+    @Option(names = "--count", defaultValue = "100000",
+            description = "maximum number of operations; default: ${DEFAULT-VALUE}")
     private long count;
     @Option(names = "--stored", description = "with get and list: how many objects were put; default: --count")
     private long stored;

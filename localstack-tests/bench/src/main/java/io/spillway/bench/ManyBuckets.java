@@ -14,7 +14,10 @@ import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** Very many buckets of one account: how far usage lags behind writes, and whether busy buckets stay open while the others are walked. */
+/**
+ * Very many buckets of one account: how far usage lags behind writes, and whether busy buckets stay open while the
+ * others are walked.
+ */
 record ManyBuckets(Testbed bed, int buckets, Duration turn) implements Scenario {
     private static final int CLIENTS = 16;
     private static final int BUSY = 32;

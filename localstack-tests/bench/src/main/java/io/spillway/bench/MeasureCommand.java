@@ -16,7 +16,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "measure", mixinStandardHelpOptions = true, description = "Starts the packaged appliance on fresh data directories, measures it, and writes a report.")
+@Command(name = "measure", mixinStandardHelpOptions = true,
+        description = "Starts the packaged appliance on fresh data directories, measures it, and writes a report.")
 final class MeasureCommand implements Callable<Integer> {
     /** What can be measured. */
     enum Part {
@@ -70,60 +71,78 @@ final class MeasureCommand implements Callable<Integer> {
 
     @Option(names = "--launcher", required = true, description = "the appliance's launcher: ./spillway")
     private Path launcher = Path.of("");
-    @Option(names = "--work", required = true, description = "a folder on the disk to measure; what is made there is removed")
+    @Option(names = "--work", required = true,
+            description = "a folder on the disk to measure; what is made there is removed")
     private Path work = Path.of("");
     @Option(names = "--report", required = true, description = "the files to write, without .md and .csv")
     private Path report = Path.of("");
-    @Option(names = "--command", defaultValue = "bench measure", description = "the command line to quote in the report")
+    @Option(names = "--command", defaultValue = "bench measure",
+            description = "the command line to quote in the report")
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: SIZES, MANY, LARGE, IDLE and USERS")
+    @Option(names = "--only", split = ",",
+            description = "some of: ${COMPLETION-CANDIDATES}; default: SIZES, MANY, LARGE, IDLE and USERS")
     private Set<Part> parts = EnumSet.of(Part.SIZES, Part.MANY, Part.LARGE, Part.IDLE, Part.USERS);
     @Mixin
     private LineOptions line = new LineOptions();
     @Mixin
     private TreeOptions tree = new TreeOptions();
-    @Option(names = "--protect-rows", split = ",", description = "for the part PROTECT: some of ${COMPLETION-CANDIDATES}; default: all")
+    @Option(names = "--protect-rows", split = ",",
+            description = "for the part PROTECT: some of ${COMPLETION-CANDIDATES}; default: all")
     private Set<Protection.Row> protectRows = EnumSet.allOf(Protection.Row.class);
-    @Option(names = "--protect-objects", split = ",", defaultValue = "1000000,10000", description = "for the part PROTECT: the sizes of its buckets; default: ${DEFAULT-VALUE}")
+    @Option(names = "--protect-objects", split = ",", defaultValue = "1000000,10000",
+            description = "for the part PROTECT: the sizes of its buckets; default: ${DEFAULT-VALUE}")
     private List<Long> protectObjects = List.of();
-    @Option(names = "--protect-seconds", defaultValue = "120", description = "for the part PROTECT: duration of the rows POINT and ROUNDS; default: ${DEFAULT-VALUE}")
+    @Option(names = "--protect-seconds", defaultValue = "120",
+            description = "for the part PROTECT: duration of the rows POINT and ROUNDS; default: ${DEFAULT-VALUE}")
     private int protectSeconds;
     @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")
     private Optional<Path> earlier = Optional.empty();
-    @Option(names = "--rclone", defaultValue = "rclone", description = "for the part LINE: the program; default: ${DEFAULT-VALUE}")
+    @Option(names = "--rclone", defaultValue = "rclone",
+            description = "for the part LINE: the program; default: ${DEFAULT-VALUE}")
     private Path rclone = Path.of("");
 
-    @Option(names = "--minio", defaultValue = "minio", description = "for the parts MINIO, LINE, TREE and PROTECT: the server program; default: ${DEFAULT-VALUE}")
+    @Option(names = "--minio", defaultValue = "minio",
+            description = "for the parts MINIO, LINE, TREE and PROTECT: the server program; default: ${DEFAULT-VALUE}")
     private Path minio = Path.of("");
 
-    @Option(names = "--nodes", defaultValue = "3", description = "for the part MINIO: nodes on each side; default: ${DEFAULT-VALUE}")
+    @Option(names = "--nodes", defaultValue = "3",
+            description = "for the part MINIO: nodes on each side; default: ${DEFAULT-VALUE}")
     private int nodes;
 
     @Option(names = "--encrypted", description = "for the part MINIO: both sides encrypt every object at rest")
     private boolean encrypted;
 
-    @Option(names = "--storage-policy", description = "for the part MINIO: such as erasure(2+1); also measures GET with one node stopped")
+    @Option(names = "--storage-policy",
+            description = "for the part MINIO: such as erasure(2+1); also measures GET with one node stopped")
     private Optional<String> storagePolicy = Optional.empty();
 
     @Option(names = "--rounds", defaultValue = "3", description = "default: ${DEFAULT-VALUE}")
     private int rounds;
-    @Option(names = "--buckets", defaultValue = "100000", description = "for the part BUCKETS; default: ${DEFAULT-VALUE}")
+    @Option(names = "--buckets", defaultValue = "100000",
+            description = "for the part BUCKETS; default: ${DEFAULT-VALUE}")
     private int buckets;
-    @Option(names = "--seconds", defaultValue = "10", description = "duration of each load in SIZES and each quiet period in USERS; default: ${DEFAULT-VALUE}")
+    @Option(names = "--seconds", defaultValue = "10",
+            description = "duration of each load in SIZES and each quiet period in USERS; default: ${DEFAULT-VALUE}")
     private int seconds;
-    @Option(names = "--objects", description = "number of objects; default: 100000 for MANY and SITES, 20000 for REPAIR, 1000000 for SOAK, 10000000 for POLICY, HUGE and ARCHIVE")
+    @Option(names = "--objects",
+            description = "number of objects; default: 100000 for MANY and SITES, 20000 for REPAIR, 1000000 for SOAK,"
+            + " 10000000 for POLICY, HUGE and ARCHIVE")
     private Optional<Long> objects = Optional.empty();
     @Option(names = "--large", defaultValue = "5GiB", description = "the large object; default: ${DEFAULT-VALUE}")
     private Size large = new Size(0);
-    @Option(names = "--moved", description = "objects that move; default: 10000 for ARCHIVE, 50000 for USERS, and 16 of 64 MiB for SITES")
+    @Option(names = "--moved",
+            description = "objects that move; default: 10000 for ARCHIVE, 50000 for USERS, and 16 of 64 MiB for SITES")
     private Optional<Long> moved = Optional.empty();
-    @Option(names = "--warm-up", defaultValue = "180", description = "seconds of small requests before anything is measured; default: ${DEFAULT-VALUE}")
+    @Option(names = "--warm-up", defaultValue = "180",
+            description = "seconds of small requests before anything is measured; default: ${DEFAULT-VALUE}")
     private int warmUp;
-    @Option(names = "--minutes", defaultValue = "150", description = "timeout of the whole run; default: ${DEFAULT-VALUE}")
+    @Option(names = "--minutes", defaultValue = "150",
+            description = "timeout of the whole run; default: ${DEFAULT-VALUE}")
     private int minutes;
-    @Option(names = "--java-options", defaultValue = Launcher.AS_ON_2_GIB, description = "JVM options of the appliance in profile normal; default: ${DEFAULT-VALUE}")
+    @Option(names = "--java-options", defaultValue = Launcher.AS_ON_2_GIB,
+            description = "JVM options of the appliance in profile normal; default: ${DEFAULT-VALUE}")
     private String javaOptions = "";
 
     @Override

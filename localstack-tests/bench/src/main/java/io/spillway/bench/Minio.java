@@ -19,7 +19,10 @@ import java.util.stream.IntStream;
 
 /** MinIO servers with one drive each, at their defaults: three nodes use erasure coding 2+1, without TLS. */
 final class Minio implements AutoCloseable {
-    /** MinIO refuses loopback addresses for its nodes. {@code run.sh} puts this one on {@code lo} of a new network namespace. */
+    /**
+     * MinIO refuses loopback addresses for its nodes. {@code run.sh} puts this one on {@code lo} of a new network
+     * namespace.
+     */
     private static final String HOST = "192.0.2.1";
     private static final int FIRST_PORT = 9001;
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);

@@ -6,7 +6,9 @@ import java.util.OptionalLong;
 
 import io.spillway.bench.Measurement.Figure;
 
-/** Many small objects in one container: their PUT rate, a listing of all, a plan of a policy, and what is kept for each. */
+/**
+ * Many small objects in one container: their PUT rate, a listing of all, a plan of a policy, and what is kept for each.
+ */
 record OneContainer(Testbed bed, long objects) implements Scenario {
     private static final Size SIZE = Size.parse("4KiB");
     private static final String BUCKET = "many";
@@ -36,11 +38,13 @@ record OneContainer(Testbed bed, long objects) implements Scenario {
         report.add(puts);
         report.add(new Load("LIST of " + many + ", by 1,000", 1, LISTINGS, TIMEOUT, pid)
                 .run(() -> s3.listings(puts.operations())));
-        bed.withFolder("tier", folder -> plan(TieringDriver.of(bed.launcher(), appliance.data(), folder), puts, report));
+        bed.withFolder("tier", folder -> plan(TieringDriver.of(bed.launcher(), appliance.data(), folder), puts,
+                report));
         return puts.operations();
     }
 
-    private static void plan(TieringDriver tier, Measurement puts, Report report) throws IOException, InterruptedException {
+    private static void plan(TieringDriver tier, Measurement puts, Report report) throws IOException,
+            InterruptedException {
         TieringDriver.Run run = tier.plan(BUCKET);
         if (run.due() != puts.operations()) {
             throw new IOException("the plan saw " + run.due() + " objects instead of " + puts.operations());

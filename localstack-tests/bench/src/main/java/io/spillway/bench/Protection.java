@@ -90,7 +90,8 @@ record Protection(Testbed bed, LongLine.Shape shape, Path minio, Set<Row> rows, 
             throws IOException, InterruptedException {
         String what = "PUT 4 KiB, %s, %d at once".formatted(kind, clients);
         new AlternatingLoads(new AlternatingLoads.Side(load(what, clients, Long.MAX_VALUE, TURN), plain),
-                new AlternatingLoads.Side(load(what + ", history", clients, Long.MAX_VALUE, TURN), kept)).run(2, report);
+                new AlternatingLoads.Side(load(what + ", history", clients, Long.MAX_VALUE, TURN), kept)).run(2,
+                        report);
     }
 
     private static Load load(String what, int clients, long count, Duration time) {
@@ -181,7 +182,8 @@ record Protection(Testbed bed, LongLine.Shape shape, Path minio, Set<Row> rows, 
             try (ProtectedNode node = ProtectedNode.with(bed, data, objects)) {
                 // The first GET after a restore reads this one: it is not inline, so it has to come from a pack.
                 S3Load s3 = node.s3();
-                requireNoErrors(load("last object", 1, 1, TIMEOUT).run(() -> s3.puts(MEDIUM, _ -> "/" + S3Load.key(objects))));
+                requireNoErrors(load("last object", 1, 1, TIMEOUT).run(() -> s3.puts(MEDIUM,
+                        _ -> "/" + S3Load.key(objects))));
                 long begin = System.nanoTime();
                 Files.writeString(key, node.protectTo(targetOptions));
                 report.add(new Figure("first recovery point, " + of, "s", secondsSince(begin)));
@@ -202,7 +204,10 @@ record Protection(Testbed bed, LongLine.Shape shape, Path minio, Set<Row> rows, 
             }
         }
 
-        /** A round is timed from its first request. Its CPU time is that of the whole interval, so it has the planning too. */
+        /**
+         * A round is timed from its first request. Its CPU time is that of the whole interval, so it has the planning
+         * too.
+         */
         private void rounds(ProtectedNode node, long objects, String of) throws IOException, InterruptedException {
             S3Load s3 = node.s3();
             String what = "round of %d changes, %s".formatted(CHANGES, of);

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import io.spillway.bench.Measurement.Figure;
 
 /**
- * Collects the figures of all rounds and writes them twice: as tables for people, with medians and the spread from least
- * to most, and as lines for machines, every round on its own.
+ * Collects the figures of all rounds and writes them twice: as tables for people, with medians and the spread from
+ * least to most, and as lines for machines, every round on its own.
  */
 final class Report {
     private static final List<String> COLUMNS = List.of("operations/s", "MiB/s", "of plain disk", "p50 ms", "p99 ms",

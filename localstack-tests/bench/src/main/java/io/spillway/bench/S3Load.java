@@ -155,7 +155,10 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
         });
     }
 
-    /** Each operation puts the body at the path that its number gives; a bucket's own path and an empty body create the bucket. */
+    /**
+     * Each operation puts the body at the path that its number gives; a bucket's own path and an empty body create the
+     * bucket.
+     */
     Load.Client puts(Body body, LongFunction<String> afterBucket) {
         S3Connection connection = connect();
         return client(connection, number -> {
@@ -231,7 +234,10 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
         });
     }
 
-    /** Returns when the bucket has so many objects. Objects come in the order of their names, so the last one is asked for first. */
+    /**
+     * Returns when the bucket has so many objects. Objects come in the order of their names, so the last one is asked
+     * for first.
+     */
     void awaitAll(long objects) throws IOException {
         awaitObject(objects - 1);
         try (S3Connection connection = connect()) {

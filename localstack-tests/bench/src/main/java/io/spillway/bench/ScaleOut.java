@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 import io.spillway.bench.Measurement.Figure;
 
 /**
- * The work of one PUT, summed over clusters of three, six and nine nodes. One client visits all nodes and buckets in turn, so no two PUTs share a
- * log entry. The work of the idle cluster is measured before and after, and reported and subtracted.
+ * The work of one PUT, summed over clusters of three, six and nine nodes. One client visits all nodes and buckets in
+ * turn, so no two PUTs share a log entry. The work of the idle cluster is measured before and after, and reported and
+ * subtracted.
  *
  * @param puts of each size
  */
@@ -129,7 +130,10 @@ record ScaleOut(Testbed bed, long puts) implements Scenario {
         return new Work((System.nanoTime() - begun) / 1e9, before, counters(nodes));
     }
 
-    /** Segments with data are counted for the whole network namespace, so they include the client's, and writes for the whole disk. */
+    /**
+     * Segments with data are counted for the whole network namespace, so they include the client's, and writes for the
+     * whole disk.
+     */
     private static List<Double> counters(Nodes nodes) throws IOException {
         double cpu = 0;
 

@@ -14,8 +14,8 @@ import io.spillway.bench.Measurement.Figure;
 import io.spillway.bench.Nodes.Node;
 
 /**
- * Three nodes with three copies of everything, beside one node with one copy, all on this machine: they share its cores and its disk.
- * Then what clients notice when the node that leads is killed.
+ * Three nodes with three copies of everything, beside one node with one copy, all on this machine: they share its cores
+ * and its disk. Then what clients notice when the node that leads is killed.
  *
  * @param time of each load
  */

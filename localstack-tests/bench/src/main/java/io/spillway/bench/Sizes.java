@@ -41,7 +41,8 @@ record Sizes(Testbed bed, Duration time) implements Scenario {
         s3.createBucket();
         Body body = new Body(cell.size().bytes());
         OptionalLong pid = OptionalLong.of(appliance.pid());
-        Load halfOfDisk = new Load("plain disk " + cell.describe(), cell.clients(), maxObjects(cell) / 2, time.dividedBy(2),
+        Load halfOfDisk = new Load("plain disk " + cell.describe(), cell.clients(), maxObjects(cell) / 2,
+                time.dividedBy(2),
                 OptionalLong.empty());
 
         Measurement before = halfOfDisk.run(() -> new DiskBaseline(disk).writes(body));

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
-/** The soak's appliance as its operator sees it. Timed work goes through the REST API, since starting a command would dominate it. */
+/**
+ * The soak's appliance as its operator sees it. Timed work goes through the REST API, since starting a command would
+ * dominate it.
+ */
 record SoakNode(Appliance appliance, Launcher commands, Path folder, SteppedClock clock) implements AutoCloseable {
     static final String BUCKET = "soak";
     private static final Duration POLL = Duration.ofMillis(200);
@@ -86,7 +89,10 @@ record SoakNode(Appliance appliance, Launcher commands, Path folder, SteppedCloc
         require(settled.path("problems").isEmpty(), "the policy's run had problems: " + settled);
     }
 
-    /** Waits for the target's collector first: a compaction that times out is not repeated before its deadline, months later. */
+    /**
+     * Waits for the target's collector first: a compaction that times out is not repeated before its deadline, months
+     * later.
+     */
     void advance(Duration step) throws IOException, InterruptedException {
         awaitIdleCollector();
         clock.advance(step);

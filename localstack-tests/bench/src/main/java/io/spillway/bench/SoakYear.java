@@ -23,8 +23,9 @@ import static io.spillway.bench.SoakClient.BODY;
 import static io.spillway.bench.SoakNode.require;
 
 /**
- * Twelve monthly batches of files, each from its import until its last byte has left the target. Two of three neighbouring files
- * expire early, so that every pack is compacted. A stage that did not happen ends the run with an exception.
+ * Twelve monthly batches of files, each from its import until its last byte has left the target. Two of three
+ * neighbouring files expire early, so that every pack is compacted. A stage that did not happen ends the run with an
+ * exception.
  */
 final class SoakYear {
     static final int MONTHS = 12;

@@ -14,8 +14,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Advances the clocks of one appliance process, through a preloaded library. The wall clock alone would not do: grace periods end by
- * the monotonic clock, so that a wrong date frees nothing. To the process, a step is a long suspension.
+ * Advances the clocks of one appliance process, through a preloaded library. The wall clock alone would not do: grace
+ * periods end by the monotonic clock, so that a wrong date frees nothing. To the process, a step is a long suspension.
  */
 final class SteppedClock {
     private static final int MAX_STEPS = 511;
@@ -40,7 +40,8 @@ final class SteppedClock {
             Files.copy(text, source);
         }
         if (Programs.start(new ProcessBuilder("cc", "-O2", "-shared", "-fPIC",
-                "-DSTEPS=\"" + file + "\"", "-o", library.toString(), source.toString(), "-ldl").inheritIO()).waitFor() != 0) {
+                "-DSTEPS=\"" + file + "\"", "-o", library.toString(), source.toString(), "-ldl").inheritIO())
+                .waitFor() != 0) {
             throw new IOException("cc could not build the stepped clock; its messages are above");
         }
     }

@@ -58,7 +58,8 @@ final class TieringDriver {
         return tier;
     }
 
-    static TieringDriver toS3(Launcher launcher, Path data, Path folder, S3Fake s3) throws IOException, InterruptedException {
+    static TieringDriver toS3(Launcher launcher, Path data, Path folder, S3Fake s3) throws IOException,
+            InterruptedException {
         Path credentials = Files.writeString(folder.resolve("credentials"),
                 "aws_access_key_id = bench%naws_secret_access_key = bench%n".formatted());
         return of(launcher, data, folder, List.of("--type", "s3", "--bucket", "bench", "--region", "us-east-1",

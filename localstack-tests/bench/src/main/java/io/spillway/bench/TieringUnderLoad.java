@@ -52,7 +52,8 @@ record TieringUnderLoad(Testbed bed, long objects, Duration quiet) implements Sc
                         size.equals(SMALL) ? objects : Math.max(16, objects / SMALL_TO_A_LARGE), report);
             }
         }
-        round("the same disk", (data, folder) -> TieringDriver.of(bed.launcher(), data, folder), SMALL, objects, report);
+        round("the same disk", (data, folder) -> TieringDriver.of(bed.launcher(), data, folder), SMALL, objects,
+                report);
     }
 
     private void round(String where, Targets targets, Size size, long count, Report report)
@@ -60,7 +61,8 @@ record TieringUnderLoad(Testbed bed, long objects, Duration quiet) implements Sc
         bed.withFolder("data", data -> {
             // A resumed batch waits for the engine's next pass, which is not measured.
             try (Appliance appliance = bed.start(data,
-                    Stream.concat(TieringDriver.NO_RELEASE_GRACE.stream(), Stream.of("tier.interval=5s")).toArray(String[]::new))) {
+                    Stream.concat(TieringDriver.NO_RELEASE_GRACE.stream(), Stream.of("tier.interval=5s"))
+                            .toArray(String[]::new))) {
                 bed.warmUp(appliance);
                 bed.withFolder("tier", folder -> measure("objects of %s move to %s".formatted(size, where),
                         new Batches(appliance, targets.add(data, folder), size, count), report));
@@ -117,7 +119,9 @@ record TieringUnderLoad(Testbed bed, long objects, Duration quiet) implements Sc
             this(appliance, tier, size, count, new AtomicBoolean());
         }
 
-        /** Stores a batch and plans its move. Returns what the count of moved bytes will be when all of it has moved. */
+        /**
+         * Stores a batch and plans its move. Returns what the count of moved bytes will be when all of it has moved.
+         */
         double hold(String bucket) throws IOException, InterruptedException {
             hasBegun.set(false);
             tier.pauseMoves();
@@ -193,7 +197,10 @@ record TieringUnderLoad(Testbed bed, long objects, Duration quiet) implements Sc
             ClientResults all = runFor(meanwhile, SLICE);
             while (!isOver.getAsBoolean()) {
                 ClientResults more = runFor(meanwhile, SLICE);
-                all = isOver.getAsBoolean() ? all : new ClientResults(all.put().plus(more.put()), all.get().plus(more.get()));
+                all = isOver.getAsBoolean()
+                        ? all
+                        : new ClientResults(all.put().plus(more.put()),
+                                all.get().plus(more.get()));
             }
             return all;
         }

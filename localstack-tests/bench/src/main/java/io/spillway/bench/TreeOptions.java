@@ -21,19 +21,27 @@ final class TreeOptions {
         RESTIC, FRESH, WARM
     }
 
-    @Option(names = "--tree", defaultValue = "/usr/share", description = "for the part TREE: the folder to copy, which is only read; default: ${DEFAULT-VALUE}")
+    @Option(names = "--tree", defaultValue = "/usr/share",
+            description = "for the part TREE: the folder to copy, which is only read; default: ${DEFAULT-VALUE}")
     Path source = Path.of("");
-    @Option(names = "--tree-scales", split = ",", defaultValue = "1,10", description = "for the part TREE: 0.2 takes every fifth file, and 10 adds nine variants of each; default: ${DEFAULT-VALUE}")
+    @Option(names = "--tree-scales", split = ",", defaultValue = "1,10",
+            description = "for the part TREE: 0.2 takes every fifth file, and 10 adds nine variants of each; default:"
+            + " ${DEFAULT-VALUE}")
     List<Double> scales = List.of();
-    @Option(names = "--tree-rows", split = ",", description = "for the part TREE: some of ${COMPLETION-CANDIDATES}; default: all")
+    @Option(names = "--tree-rows", split = ",",
+            description = "for the part TREE: some of ${COMPLETION-CANDIDATES}; default: all")
     Set<Row> rows = EnumSet.allOf(Row.class);
-    @Option(names = "--tree-sides", split = ",", description = "for the part TREE: some of ${COMPLETION-CANDIDATES}; default: all")
+    @Option(names = "--tree-sides", split = ",",
+            description = "for the part TREE: some of ${COMPLETION-CANDIDATES}; default: all")
     Set<Side> sides = EnumSet.allOf(Side.class);
-    @Option(names = "--restic", defaultValue = "restic", description = "for the part TREE: the program; default: ${DEFAULT-VALUE}")
+    @Option(names = "--restic", defaultValue = "restic",
+            description = "for the part TREE: the program; default: ${DEFAULT-VALUE}")
     Path restic = Path.of("");
     @Option(names = "--system-calls", description = "for the part TREE: counts them with perf, which needs root")
     boolean systemCalls;
-    @Option(names = "--profiler", description = "for the parts TREE and LINE: a program that runs around each row, with the arguments start or stop, the node's process id and the row")
+    @Option(names = "--profiler",
+            description = "for the parts TREE and LINE: a program that runs around each row, with the arguments start"
+            + " or stop, the node's process id and the row")
     Optional<Path> profiler = Optional.empty();
 
     boolean isValid() {

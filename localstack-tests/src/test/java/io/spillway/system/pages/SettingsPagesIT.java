@@ -63,7 +63,8 @@ class SettingsPagesIT {
             page.fill("[name=name]", "anna");
             page.getByText("Create admin key").click();
             page.locator("#administrators table").waitFor();
-            assertThat(page.locator("main").textContent()).contains("Copy the secret now").doesNotContain("No admin keys yet");
+            assertThat(page.locator("main").textContent()).contains("Copy the secret now")
+                    .doesNotContain("No admin keys yet");
         }
     }
 

@@ -15,7 +15,7 @@ final class PolicyActions {
             new Action("capacity-policy", 2, PolicyActions::isThisBuild, PolicyActions::freeSpace),
             new Action("policy-rollback", 2, PolicyActions::isThisBuild, PolicyActions::rollBack),
             new Action("direct-import", 1, on -> isThisBuild(on) && on.isUpgraded(), PolicyActions::importDirectly),
-new Action("retain", 2, on -> isThisBuild(on) && on.has(Feature.LOCKS), PolicyActions::retain));
+            new Action("retain", 2, on -> isThisBuild(on) && on.has(Feature.LOCKS), PolicyActions::retain));
 
     private static final String COLD = ModelBucket.COLD + "object";
     private static final String HOT = "hot/object";
@@ -41,7 +41,8 @@ new Action("retain", 2, on -> isThisBuild(on) && on.has(Feature.LOCKS), PolicyAc
     /** The files go straight into a pack, unless a site is paired. Most are then deleted, which leaves it sparse. */
     private static void importDirectly(Deployment on) throws Exception {
         ModelBucket bucket = filled(on, "direct");
-        expect(on, bucket, apply(on, bucket, bucket.tenant.account, "when: object.age > days(365), then: { tier: t0 }"));
+        expect(on, bucket,
+                apply(on, bucket, bucket.tenant.account, "when: object.age > days(365), then: { tier: t0 }"));
         bucket.importFiles(on.primary, "file", ClientActions.body(on.random), 1000);
     }
 

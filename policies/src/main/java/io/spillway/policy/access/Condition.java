@@ -70,7 +70,9 @@ final class Condition {
             }
             case "IpAddress" -> falseIfUnparsable(Network.parse(value.toString())::contains);
             default ->
-                comparison.startsWith("Date") ? compileComparison(Condition::parseDate, value) : compileComparison(Condition::parseNumber, value);
+                comparison.startsWith("Date")
+                        ? compileComparison(Condition::parseDate, value)
+                        : compileComparison(Condition::parseNumber, value);
         };
     }
 
@@ -138,7 +140,9 @@ final class Condition {
                 || (needsAll ? given.stream().allMatch(passes) : given.stream().anyMatch(passes));
     }
 
-    /** Whether only named callers or networks can meet it. S3 counts networks wider than /8, or /32 in IPv6, as public. */
+    /**
+     * Whether only named callers or networks can meet it. S3 counts networks wider than /8, or /32 in IPv6, as public.
+     */
     boolean restrictsCallers() {
         if (negated || needsAll || ifExists) {
             return false;

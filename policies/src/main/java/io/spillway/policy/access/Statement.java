@@ -43,14 +43,18 @@ public final class Statement {
         return deny;
     }
 
-    /** Whether it names the caller itself or everyone. Naming only its account leaves the decision to that account's policies. */
+    /**
+     * Whether it names the caller itself or everyone. Naming only its account leaves the decision to that account's
+     * policies.
+     */
     public boolean namesCaller(AccessQuery query) {
         return principals.covers(principal -> principal.equals("*") || query.arns().contains(principal));
     }
 
     boolean appliesTo(AccessQuery query) {
         String action = query.action().toLowerCase(Locale.ROOT);
-        return (namesCaller(query) || !principals.negated && principals.values.contains(AccessQuery.rootArn(query.account())))
+        return (namesCaller(query) || !principals.negated
+                && principals.values.contains(AccessQuery.rootArn(query.account())))
                 && actions.covers(pattern -> pattern.matches(action, query))
                 && resources.covers(pattern -> pattern.matches(query.resource(), query))
                 && conditions.stream().allMatch(condition -> condition.holds(query));

@@ -10,7 +10,9 @@ import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-/** A policy's text with the wildcards {@code *} and {@code ?}, and variables. A variable's value is never a wildcard. */
+/**
+ * A policy's text with the wildcards {@code *} and {@code ?}, and variables. A variable's value is never a wildcard.
+ */
 final class Template {
     private static final int ANY_CHARACTERS = -1;
     private static final int ONE_CHARACTER = -2;

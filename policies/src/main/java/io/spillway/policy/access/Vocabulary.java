@@ -30,13 +30,17 @@ final class Vocabulary {
             .of(words("s3:get", SETTINGS), words("s3:put", SETTINGS), words("s3:", OTHER_ACTIONS))
             .flatMap(words -> words).toList();
 
-    /** The keys from CalledVia on describe AWS itself. Requests here lack them, as do those that reach S3 from outside AWS. */
+    /**
+     * The keys from CalledVia on describe AWS itself. Requests here lack them, as do those that reach S3 from outside
+     * AWS.
+     */
     private static final String GLOBAL_KEYS = """
             CurrentTime EpochTime FederatedProvider PrincipalAccount PrincipalArn PrincipalTag/ PrincipalType Referer
             RequestedRegion ResourceAccount SecureTransport SourceIp TokenIssueTime UserAgent userid username
             PrincipalIsAWSService ViaAWSService SourceAccount SourceArn
             CalledVia MultiFactorAuthAge MultiFactorAuthPresent PrincipalOrgID PrincipalOrgPaths
-            SourceVpc SourceVpce VpcSourceIp SourceVpcArn VpceAccount VpceOrgID VpceOrgPaths ResourceOrgID ResourceOrgPaths
+            SourceVpc SourceVpce VpcSourceIp SourceVpcArn VpceAccount VpceOrgID VpceOrgPaths ResourceOrgID \
+            ResourceOrgPaths
             SourceOrgID SourceOrgPaths SourceOwner SourceIdentity CalledViaFirst CalledViaLast PrincipalServiceName
             PrincipalServiceNamesList AssumedRoot Ec2InstanceSourceVpc Ec2InstanceSourcePrivateIPv4""";
     private static final String S3_KEYS = """
@@ -48,7 +52,10 @@ final class Vocabulary {
             x-amz-object-ownership x-amz-server-side-encryption x-amz-server-side-encryption-aws-kms-key-id
             x-amz-server-side-encryption-customer-algorithm x-amz-storage-class x-amz-website-redirect-location
             TlsVersion AccessGrantsInstanceArn AccessPointNetworkOrigin DataAccessPointAccount DataAccessPointArn""";
-    /** Earlier releases cannot parse a policy with these. Those from BucketTag on belong to features that Spillway lacks. */
+    /**
+     * Earlier releases cannot parse a policy with these. Those from BucketTag on belong to features that Spillway
+     * lacks.
+     */
     private static final String KEYS_OF_LEVEL_25 = """
             aws:RequestTag/ aws:ResourceTag/ aws:TagKeys s3:InventoryAccessibleOptionalFields s3:LocationConstraint
             s3:x-amz-bucket-namespace s3:x-amz-object-annotation-directive
@@ -57,7 +64,8 @@ final class Vocabulary {
             s3:isReplicationPauseRequest s3:JobSuspendedCause s3:logType s3:max-annotation-results
             s3:object-lock-event-hold s3:object-lock-event-hold-duration-days s3:RequestJobOperation
             s3:RequestJobPriority s3:resourceArnBeingAuthorized s3:x-amz-object-if-match
-            aws:CalledViaAWSMCP aws:ChatbotSourceArn aws:IsMcpServiceAction aws:SignInSessionArn aws:ViaAWSMCPService""";
+            aws:CalledViaAWSMCP aws:ChatbotSourceArn aws:IsMcpServiceAction aws:SignInSessionArn \
+            aws:ViaAWSMCPService""";
     private static final Set<String> KEYS = Stream
             .of(words("aws:", GLOBAL_KEYS), words("s3:", S3_KEYS), words("", KEYS_OF_LEVEL_25))
             .flatMap(words -> words)

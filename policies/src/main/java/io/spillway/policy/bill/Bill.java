@@ -23,7 +23,8 @@ import io.spillway.policy.price.Tariff;
  * @param protection notes on the cost of {@code protect}, including parts in no total
  * @param unread why some objects are missing from the estimate
  */
-public record Bill(long objects, long bytes, long recentIngestBytes, CostSummary total, List<RuleBill> rules, List<WeeklyMoves> weeks,
+public record Bill(long objects, long bytes, long recentIngestBytes, CostSummary total, List<RuleBill> rules,
+        List<WeeklyMoves> weeks,
         List<String> warnings, List<String> protection, List<String> unread, Prognosis prognosis) {
     /** Stands for a rule's name in the line of a policy's {@code protect}. */
     public static final String PROTECT = "(protect)";
@@ -53,7 +54,8 @@ public record Bill(long objects, long bytes, long recentIngestBytes, CostSummary
 
     /** Returns this bill with the reasons why some objects could not be read. */
     public Bill withUnreadReasons(List<String> reasons) {
-        return new Bill(objects, bytes, recentIngestBytes, total, rules, weeks, warnings, protection, reasons, prognosis);
+        return new Bill(objects, bytes, recentIngestBytes, total, rules, weeks, warnings, protection, reasons,
+                prognosis);
     }
 
     /** Combines the bills of several policies into one. */
@@ -75,14 +77,19 @@ public record Bill(long objects, long bytes, long recentIngestBytes, CostSummary
      *
      * @param prices of the target, if there are any
      */
-    public record RuleBill(String policy, String rule, Action action, String target, Optional<Tariff> prices, CostSummary sum) {
+    public record RuleBill(String policy, String rule, Action action, String target, Optional<Tariff> prices,
+            CostSummary sum) {
         public String describeAction() {
             return rule.equals(PROTECT) ? "protect to " + target : action.toString();
         }
     }
 
-    /** What goes to a target in a week, or comes from it. {@code expected} bytes are of objects that are not written yet. */
-    public record WeeklyMoves(String policy, String rule, Action action, String target, int week, long objects, long bytes,
+    /**
+     * What goes to a target in a week, or comes from it. {@code expected} bytes are of objects that are not written
+     * yet.
+     */
+    public record WeeklyMoves(String policy, String rule, Action action, String target, int week, long objects,
+            long bytes,
             long expected) {}
 
     /**
@@ -96,7 +103,8 @@ public record Bill(long objects, long bytes, long recentIngestBytes, CostSummary
      * @param paysAfter the break-even month; empty if unknown or beyond ten years
      * @param uselessObjects the objects whose move does not pay back in ten years; meaningless without {@code staying}
      */
-    public record CostSummary(long objects, long bytes, long requests, Optional<Duration> time, Money once, List<Money> months,
+    public record CostSummary(long objects, long bytes, long requests, Optional<Duration> time, Money once,
+            List<Money> months,
             List<Money> staying, OptionalInt paysAfter, long uselessObjects, long uselessBytes) {
         private static final int MAX_PAYBACK_MONTHS = 120;
         private static final double ROUNDING = 1e-9;
@@ -106,9 +114,11 @@ public record Bill(long objects, long bytes, long recentIngestBytes, CostSummary
             staying = List.copyOf(staying);
         }
 
-        static CostSummary of(long objects, long bytes, long requests, Optional<Duration> time, Money once, List<Money> months,
+        static CostSummary of(long objects, long bytes, long requests, Optional<Duration> time, Money once,
+                List<Money> months,
                 List<Money> staying, long uselessObjects, long uselessBytes) {
-            return new CostSummary(objects, bytes, requests, time, once, months, staying, paysAfter(once, months, staying),
+            return new CostSummary(objects, bytes, requests, time, once, months, staying, paysAfter(once, months,
+                    staying),
                     uselessObjects, uselessBytes);
         }
 
@@ -118,10 +128,12 @@ public record Bill(long objects, long bytes, long recentIngestBytes, CostSummary
         static CostSummary of(List<CostSummary> sums) {
             List<CostSummary> movable = sums.stream().filter(sum -> !sum.staying.isEmpty()).toList();
             List<Money> staying = movable.isEmpty() ? List.of() : sumByMonth(movable, CostSummary::staying);
-            return new CostSummary(sums.stream().mapToLong(CostSummary::objects).sum(), sums.stream().mapToLong(CostSummary::bytes).sum(),
+            return new CostSummary(sums.stream().mapToLong(CostSummary::objects).sum(),
+                    sums.stream().mapToLong(CostSummary::bytes).sum(),
                     sums.stream().mapToLong(CostSummary::requests).sum(),
                     sums.stream().flatMap(sum -> sum.time.stream()).reduce(Duration::plus), once(sums),
-                    sumByMonth(sums, CostSummary::months), staying, paysAfter(once(movable), sumByMonth(movable, CostSummary::months), staying),
+                    sumByMonth(sums, CostSummary::months), staying, paysAfter(once(movable), sumByMonth(movable,
+                            CostSummary::months), staying),
                     sums.stream().mapToLong(CostSummary::uselessObjects).sum(),
                     sums.stream().mapToLong(CostSummary::uselessBytes).sum());
         }

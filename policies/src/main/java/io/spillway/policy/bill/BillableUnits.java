@@ -22,12 +22,14 @@ record BillableUnits(double objects, double bytes, double remote, double small, 
         double remote = layout.share(size);
         boolean small = layout.remoteBytes(size) < smallBelow;
         boolean smallAtHome = size < homeSmallBelow;
-        return new BillableUnits(1, size, remote, small ? remote : 0, small ? size : 0, layout.parts(size), smallAtHome ? 1 : 0,
+        return new BillableUnits(1, size, remote, small ? remote : 0, small ? size : 0, layout.parts(size),
+                smallAtHome ? 1 : 0,
                 smallAtHome ? size : 0);
     }
 
     BillableUnits plus(BillableUnits other) {
-        return new BillableUnits(objects + other.objects, bytes + other.bytes, remote + other.remote, small + other.small,
+        return new BillableUnits(objects + other.objects, bytes + other.bytes, remote + other.remote,
+                small + other.small,
                 smallBytes + other.smallBytes, parts + other.parts, homeSmall + other.homeSmall,
                 homeSmallBytes + other.homeSmallBytes);
     }
@@ -35,7 +37,8 @@ record BillableUnits(double objects, double bytes, double remote, double small, 
     BillableUnits times(double factor) {
         return factor == 1
                 ? this
-                : new BillableUnits(objects * factor, bytes * factor, remote * factor, small * factor, smallBytes * factor,
+                : new BillableUnits(objects * factor, bytes * factor, remote * factor, small * factor,
+                        smallBytes * factor,
                         parts * factor, homeSmall * factor, homeSmallBytes * factor);
     }
 

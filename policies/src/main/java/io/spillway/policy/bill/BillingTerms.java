@@ -28,14 +28,17 @@ import io.spillway.policy.price.Tariff;
  * @param warnings warnings about the prices
  * @param market the prices to compare the targets with
  */
-public record BillingTerms(Instant from, Map<String, Tariff> targets, Map<String, TargetUsage> existingUsage, Optional<Tariff> sourceTariff,
+public record BillingTerms(Instant from, Map<String, Tariff> targets, Map<String, TargetUsage> existingUsage,
+        Optional<Tariff> sourceTariff,
         Map<String, List<Tariff>> alternatives, double readShare, Growth growth, Optional<Instant> until,
         RemoteLayout layout, double bytesPerSecond, List<String> warnings, Conditions conditions, List<Tariff> market) {
 
-    public BillingTerms(Instant from, Map<String, Tariff> targets, Map<String, TargetUsage> existingUsage, Optional<Tariff> sourceTariff,
+    public BillingTerms(Instant from, Map<String, Tariff> targets, Map<String, TargetUsage> existingUsage,
+            Optional<Tariff> sourceTariff,
             Map<String, List<Tariff>> alternatives, double readShare, Growth growth, Optional<Instant> until,
             RemoteLayout layout, double bytesPerSecond) {
-        this(from, targets, existingUsage, sourceTariff, alternatives, readShare, growth, until, layout, bytesPerSecond, List.of(),
+        this(from, targets, existingUsage, sourceTariff, alternatives, readShare, growth, until, layout, bytesPerSecond,
+                List.of(),
                 Conditions.IDEAL, List.of());
     }
 
@@ -50,8 +53,8 @@ public record BillingTerms(Instant from, Map<String, Tariff> targets, Map<String
     }
 
     /**
-     * A bill has one currency: that of {@code here} if it is a provider's, else that of the first used target with prices. Other
-     * targets count as without prices.
+     * A bill has one currency: that of {@code here} if it is a provider's, else that of the first used target with
+     * prices. Other targets count as without prices.
      */
     public BillingTerms inOneCurrency(List<String> used) {
         Map<String, Tariff> kept = new TreeMap<>(targets);
@@ -69,18 +72,21 @@ public record BillingTerms(Instant from, Map<String, Tariff> targets, Map<String
                 }
             }
         });
-        return new BillingTerms(from, kept, existingUsage, sourceTariff, alternatives, readShare, growth, until, layout, bytesPerSecond, all,
+        return new BillingTerms(from, kept, existingUsage, sourceTariff, alternatives, readShare, growth, until, layout,
+                bytesPerSecond, all,
                 conditions, market);
     }
 
     /** Terms without any price, limit or upkeep. */
     public static BillingTerms unpriced(Instant from) {
-        return new BillingTerms(from, Map.of(), Map.of(), Optional.empty(), Map.of(), 0, new Growth.None(), Optional.empty(),
+        return new BillingTerms(from, Map.of(), Map.of(), Optional.empty(), Map.of(), 0, new Growth.None(),
+                Optional.empty(),
                 RemoteLayout.unpacked(Long.MAX_VALUE, 1), 0);
     }
 
     public BillingTerms withConditions(Conditions other) {
-        return new BillingTerms(from, targets, existingUsage, sourceTariff, alternatives, readShare, growth, until, layout, bytesPerSecond,
+        return new BillingTerms(from, targets, existingUsage, sourceTariff, alternatives, readShare, growth, until,
+                layout, bytesPerSecond,
                 warnings, other, market);
     }
 
@@ -92,7 +98,8 @@ public record BillingTerms(Instant from, Map<String, Tariff> targets, Map<String
 
     /** Adds a comparison with those of the places that have the bill's currency. */
     public BillingTerms withMarket(List<Tariff> places) {
-        return new BillingTerms(from, targets, existingUsage, sourceTariff, alternatives, readShare, growth, until, layout, bytesPerSecond,
+        return new BillingTerms(from, targets, existingUsage, sourceTariff, alternatives, readShare, growth, until,
+                layout, bytesPerSecond,
                 warnings, conditions,
                 places.stream().filter(place -> place.book().currency().equals(currency())).toList());
     }
@@ -102,7 +109,8 @@ public record BillingTerms(Instant from, Map<String, Tariff> targets, Map<String
         Map<String, Tariff> single = new TreeMap<>(targets);
         single.keySet().removeIf(name -> Destination.members(name).size() > 1);
         single.put(target, prices);
-        return new BillingTerms(from, PairPrices.addPairs(single), existingUsage, sourceTariff, alternatives, readShare, growth, until, layout,
+        return new BillingTerms(from, PairPrices.addPairs(single), existingUsage, sourceTariff, alternatives, readShare,
+                growth, until, layout,
                 bytesPerSecond);
     }
 

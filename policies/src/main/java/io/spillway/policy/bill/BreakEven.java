@@ -40,8 +40,8 @@ public final class BreakEven {
     }
 
     /**
-     * The least size of an object whose move has paid for itself after so many months; empty if no size is large enough, or
-     * a price that decides is not known.
+     * The least size of an object whose move has paid for itself after so many months; empty if no size is large
+     * enough, or a price that decides is not known.
      */
     public static OptionalLong minSize(Tariff there, Tariff here, RemoteLayout layout, int months) {
         if (!saves(there, here, layout, months, MAX_OBJECT_BYTES)) {

@@ -26,7 +26,8 @@ import io.spillway.policy.forecast.TrafficLog;
  */
 record Caveats(Policy policy, BillingTerms terms, Replay.Result result, List<LineItem> lines, boolean versioningKnown) {
     List<Caveat> collect() {
-        return Stream.of(about(Figure.MOVED, moveCaveats()), about(Figure.DELETED, deletionCaveats()), about(Figure.FINISH, finishCaveats()),
+        return Stream.of(about(Figure.MOVED, moveCaveats()), about(Figure.DELETED, deletionCaveats()),
+                about(Figure.FINISH, finishCaveats()),
                 about(Figure.COST, costCaveats())).flatMap(some -> some).toList();
     }
 
@@ -39,12 +40,14 @@ record Caveats(Policy policy, BillingTerms terms, Replay.Result result, List<Lin
         policy.rules().stream().filter(rule -> rule.pressure() != null)
                 .forEach(rule -> found.add(terms.conditions().pressed().isPresent()
                         ? "rule \"" + rule.name()
-                                + "\" is counted at today's pool level, and acts again whenever the pool is past its mark"
+                                + "\" is counted at today's pool level, and acts again whenever the pool is"
+                                + " past its mark"
                         : "rule \"" + rule.name() + "\" is not counted, since the pool's level is unknown"));
         result.unpriced()
                 .forEach(target -> found.add("nothing moves to target " + target
                         + ", which has no prices in the currency of "
-                        + describeBudget() + "; write the budget as a size, or enter them with: spillway target prices set"));
+                        + describeBudget() + "; write the budget as a size, or enter them with: spillway"
+                        + " target prices set"));
         if (result.backlog().bytes() > 0 && result.unpriced().isEmpty()) {
             found.add("of what is due now, " + formatAmount(result.backlog(), "object") + " will still wait "
                     + (terms.until().isPresent() ? "at the end" : "after a year"));
@@ -57,7 +60,8 @@ record Caveats(Policy policy, BillingTerms terms, Replay.Result result, List<Lin
 
     private List<String> readCaveats(Predicate<Rule> which) {
         return policy.rules().stream().filter(which).filter(
-                rule -> rule.when().dependsOn(Facts.ElapsedFact.IDLE) || rule.when().folderDepths().findAny().isPresent())
+                rule -> rule.when().dependsOn(Facts.ElapsedFact.IDLE) || rule.when().folderDepths().findAny()
+                        .isPresent())
                 .map(rule -> "rule \"" + rule.name() + "\" is counted as if nothing were "
                         + (rule.when().folderDepths().findAny().isPresent() ? "read, added or deleted" : "read")
                         + " from now on; without a recorded read, idle time counts from the write")
@@ -71,9 +75,11 @@ record Caveats(Policy policy, BillingTerms terms, Replay.Result result, List<Lin
                     + " will only get a delete marker: the bytes stay,"
                     + " and are still billed"
                     + (policy.rules().stream()
-                            .anyMatch(rule -> rule.then() instanceof Action.Expire && rule.when().dependsOnVersionPosition())
-                                    ? ""
-                                    : ". No rule of this policy removes old versions; one with object.noncurrentAge would"));
+                            .anyMatch(rule -> rule.then() instanceof Action.Expire && rule.when()
+                                    .dependsOnVersionPosition())
+                                            ? ""
+                                            : ". No rule of this policy removes old versions; one with"
+                                                    + " object.noncurrentAge would"));
         }
         if (result.locked().objects() > 0) {
             found.add("object lock delays the deletion of " + formatAmount(result.locked(), "version"));
@@ -81,7 +87,8 @@ record Caveats(Policy policy, BillingTerms terms, Replay.Result result, List<Lin
         if (lines.stream().anyMatch(line -> line.action instanceof Action.Expire)) {
             if (!versioningKnown) {
                 found.add(
-                        "where a bucket has or had versioning, the bytes may stay as old versions; this counts them as gone");
+                        "where a bucket has or had versioning, the bytes may stay as old versions; this counts"
+                                + " them as gone");
             }
             if (policy.brake() < 100) {
                 found.add("this assumes that an operator allows what exceeds " + policy.brake()
@@ -127,7 +134,8 @@ record Caveats(Policy policy, BillingTerms terms, Replay.Result result, List<Lin
         if (terms.conditions().upkeep().isPresent()
                 && lines.stream().anyMatch(line -> !line.target.equals(LineItem.LOCAL))) {
             found.add(
-                    "this includes upkeep: a target gets health checks, listings and backups even while all buckets are idle;"
+                    "this includes upkeep: a target gets health checks, listings and backups even while all"
+                            + " buckets are idle;"
                             + " a lower tier.audit-requests makes listings rarer");
         }
         if (result.merged() && result.traffic().targets().stream()

@@ -61,7 +61,8 @@ record CostWarnings(String rule, LineItem line, BillingTerms terms, BillingYear 
             warnings.add("%,d %s smaller than %d KiB, and %s bills each as if it were as large: %s of %s a month"
                     .formatted(Math.round(all.small()), Math.round(all.small()) == 1 ? "object is" : "objects are",
                             prices.minimums().size() >> 10, prices.place(),
-                            formatMoney(month.minus(prices.storageCost(exact, existingBytes(), MONTH))), formatMoney(month)));
+                            formatMoney(month.minus(prices.storageCost(exact, existingBytes(), MONTH))),
+                            formatMoney(month)));
         }
     }
 
@@ -69,7 +70,8 @@ record CostWarnings(String rule, LineItem line, BillingTerms terms, BillingYear 
         long bytes = prices.overhead().own() + prices.overhead().index();
         Money bare = prices.storageCost(new StoredUsage(0, all.bytes(), 0, 0, all.unread()), existingBytes(), MONTH);
         if (bytes > 0 && month.amount() - bare.amount() > SIGNIFICANT_SHARE * month.amount()) {
-            warnings.add("%s bills %d KiB more for every object: %s of %s a month".formatted(prices.place(), bytes >> 10,
+            warnings.add("%s bills %d KiB more for every object: %s of %s a month".formatted(prices.place(),
+                    bytes >> 10,
                     formatMoney(month.minus(bare)), formatMoney(month)));
         }
     }
@@ -138,14 +140,16 @@ record CostWarnings(String rule, LineItem line, BillingTerms terms, BillingYear 
                 .filter(other -> firstYear(other).complete())
                 .min(Comparator.comparingDouble(other -> firstYear(other).amount()))
                 .filter(best -> firstYear(best).amount() < 0.95 * ours && ours - firstYear(best).amount() >= 1)
-                .ifPresent(best -> warnings.add("%s would cost %s in the first year, %s costs %s".formatted(best.place(),
+                .ifPresent(best -> warnings.add("%s would cost %s in the first year, %s costs %s".formatted(
+                        best.place(),
                         formatMoney(firstYear(best)), prices.place(), formatMoney(Money.of(ours)))));
     }
 
     private Money firstYear(Tariff other) {
         return IntStream.range(0, BillingYear.COUNT).mapToObj(month -> {
             StoredUsage stock = line.paid.average(month);
-            return other.storageCost(stock, existingBytes(), months.length(month)).plus(other.readCost(stock, terms.readShare()));
+            return other.storageCost(stock, existingBytes(), months.length(month)).plus(other.readCost(stock,
+                    terms.readShare()));
         }).reduce(other.uploadCost(line.moved.remote(), line.moved.parts()), Money::plus);
     }
 }

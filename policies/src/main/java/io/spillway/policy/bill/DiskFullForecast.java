@@ -13,7 +13,8 @@ import io.spillway.policy.Rule.Action;
  * @param fullWithoutMoves the date without further moves; empty if more than a year away
  * @param fullWithMoves the date with the bill's moves; empty if beyond the bill's weeks
  */
-public record DiskFullForecast(long weeklyIngestBytes, Optional<Instant> fullWithoutMoves, Optional<Instant> fullWithMoves) {
+public record DiskFullForecast(long weeklyIngestBytes, Optional<Instant> fullWithoutMoves,
+        Optional<Instant> fullWithMoves) {
     private static final double SECONDS_IN_WEEK = Duration.ofDays(7).toSeconds();
     private static final double WEEKS_IN_YEAR = 52;
 
@@ -32,14 +33,19 @@ public record DiskFullForecast(long weeklyIngestBytes, Optional<Instant> fullWit
             left += bytesFreed(bill, week) - (week == 0 ? 0 : weeklyIngestBytes);
             if (left < 0) {
                 double part = week == 0 ? 0 : week - 1 + before / (before - left);
-                return new DiskFullForecast(Math.round(weeklyIngestBytes), fullAt(from, free, weeklyIngestBytes), Optional.of(after(from, part)));
+                return new DiskFullForecast(Math.round(weeklyIngestBytes), fullAt(from, free, weeklyIngestBytes),
+                        Optional.of(after(from, part)));
             }
         }
-        return new DiskFullForecast(Math.round(weeklyIngestBytes), fullAt(from, free, weeklyIngestBytes), Optional.empty());
+        return new DiskFullForecast(Math.round(weeklyIngestBytes), fullAt(from, free, weeklyIngestBytes),
+                Optional.empty());
     }
 
     private static Optional<Instant> fullAt(Instant from, long free, double weeklyIngestBytes) {
-        return free > weeklyIngestBytes * WEEKS_IN_YEAR ? Optional.empty() : Optional.of(after(from, free / weeklyIngestBytes));
+        return free > weeklyIngestBytes * WEEKS_IN_YEAR
+                ? Optional.empty()
+                : Optional.of(after(from,
+                        free / weeklyIngestBytes));
     }
 
     private static Instant after(Instant from, double weeks) {

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * The bytes that were written in each of the last four weeks, and which of those weeks show a trend. A week that brought far
- * more than the usual one held a bulk import, and says nothing of the weeks to come.
+ * The bytes that were written in each of the last four weeks, and which of those weeks show a trend. A week that
+ * brought far more than the usual one held a bulk import, and says nothing of the weeks to come.
  */
 final class IngestHistory {
 

@@ -77,7 +77,10 @@ final class LineItem {
         fetched.merge(from, Traffic.reading(reads, lot.bytes()), Traffic::plus);
     }
 
-    /** Objects are in the target from then on. Those without remote objects are paid for by the line of their protection. */
+    /**
+     * Objects are in the target from then on. Those without remote objects are paid for by the line of their
+     * protection.
+     */
     void recordArrival(BillableUnits lot, String origin, Instant at) {
         occupy(lot, origin, at);
         if (lot.remote() > 0) {
@@ -102,7 +105,9 @@ final class LineItem {
         int stage = 0;
         for (IdleTier unread : tariff.map(prices -> prices.autoTiering().unread()).orElse(List.of())) {
             paid.addUnread(stage++, lot,
-                    Math.max(months.elapsedMonths(from), months.elapsedMonths(came.plus(Duration.ofDays(unread.days())))), to);
+                    Math.max(months.elapsedMonths(from),
+                            months.elapsedMonths(came.plus(Duration.ofDays(unread.days())))),
+                    to);
         }
     }
 }

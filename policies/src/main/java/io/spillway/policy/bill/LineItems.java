@@ -67,7 +67,8 @@ final class LineItems implements Replay.Observer {
             line.recordArrival(lot, cohort.origin(), move.at());
         }
         return out
-                ? (left, at) -> line.recordDeparture(lot.times(left.count() / lot.objects()), left.origin(), move.at(), at)
+                ? (left, at) -> line.recordDeparture(lot.times(left.count() / lot.objects()), left.origin(), move.at(),
+                        at)
                 : (_, _) -> {};
     }
 
@@ -138,7 +139,8 @@ final class LineItems implements Replay.Observer {
         Tariff there = terms.targets().get(target);
         return there == null || terms.sourceTariff().isEmpty() || isProtectedIn(target)
                 ? 0
-                : BreakEven.minSize(there, terms.sourceTariff().get(), terms.layout().forTarget(target), paybackMonths())
+                : BreakEven.minSize(there, terms.sourceTariff().get(), terms.layout().forTarget(target),
+                        paybackMonths())
                         .orElse(Long.MAX_VALUE);
     }
 
@@ -176,7 +178,10 @@ final class LineItems implements Replay.Observer {
                 : localCost(line.kept, month).orElse(Money.ZERO)
                         // A recall leaves the protecting copy in its target.
                         .minus(tariff
-                                .map(prices -> isProtectedIn(line.target) ? Money.ZERO : monthlyCost(line, prices, month))
+                                .map(prices -> isProtectedIn(line.target)
+                                        ? Money.ZERO
+                                        : monthlyCost(line, prices,
+                                                month))
                                 .orElse(
                                         Money.UNKNOWN)));
         // A protective copy saves nothing here, so it has no break-even.
@@ -227,8 +232,9 @@ final class LineItems implements Replay.Observer {
     /** What a line's objects cost in a month where they are now, or come back to. */
     private Optional<Money> localCost(Occupancy kept, int month) {
         StoredUsage stock = kept.averageAtSource(month);
-        return terms.sourceTariff().map(here -> here.storageCost(stock, 0, months.length(month)).plus(here.readCost(stock, terms
-                .readShare())));
+        return terms.sourceTariff().map(here -> here.storageCost(stock, 0, months.length(month))
+                .plus(here.readCost(stock, terms
+                        .readShare())));
     }
 
     private static List<Money> perMonth(IntFunction<Money> month) {
@@ -236,8 +242,8 @@ final class LineItems implements Replay.Observer {
     }
 
     /**
-     * A rule's part of what its target costs in a month. All rules share the steps of the price and the free gigabytes, by
-     * the bytes that they have there.
+     * A rule's part of what its target costs in a month. All rules share the steps of the price and the free gigabytes,
+     * by the bytes that they have there.
      */
     private Money monthlyCost(LineItem line, Tariff prices, int month) {
         StoredUsage mine = line.paid.average(month);

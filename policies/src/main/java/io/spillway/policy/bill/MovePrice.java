@@ -34,7 +34,8 @@ public record MovePrice(Tariff tariff, RemoteLayout layout) {
     }
 
     private Money monthlyCost(BillableUnits lot, List<Double> unread) {
-        return tariff.storageCost(new StoredUsage(lot.remote(), lot.bytes(), lot.small(), lot.smallBytes(), unread), ASSUMED_STORED_BYTES, MONTH);
+        return tariff.storageCost(new StoredUsage(lot.remote(), lot.bytes(), lot.small(), lot.smallBytes(), unread),
+                ASSUMED_STORED_BYTES, MONTH);
     }
 
     /** Returns the cost of storing an unread object for {@code count} months. */

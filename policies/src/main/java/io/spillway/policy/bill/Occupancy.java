@@ -5,7 +5,9 @@ import java.util.List;
 
 import io.spillway.policy.price.Tariff.StoredUsage;
 
-/** The average storage used in one location in each month. Times are in the units of {@link BillingYear#elapsedMonths}. */
+/**
+ * The average storage used in one location in each month. Times are in the units of {@link BillingYear#elapsedMonths}.
+ */
 final class Occupancy {
     private static final int REMOTE = 0;
     private static final int BYTES = 1;

@@ -45,7 +45,8 @@ public record Prognosis(Optional<Instant> finish, Map<String, Replay.Amount> soo
         all.stream().flatMap(one -> one.upkeep.stream())
                 .forEach(bill -> upkeep.merge(List.of(bill.purpose, bill.target), bill,
                         (one, other) -> one.purpose == TrafficLog.Purpose.COMPACTION
-                                ? new UpkeepBill(one.purpose, one.target, Bill.CostSummary.of(List.of(one.sum, other.sum)))
+                                ? new UpkeepBill(one.purpose, one.target, Bill.CostSummary.of(List.of(one.sum,
+                                        other.sum)))
                                 : one.sum.requests() < other.sum.requests() ? other : one));
         return new Prognosis(all.stream().flatMap(one -> one.finish.stream()).max(Comparator.naturalOrder()), Map.of(),
                 all.stream().flatMap(one -> one.caveats.stream()).distinct().toList(), List.copyOf(upkeep.values()),

@@ -51,7 +51,8 @@ final class ProtectionCost {
         }
         if (protect.lock()) {
             notes.add(
-                    ("locks cannot be taken back: deleted data is billed for up to %s. Each pack takes two more requests"
+                    ("locks cannot be taken back: deleted data is billed for up to %s. Each pack takes two"
+                            + " more requests"
                             + " when it is written and at intervals of %s, also in an idle bucket; %s")
                             .formatted(
                                     DurationText.format(protect.history().plus(lockExtension()).plusDays(1)),
@@ -73,7 +74,8 @@ final class ProtectionCost {
      */
     Money lockRenewalCost(double packs, Duration time) {
         double count = packs * time.toSeconds() / lockExtension().toSeconds();
-        return tariff.filter(_ -> protect.lock()).map(prices -> prices.uploadCost(count, 0).plus(prices.getRequestCost(count)))
+        return tariff.filter(_ -> protect.lock()).map(prices -> prices.uploadCost(count,
+                0).plus(prices.getRequestCost(count)))
                 .orElse(Money.ZERO);
     }
 
@@ -88,7 +90,9 @@ final class ProtectionCost {
         return what + ": %s once, and %s for %s in the first month%s. A rule that tiers them there adds nothing%s"
                 .formatted(formatMoney(copies.once()), formatMoney(copies.months().getFirst().plus(standing)),
                         protect.lock() ? "storage and locks" : "storage",
-                        there.bytes() > 0 ? ", with the " + formatSize(Math.round(there.bytes())) + " there already" : "",
+                        there.bytes() > 0
+                                ? ", with the " + formatSize(Math.round(there.bytes())) + " there already"
+                                : "",
                         policy.rules().stream().anyMatch(Rule::isHold)
                                 ? ". Held objects are not copied"
                                 : "");
@@ -96,11 +100,14 @@ final class ProtectionCost {
 
     private String roundsNote() {
         long rounds = MONTH.dividedBy(protect.every());
-        return ("with rounds %s apart, each bucket that changes constantly takes %,d requests a month%s; an idle one takes none."
+        return ("with rounds %s apart, each bucket that changes constantly takes %,d requests a month%s; an idle one"
+                + " takes none."
                 + " How often yours change is not known, so totals leave this out").formatted(
                         DurationText.format(protect.every()), rounds * (UPLOADS_AND_LISTINGS + READS),
-                        tariff.map(prices -> ", or " + formatUnitPrice(prices.uploadCost((double) rounds * UPLOADS_AND_LISTINGS, 0)
-                                .plus(prices.getRequestCost((double) rounds * READS)), prices)).orElse(""));
+                        tariff.map(prices -> ", or "
+                                + formatUnitPrice(prices.uploadCost((double) rounds * UPLOADS_AND_LISTINGS, 0)
+                                        .plus(prices.getRequestCost((double) rounds * READS)), prices))
+                                .orElse(""));
     }
 
     private String historyNote() {

@@ -38,7 +38,8 @@ final class ProviderComparison implements Replay.Observer {
                     .isPresent();
             terms.market().stream().filter(prices -> !protects || prices.restores().isEmpty())
                     .forEach(prices -> variants
-                            .add(new Variant(target, prices, new LineItems(policy, terms.withTariff(target, prices), months))));
+                            .add(new Variant(target, prices, new LineItems(policy, terms.withTariff(target, prices),
+                                    months))));
         }
     }
 
@@ -59,12 +60,15 @@ final class ProviderComparison implements Replay.Observer {
         own.onExpiry(cohort, rule, place, at);
     }
 
-    /** For each target that gets data, every provider's cheapest class with immediate reads, and its cheapest archive. */
+    /**
+     * For each target that gets data, every provider's cheapest class with immediate reads, and its cheapest archive.
+     */
     List<Offer> offers() {
         Map<List<Object>, Offer> cheapest = new LinkedHashMap<>();
         variants.stream()
-                .filter(variant -> variant.lines.nonEmptyItems().stream().anyMatch(line -> line.action instanceof Action.Tier
-                        && Destination.members(line.target).contains(variant.target)))
+                .filter(variant -> variant.lines.nonEmptyItems().stream()
+                        .anyMatch(line -> line.action instanceof Action.Tier
+                                && Destination.members(line.target).contains(variant.target)))
                 .map(variant -> new Offer(variant.target, variant.prices,
                         Bill.CostSummary.of(variant.lines.nonEmptyItems().stream().map(variant.lines::sum).toList())))
                 .filter(offer -> offer.sum().firstYear().complete())

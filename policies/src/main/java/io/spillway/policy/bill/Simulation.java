@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Rule;
 import io.spillway.policy.Rule.Action;
-import io.spillway.policy.bill.Bill.RuleBill;
 import io.spillway.policy.bill.Bill.CostSummary;
+import io.spillway.policy.bill.Bill.RuleBill;
 import io.spillway.policy.bill.Bill.WeeklyMoves;
 import io.spillway.policy.bill.BillingTerms.Growth;
 import io.spillway.policy.due.OutlookCache;
@@ -30,8 +30,8 @@ import io.spillway.policy.forecast.Ticks;
 import io.spillway.policy.forecast.Version;
 
 /**
- * Collects a policy's objects, replays twelve months of its runs over them, and makes the bill. For one thread; the parts of several
- * threads are joined in one bill.
+ * Collects a policy's objects, replays twelve months of its runs over them, and makes the bill. For one thread; the
+ * parts of several threads are joined in one bill.
  */
 public final class Simulation {
     static final int TREND_DAYS = 28;
@@ -136,7 +136,8 @@ public final class Simulation {
         Group group = new Group(alike, cohorts.sizeClass(version.size()), version.versioned());
         if (examples.get(week).size() < MAX_GROUPS || examples.get(week).containsKey(group)) {
             examples.get(week).merge(group,
-                    new Example(version, BillableUnits.of(version.size(), terms.layout(), 0, 0).times(weight)), Example::plus);
+                    new Example(version, BillableUnits.of(version.size(), terms.layout(), 0, 0).times(weight)),
+                    Example::plus);
         }
     }
 
@@ -215,7 +216,8 @@ public final class Simulation {
         warnings.addAll(notices.collect(acting));
         if (terms.growth() instanceof Growth.RecentTrend && arrivals.trendWeeks() < IngestHistory.WEEKS) {
             warnings.add(
-                    "data that came in bulk in the last 28 days is not taken as a trend; a trend needs three like weeks");
+                    "data that came in bulk in the last 28 days is not taken as a trend; a trend needs"
+                            + " three like weeks");
         }
         policy.rules().stream().filter(
                 rule -> !acting.contains(rule.name()) && !result.budgetBinds() && result.locked().objects() == 0)
@@ -224,7 +226,8 @@ public final class Simulation {
                 new ProtectionCost(policy, terms).notes(copying, alreadyCopied),
                 new Prognosis(result.finish(), lines.soon(),
                         new Caveats(policy, terms, result, lines.nonEmptyItems(), versioningKnown).collect(),
-                        new UpkeepCost(terms, months, result.traffic(), lines.nonEmptyItems()).bills(), comparison.offers(),
+                        new UpkeepCost(terms, months, result.traffic(), lines.nonEmptyItems()).bills(),
+                        comparison.offers(),
                         Optional.of(result.traffic())));
     }
 

@@ -44,6 +44,7 @@ public record TrafficPrices(Tariff data, Tariff plain) {
         return data.uploadCost(traffic.uploads(), traffic.parts()).plus(plain.uploadCost(traffic.listings(), 0))
                 .plus(data.getRequestCost(traffic.reads())).plus(plain.getRequestCost(traffic.checks()))
                 .plus(data.inRegionReadCost(0, traffic.egress())).plus(egress)
-                .plus(data.storageCost(new StoredUsage(0, stored, 0, 0, List.of(0.0, 0.0)), others, Duration.ofDays(days)));
+                .plus(data.storageCost(new StoredUsage(0, stored, 0, 0, List.of(0.0, 0.0)), others,
+                        Duration.ofDays(days)));
     }
 }

@@ -17,7 +17,8 @@ import io.spillway.policy.price.Money;
 record UpkeepCost(BillingTerms terms, BillingYear months, TrafficLog log, List<LineItem> lines) {
     List<UpkeepBill> bills() {
         return log.targets().stream()
-                .filter(target -> terms.conditions().upkeep().isPresent() && itemsInTarget(target).findAny().isPresent())
+                .filter(target -> terms.conditions().upkeep().isPresent() && itemsInTarget(target).findAny()
+                        .isPresent())
                 .flatMap(target -> Stream.of(Purpose.AUDITS, Purpose.BACKUPS, Purpose.COMPACTION)
                         .map(purpose -> bill(target, purpose)))
                 .filter(bill -> bill.sum().requests() > 0).toList();
@@ -31,7 +32,8 @@ record UpkeepCost(BillingTerms terms, BillingYear months, TrafficLog log, List<L
         Optional<TrafficPrices> prices = TrafficPrices.of(terms, target)
                 .map(all -> purpose == Purpose.BACKUPS ? all.ofBackups() : all);
         List<Money> costs = IntStream.range(0, BillingYear.COUNT)
-                .mapToObj(month -> prices.map(known -> monthlyCost(known, target, purpose, month)).orElse(Money.UNKNOWN))
+                .mapToObj(month -> prices.map(known -> monthlyCost(known, target, purpose, month))
+                        .orElse(Money.UNKNOWN))
                 .toList();
         return new UpkeepBill(purpose, target,
                 Bill.CostSummary.of(0, 0, Math.round(log.sum(target, 0, Integer.MAX_VALUE, purpose).requests()),

@@ -30,7 +30,8 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
             + " \"then: { store: NAME }\", \"then: { expire: {} }\", \"then: { hold: {} }\" or"
             + " \"then: { recall: {} }\"";
 
-    private static final String PAIR_REMEDY = "write \"tier: NAME\", or two names for a copy in each, as in \"tier: [NEAR, FAR]\"";
+    private static final String PAIR_REMEDY =
+            "write \"tier: NAME\", or two names for a copy in each, as in \"tier: [NEAR, FAR]\"";
 
     /** The name of another site. */
     static final Pattern SITE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
@@ -44,7 +45,8 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
 
     Optional<Action> read(Yaml node, Function<String, Compiled> language) {
         return Fields
-                .of("\"then\"", node, Set.of("tier", "keep", "store", "hold", "recall", "expire", "retain"), RESERVED_KEYS,
+                .of("\"then\"", node, Set.of("tier", "keep", "store", "hold", "recall", "expire", "retain"),
+                        RESERVED_KEYS,
                         problems)
                 .flatMap(then -> ACTIONS.stream().filter(then::has).toList().equals(List.of("retain"))
                         && !then.has("keep")

@@ -41,7 +41,8 @@ record BudgetReader(ZoneId zone, Problems problems) {
         Optional<Limit> limit = money.matches()
                 ? Optional.of(new Limit(period, Double.parseDouble(money.group(1)), Optional.of(money.group(2)),
                         written.text()))
-                : Fields.parseBytes(written.text()).map(bytes -> new Limit(period, bytes, Optional.empty(), written.text()));
+                : Fields.parseBytes(written.text()).map(bytes -> new Limit(period, bytes, Optional.empty(),
+                        written.text()));
         if (limit.isEmpty() || limit.get().max() <= 0) {
             problems.add(written.at(), "\"" + written.text() + "\" is not a valid budget", REMEDY);
         }

@@ -101,8 +101,8 @@ public final class PolicyChecker {
     }
 
     /**
-     * Reads the text of a policy in force again. It passed a check when it was applied; if it does not pass this one, the policy
-     * protects what it governs, instead of dropping out.
+     * Reads the text of a policy in force again. It passed a check when it was applied; if it does not pass this one,
+     * the policy protects what it governs, instead of dropping out.
      *
      * @param name under which the policy is in force
      */
@@ -183,9 +183,11 @@ public final class PolicyChecker {
                                     brake, protect, rules.stream().map(
                                             rule -> rule.withUnicodeMatching().withMinStay(minStay)).toList()));
             if (problems.isEmpty() && policy
-                    .filter(read -> read.applies().capacityOverlay() && !CapacityPolicy.onlyFreesSpace(read)).isPresent()) {
+                    .filter(read -> read.applies().capacityOverlay() && !CapacityPolicy.onlyFreesSpace(read))
+                    .isPresent()) {
                 problems.add(fields.at("applies"), "a policy for all accounts can only free space",
-                        "give it a rule on pool.used or pool.free, and holds at most; other rules, \"protect\" and \"replicate\" need one account");
+                        "give it a rule on pool.used or pool.free, and holds at most; other rules, \"protect\" and"
+                                + " \"replicate\" need one account");
             }
             return policy;
         });
@@ -215,13 +217,15 @@ public final class PolicyChecker {
 
     /** Reads {@code order: strict}. Without it, small objects may overtake large ones during site replication. */
     private static Optional<String> readStrictOrder(Fields fields, Problems problems) {
-        String remedy = "write \"order: strict\" beside \"replicate: NAME\", or leave it out: large objects hold up no small ones"
+        String remedy = "write \"order: strict\" beside \"replicate: NAME\", or leave it out: large objects hold up"
+                + " no small ones"
                 + " then";
         return fields.optionalText("order", remedy).filter(written -> {
             if (!written.text().equals("strict")) {
                 problems.add(written.at(), "\"" + written.text() + "\" is not a valid order", remedy);
             } else if (!fields.has("replicate")) {
-                problems.add(written.at(), "\"order\" applies only to replicated buckets, and this policy replicates none", remedy);
+                problems.add(written.at(),
+                        "\"order\" applies only to replicated buckets, and this policy replicates none", remedy);
             } else {
                 return true;
             }
@@ -289,8 +293,8 @@ public final class PolicyChecker {
         record Valid(Policy policy) implements LoadedPolicy {}
 
         /**
-         * This release refuses the text. The policy keeps its name and its containers, and holds every object there: nothing moves
-         * until somebody puts a corrected version in force.
+         * This release refuses the text. The policy keeps its name and its containers, and holds every object there:
+         * nothing moves until somebody puts a corrected version in force.
          *
          * @param problems why, at least one, in the order of the text
          */

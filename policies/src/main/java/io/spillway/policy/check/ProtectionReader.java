@@ -40,7 +40,8 @@ record ProtectionReader(ActionReader actions, Problems problems) {
         Protection defaults = Protection.NONE;
         return new Protection(fields.optionalText("target", REMEDY).filter(this::isOneTarget).map(Yaml.Scalar::text),
                 duration(fields, "every", Protection.MIN_EVERY, MAX_EVERY, "10s to 1d").orElse(defaults.every()),
-                duration(fields, "history", MIN_HISTORY, Duration.ofDays(3650), "10m to 10y").orElse(defaults.history()),
+                duration(fields, "history", MIN_HISTORY, Duration.ofDays(3650), "10m to 10y")
+                        .orElse(defaults.history()),
                 fields.optional("keep").flatMap(actions::readKeepLocal).orElse(defaults.keepLocal()), lock(fields));
     }
 

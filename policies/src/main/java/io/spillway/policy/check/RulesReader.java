@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-import io.spillway.policy.DurationText;
 import io.spillway.policy.CapacityTrigger;
+import io.spillway.policy.DurationText;
 import io.spillway.policy.Rule;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.fact.Facts.ElapsedFact;
@@ -181,14 +181,16 @@ final class RulesReader {
         return Optional.empty();
     }
 
-    private Optional<CapacityTrigger.Watermark> readLowWatermark(Fields fields, CapacityTrigger.Watermark from, Position at) {
+    private Optional<CapacityTrigger.Watermark> readLowWatermark(Fields fields, CapacityTrigger.Watermark from,
+            Position at) {
         String remedy = "write \"when: pool.used > 0.85\" and \"until: pool.used < 0.75\", or both with pool.free";
         Optional<Yaml.Scalar> written = fields.requiredText("until", remedy);
         Optional<Compiled> until = written.flatMap(this::compileCondition);
         if (until.isEmpty()) {
             return Optional.empty();
         }
-        if (until.get() instanceof Compiled.CapacityCondition(var mark, var objects) && objects.equals(Predicate.always())
+        if (until.get() instanceof Compiled.CapacityCondition(var mark, var objects)
+                && objects.equals(Predicate.always())
                 && from.isHighWatermark() && mark.isLowWatermark() && mark.fact() == from.fact()
                 && (mark.fact() == CapacityTrigger.Fact.USED
                         ? mark.value() <= from.value() && mark.value() > 0 && from.value() < 1

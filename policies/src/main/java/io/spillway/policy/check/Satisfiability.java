@@ -13,8 +13,8 @@ import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Relation;
 
 /**
- * Finds conditions that no object can fulfil, as far as that is cheap: constants, and bounds on the same number or time of one
- * conjunction that exclude each other. "Not never" proves nothing.
+ * Finds conditions that no object can fulfil, as far as that is cheap: constants, and bounds on the same number or time
+ * of one conjunction that exclude each other. "Not never" proves nothing.
  */
 final class Satisfiability {
     private static final BigInteger NANOS = BigInteger.valueOf(1_000_000_000);
@@ -28,7 +28,10 @@ final class Satisfiability {
                     || contradict(parts);
             case Predicate.Or(List<Predicate> parts) -> parts.stream().allMatch(Satisfiability::isUnsatisfiable);
             case Predicate.SizeIs _,Predicate.VersionPositionIs _ -> contradict(List.of(predicate));
-            case Predicate.Not _,Predicate.ElapsedIs _,Predicate.CreatedIs _,Predicate.MtimeIs _,Predicate.KeyStartsWith _,Predicate.IsSet _,Predicate.TextIs _,Predicate.TextIn _,Predicate.HasTag _,Predicate.IsLocked _,Predicate.NowIs _,Predicate.FolderSizeIs _,Predicate.ReadsAtLeast _,Predicate.Residual _ ->
+            case Predicate.Not _,Predicate.ElapsedIs _,Predicate.CreatedIs _,Predicate.MtimeIs _,
+                    Predicate.KeyStartsWith _,Predicate.IsSet _,Predicate.TextIs _,Predicate.TextIn _,
+                    Predicate.HasTag _,Predicate.IsLocked _,Predicate.NowIs _,Predicate.FolderSizeIs _,
+                    Predicate.ReadsAtLeast _,Predicate.Residual _ ->
                 false;
         };
     }
@@ -46,13 +49,16 @@ final class Satisfiability {
                             bytes));
                 case Predicate.ElapsedIs(var fact, Relation relation, Duration duration) -> add(bounds, fact.written(),
                         relation, toNanos(duration.getSeconds(), duration.getNano()));
-                case Predicate.CreatedIs(Relation relation, Instant instant) -> add(bounds, "created", relation, toNanos(
-                        instant.getEpochSecond(), instant.getNano()));
+                case Predicate.CreatedIs(Relation relation, Instant instant) -> add(bounds, "created", relation,
+                        toNanos(
+                                instant.getEpochSecond(), instant.getNano()));
                 case Predicate.MtimeIs(Relation relation, Instant instant) ->
                     add(bounds, "mtime", relation, toNanos(instant.getEpochSecond(), instant.getNano()));
                 case Predicate.VersionPositionIs(Relation relation, long number) ->
                     add(bounds, "place", relation, BigInteger.valueOf(number));
-                case Predicate.Constant _,Predicate.And _,Predicate.Or _,Predicate.Not _,Predicate.KeyStartsWith _,Predicate.IsSet _,Predicate.TextIs _,Predicate.TextIn _,Predicate.HasTag _,Predicate.IsLocked _,Predicate.NowIs _,Predicate.FolderSizeIs _,Predicate.ReadsAtLeast _,Predicate.Residual _ ->
+                case Predicate.Constant _,Predicate.And _,Predicate.Or _,Predicate.Not _,Predicate.KeyStartsWith _,
+                        Predicate.IsSet _,Predicate.TextIs _,Predicate.TextIn _,Predicate.HasTag _,Predicate.IsLocked _,
+                        Predicate.NowIs _,Predicate.FolderSizeIs _,Predicate.ReadsAtLeast _,Predicate.Residual _ ->
                     {
                 }
             }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A set of instants as spans that are in order, apart and not adjacent. Instants are whole nanoseconds, so that every bound,
- * open or closed, can be written as "from, and before".
+ * A set of instants as spans that are in order, apart and not adjacent. Instants are whole nanoseconds, so that every
+ * bound, open or closed, can be written as "from, and before".
  */
 record InstantSet(List<Span> spans) {
     static final InstantSet NONE = new InstantSet(List.of());
@@ -70,7 +70,10 @@ record InstantSet(List<Span> spans) {
         return a.isBefore(b) ? a : b;
     }
 
-    /** The instants from {@code from} on and before {@code until}; {@link Instant#MIN} and {@link Instant#MAX} stand for ever. */
+    /**
+     * The instants from {@code from} on and before {@code until}; {@link Instant#MIN} and {@link Instant#MAX} stand for
+     * ever.
+     */
     public record Span(Instant from, Instant until) {
         public Span {
             if (!from.isBefore(until)) {

@@ -15,8 +15,8 @@ import io.spillway.policy.predicate.Predicate.Leaf;
 import io.spillway.policy.predicate.Predicate.NowIs;
 
 /**
- * Which rule decides over an object at every instant, if nothing about the object changes. It says at each instant what the
- * evaluator says at that instant.
+ * Which rule decides over an object at every instant, if nothing about the object changes. It says at each instant what
+ * the evaluator says at that instant.
  */
 public final class Outlook {
     private final Facts facts;
@@ -56,9 +56,12 @@ public final class Outlook {
         InstantSet retained = InstantSet.NONE;
         List<RuleSpans> reigns = new ArrayList<>();
         // A stable sort: the order of the file stays among rules of one kind.
-        for (Rule rule : policy.rules().stream().filter(rule -> rule.appliesTo(facts.place())).sorted(Comparator.comparing(
-                Rule::precedence)).toList()) {
-            InstantSet matching = TruthOverTime.of(rule.when(), facts, rule.retains() ? InstantSet.NONE : locks).whenTrue();
+        for (Rule rule : policy.rules().stream().filter(rule -> rule.appliesTo(facts.place()))
+                .sorted(Comparator.comparing(
+                        Rule::precedence))
+                .toList()) {
+            InstantSet matching = TruthOverTime.of(rule.when(), facts, rule.retains() ? InstantSet.NONE : locks)
+                    .whenTrue();
             if (rule.then() instanceof Action.Retain retain) {
                 retained = retained
                         .or(matching.and(InstantSet.between(Instant.MIN, retain.until(facts).orElse(Instant.MIN))));
@@ -79,7 +82,10 @@ public final class Outlook {
                 instant)).isPresent()).map(reign -> reign.rule().name()).findFirst();
     }
 
-    /** The placement that is due at the instant, with the beginning of its span; else the next one; empty when none ever is. */
+    /**
+     * The placement that is due at the instant, with the beginning of its span; else the next one; empty when none ever
+     * is.
+     */
     public Optional<Due> nextDue(Instant instant) {
         return nextDue(instant, _ -> true);
     }
@@ -96,11 +102,14 @@ public final class Outlook {
     /** Returns the periods in which some rule decides, in chronological order. */
     public List<RuleInterval> intervals() {
         return reigns.stream().flatMap(
-                reign -> reign.when().spans().stream().map(span -> new RuleInterval(span.from(), span.until(), reign.rule())))
+                reign -> reign.when().spans().stream().map(span -> new RuleInterval(span.from(), span.until(),
+                        reign.rule())))
                 .sorted(Comparator.comparing(RuleInterval::from)).toList();
     }
 
-    /** An outlook takes all reads as given at every instant, but a recall that they cause is due only since the latest. */
+    /**
+     * An outlook takes all reads as given at every instant, but a recall that they cause is due only since the latest.
+     */
     public Due sinceUse(Due due, Instant now) {
         if (!(due.then() instanceof Action.Recall)) {
             return due;

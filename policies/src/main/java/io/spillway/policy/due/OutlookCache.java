@@ -115,7 +115,8 @@ public final class OutlookCache {
             Instant written = facts.createdKnown().orElseThrow();
             List<Outlook.RuleInterval> own = new ArrayList<>(terms.size());
             for (Outlook.RuleInterval term : terms) {
-                own.add(new Outlook.RuleInterval(shift(term.from(), created, written), shift(term.until(), created, written),
+                own.add(new Outlook.RuleInterval(shift(term.from(), created, written), shift(term.until(), created,
+                        written),
                         term.rule()));
             }
             return own;
@@ -129,7 +130,10 @@ public final class OutlookCache {
                             (long) instant.getNano() + to.getNano() - from.getNano());
         }
 
-        /** The outlook of such an object if it is written at this instant, and never read, and its folder is left alone from then on. */
+        /**
+         * The outlook of such an object if it is written at this instant, and never read, and its folder is left alone
+         * from then on.
+         */
         public Outlook outlookIfWritten(Instant instant) {
             return Outlook.of(policy, factsIfWritten(instant));
         }

@@ -21,8 +21,9 @@ public final class Evaluator {
     private Evaluator() {}
 
     /**
-     * Any hold that matches wins; else the first rule that matches and expires objects, in the order of the file; else the first
-     * placement rule; else the object stays. A rule whose condition is unknown does not match, and none expires what a rule retains.
+     * Any hold that matches wins; else the first rule that matches and expires objects, in the order of the file; else
+     * the first placement rule; else the object stays. A rule whose condition is unknown does not match, and none
+     * expires what a rule retains.
      */
     public static Verdict evaluate(PolicyVersion version, Facts facts, Instant instant) {
         return decide(version, version.policy().rules(), facts, instant);
@@ -61,8 +62,9 @@ public final class Evaluator {
     }
 
     /**
-     * The verdict at commit: with the facts and the policy version of that moment, at the later of now and the instant of the
-     * run that planned it, so that a run ahead of the clock does not contradict itself. What is still here has no copy that counts.
+     * The verdict at commit: with the facts and the policy version of that moment, at the later of now and the instant
+     * of the run that planned it, so that a run ahead of the clock does not contradict itself. What is still here has
+     * no copy that counts.
      */
     public static Verdict evaluateAtCommit(PolicyVersion current, Facts facts, Instant now, Instant runInstant) {
         return evaluateWithoutSiteReplica(current, facts, now.isAfter(runInstant) ? now : runInstant);

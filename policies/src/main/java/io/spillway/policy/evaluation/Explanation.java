@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import io.spillway.policy.DurationText;
 import io.spillway.policy.CapacityTrigger;
+import io.spillway.policy.DurationText;
 import io.spillway.policy.Rule;
 import io.spillway.policy.evaluation.Explanation.Explained;
 import io.spillway.policy.fact.Facts;
@@ -107,8 +107,9 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
 
     @Override
     public Explained place(Predicate.VersionPositionIs node) {
-        return leaf(node, Facts.VERSION_POSITION, node.relation(), Long.toString(node.number()), Optional.of(Long.toString(facts
-                .place().number())));
+        return leaf(node, Facts.VERSION_POSITION, node.relation(), Long.toString(node.number()),
+                Optional.of(Long.toString(facts
+                        .place().number())));
     }
 
     @Override

@@ -22,13 +22,16 @@ import io.spillway.policy.predicate.Relation;
 import io.spillway.policy.predicate.UnicodeMatch;
 
 /**
- * What sums over many objects would hide from a policy's author: locks that rules set, rules that match nothing, and rules whose result depends on
- * whether age counts from the upload or from the file's own time. For one thread.
+ * What sums over many objects would hide from a policy's author: locks that rules set, rules that match nothing, and
+ * rules whose result depends on whether age counts from the upload or from the file's own time. For one thread.
  */
 public final class RuleNotices {
 
     private static final Duration LOOKAHEAD = Duration.ofDays(365);
-    /** The two ages give very different results if they differ for this share of the objects that either of them matches. */
+    /**
+     * The two ages give very different results if they differ for this share of the objects that either of them
+     * matches.
+     */
     private static final double AGE_MISMATCH_SHARE = 0.1;
 
     private final Policy policy;
@@ -176,9 +179,11 @@ public final class RuleNotices {
                 count.rule.name(), existing,
                 retain.mode(), switch (retain.mode()) {
                     case COMPLIANCE ->
-                        "This CANNOT BE UNDONE: nobody can delete them or shorten their locks, even after the policy is removed";
+                        "This CANNOT BE UNDONE: nobody can delete them or shorten their locks, even after the"
+                                + " policy is removed";
                     case GOVERNANCE ->
-                        "The locks outlast the policy, and only a key that may bypass governance retention can lift them";
+                        "The locks outlast the policy, and only a key that may bypass governance retention"
+                                + " can lift them";
                 }));
     }
 
@@ -195,9 +200,11 @@ public final class RuleNotices {
 
     private static String ageNotice(RuleStatistics count) {
         return String.format(Locale.ROOT, count.readsAge
-                ? "rule \"%s\" matches %,.0f objects now by object.age, which counts from the upload, and would match %,.0f by"
+                ? "rule \"%s\" matches %,.0f objects now by object.age, which counts from the upload, and would"
+                        + " match %,.0f by"
                         + " object.fileAge, which counts from the time of the file that the client recorded"
-                : "rule \"%1$s\" matches %3$,.0f objects now by object.fileAge, which counts from the time of the file that the"
+                : "rule \"%1$s\" matches %3$,.0f objects now by object.fileAge, which counts from the time of the"
+                        + " file that the"
                         + " client recorded, and would match %2$,.0f by object.age, which counts from the upload",
                 count.rule.name(), count.byUpload, count.byFile);
     }

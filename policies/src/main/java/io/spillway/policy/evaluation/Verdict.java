@@ -11,7 +11,10 @@ public sealed interface Verdict {
 
     long version();
 
-    /** The rules whose condition is unknown, in the order of the file: they did not match, and are to be counted and shown. */
+    /**
+     * The rules whose condition is unknown, in the order of the file: they did not match, and are to be counted and
+     * shown.
+     */
     List<String> unknownRules();
 
     /** Returns the action to take, or empty for {@link Stay}. */

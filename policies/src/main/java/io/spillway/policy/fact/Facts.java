@@ -149,8 +149,8 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
     }
 
     /**
-     * The time of a read; empty if there were fewer. The last read stands in for the latest, since an import, an earlier release or a
-     * very busy node notes it without counting.
+     * The time of a read; empty if there were fewer. The last read stands in for the latest, since an import, an
+     * earlier release or a very busy node notes it without counting.
      *
      * @param rank 1 for the latest
      */

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 
 /**
- * A date that is computed from a time of an object or of its folder, such as {@code endOfYear(object.created) + years(10)}.
+ * A date that is computed from a time of an object or of its folder, such as
+ * {@code endOfYear(object.created) + years(10)}.
  *
  * @param zone whose calendar counts
  */

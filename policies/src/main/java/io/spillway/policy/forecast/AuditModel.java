@@ -6,7 +6,8 @@ import java.util.List;
 import io.spillway.policy.forecast.TrafficLog.Purpose;
 
 /** The health checks, listings and audits of one target in a replay. */
-record AuditModel(SimulatedScheduler agenda, TrafficLog log, Conditions.Upkeep settings, PackModel packs, Destination target) {
+record AuditModel(SimulatedScheduler agenda, TrafficLog log, Conditions.Upkeep settings, PackModel packs,
+        Destination target) {
     static final int PAGE_SIZE = 1000;
     private static final Duration DAY = Duration.ofDays(1);
     private static final double MAX_LISTINGS_PER_DAY = 144;
@@ -23,7 +24,8 @@ record AuditModel(SimulatedScheduler agenda, TrafficLog log, Conditions.Upkeep s
 
     /** A protecting target is checked hourly: its owner, and listings of open uploads, backups, settings and keys. */
     void startBackupChecks(int backups) {
-        Traffic daily = Traffic.metadataRequests((settings.heartbeat().isPresent() ? 5 : 4) + Math.floorDiv(backups, PAGE_SIZE), 1)
+        Traffic daily = Traffic.metadataRequests((settings.heartbeat().isPresent() ? 5 : 4) + Math.floorDiv(backups,
+                PAGE_SIZE), 1)
                 .times((double) DAY.dividedBy(settings.checkEvery()));
         log.add(target.name(), Purpose.AUDITS, agenda.now(), daily);
         agenda.scheduleEvery(DAY, _ -> log.add(target.name(), Purpose.AUDITS, agenda.now(), daily));
@@ -40,10 +42,12 @@ record AuditModel(SimulatedScheduler agenda, TrafficLog log, Conditions.Upkeep s
 
     private void recordDailyTraffic() {
         double pages = pages();
-        double listings = Math.min(listingsADay(pages), settings.auditRequests() / days() / (REQUESTS_PER_LISTING + pages));
+        double listings = Math.min(listingsADay(pages), settings.auditRequests() / days() / (REQUESTS_PER_LISTING
+                + pages));
         log.add(target.name(), Purpose.AUDITS, agenda.now(),
                 Traffic.metadataRequests(2 + pages, 1 + Traffic.READS_PER_INSPECTION).times(listings)
-                        .plus(Traffic.metadataRequests(0, (double) DAY.toSeconds() / settings.watchEvery().toSeconds())));
+                        .plus(Traffic.metadataRequests(0, (double) DAY.toSeconds() / settings.watchEvery()
+                                .toSeconds())));
         settings.heartbeat().ifPresent(heartbeat -> {
             // Each health check and each listing also lists the timeline, and a heartbeat is an upload and a listing.
             log.add(target.name(), Purpose.AUDITS, agenda.now(),
@@ -63,18 +67,24 @@ record AuditModel(SimulatedScheduler agenda, TrafficLog log, Conditions.Upkeep s
 
     /** Listings take a quarter of the budget, and come at least daily. */
     private double listingsADay(double pages) {
-        return Math.clamp(settings.auditRequests() / 4.0 / (REQUESTS_PER_LISTING + pages) / days(), 1, MAX_LISTINGS_PER_DAY);
+        return Math.clamp(settings.auditRequests() / 4.0 / (REQUESTS_PER_LISTING + pages) / days(), 1,
+                MAX_LISTINGS_PER_DAY);
     }
 
-    /** Reads whole packs as far as the budget goes, and samples the others and those of the last day. Archives are not read. */
+    /**
+     * Reads whole packs as far as the budget goes, and samples the others and those of the last day. Archives are not
+     * read.
+     */
     private void audit(double times) {
         // An audit checks the backups too.
         log.add(target.name(), Purpose.AUDITS, agenda.now(), Traffic.metadataRequests(4, 1).times(times));
         List<PackModel.Pack> all = packs.livePacksIn(target.name()).toList();
         double pages = pages();
         double left = settings.auditRequests()
-                - Math.min(listingsADay(pages) * days() * (REQUESTS_PER_LISTING + pages), settings.auditRequests() / 2.0);
-        double verified = Math.min(1, left / REQUESTS_PER_VERIFICATION / all.stream().mapToDouble(pack -> pack.count).sum());
+                - Math.min(listingsADay(pages) * days() * (REQUESTS_PER_LISTING + pages),
+                        settings.auditRequests() / 2.0);
+        double verified = Math.min(1, left / REQUESTS_PER_VERIFICATION / all.stream().mapToDouble(pack -> pack.count)
+                .sum());
         double affordable = Math.min(1,
                 settings.auditBytes() / (verified * all.stream().mapToDouble(pack -> pack.bytes).sum()));
         Traffic sum = Traffic.NONE;

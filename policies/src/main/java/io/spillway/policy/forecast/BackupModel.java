@@ -21,7 +21,9 @@ import io.spillway.policy.forecast.TrafficLog.Purpose;
 
 /** The metadata backups of a replay: before each release, before garbage is removed, and on schedule. */
 final class BackupModel {
-    /** Measured: the settings of a small appliance, an empty bucket's file, and the rows of a version with a short key. */
+    /**
+     * Measured: the settings of a small appliance, an empty bucket's file, and the rows of a version with a short key.
+     */
     private static final double SETTINGS_BYTES = 123_000;
     private static final double EMPTY_FILE_BYTES = 300_000;
     private static final double BYTES_PER_VERSION = 500;
@@ -81,7 +83,8 @@ final class BackupModel {
 
     private record StoredBackup(Instant createdAt, double bytes) {}
 
-    BackupModel(SimulatedScheduler agenda, TrafficLog log, Map<String, Bucket> buckets, Policy policy, Conditions conditions) {
+    BackupModel(SimulatedScheduler agenda, TrafficLog log, Map<String, Bucket> buckets, Policy policy,
+            Conditions conditions) {
         this.timeline = conditions.upkeep().flatMap(Conditions.Upkeep::heartbeat)
                 .map(_ -> Traffic.uploading(1, 0, 0).plus(Traffic.metadataRequests(2, 0))).orElse(Traffic.NONE);
         this.protecting = policy.protect().target();
@@ -136,7 +139,8 @@ final class BackupModel {
             BackupFolder folder = folder(bucket, target);
             boolean unchanged = folder.changes == bucket.changes;
             anyUnchanged |= unchanged;
-            if (holds && !folder.copies.isEmpty() && !folder.copies.getLast().createdAt.plus(FULL_INTERVAL_WITH_HOLDS).isAfter(now)) {
+            if (holds && !folder.copies.isEmpty() && !folder.copies.getLast().createdAt.plus(FULL_INTERVAL_WITH_HOLDS)
+                    .isAfter(now)) {
                 log.add(target, Purpose.BACKUPS, now, Traffic.metadataRequests(unchanged ? 1 : 0, 0));
                 uploadBackup(bucket, target, /* full= */ true);
             } else if (!unchanged) {
@@ -147,7 +151,8 @@ final class BackupModel {
             }
         }
         log.add(target, Purpose.BACKUPS, now,
-                Traffic.metadataRequests((anyUnchanged ? 2 : 1) + Math.floorDiv(buckets.size() * DAILY_BACKUPS_KEPT, AuditModel.PAGE_SIZE), 0)
+                Traffic.metadataRequests((anyUnchanged ? 2 : 1) + Math.floorDiv(buckets.size() * DAILY_BACKUPS_KEPT,
+                        AuditModel.PAGE_SIZE), 0)
                         .times(times));
         sendSettings(target, times);
     }
@@ -181,8 +186,10 @@ final class BackupModel {
                 uploadBackup(bucket, target);
             }
         });
-        bucket.folders.values().stream().map(folder -> folder.createdAt).filter(due::isAfter).min(Comparator.naturalOrder())
-                .ifPresentOrElse(oldest -> agenda.scheduleAt(oldest.plus(RENEWAL), () -> whenUnreferenced(name, due, removal)),
+        bucket.folders.values().stream().map(folder -> folder.createdAt).filter(due::isAfter)
+                .min(Comparator.naturalOrder())
+                .ifPresentOrElse(oldest -> agenda.scheduleAt(oldest.plus(RENEWAL), () -> whenUnreferenced(name, due,
+                        removal)),
                         removal);
     }
 
@@ -194,12 +201,14 @@ final class BackupModel {
         BackupFolder folder = folder(bucket, target);
         if (EMPTY_FILE_BYTES + bucket.bytes < INCREMENTAL_THRESHOLD) {
             store(folder, target, EMPTY_FILE_BYTES + bucket.bytes, DAILY_BACKUPS_KEPT, 1);
-        } else if (full || folder.copies.isEmpty() || folder.copies.getLast().createdAt.plus(FULL_BACKUP_INTERVAL).isBefore(agenda.now())) {
+        } else if (full || folder.copies.isEmpty() || folder.copies.getLast().createdAt.plus(FULL_BACKUP_INTERVAL)
+                .isBefore(agenda.now())) {
             double omitted = protecting.isPresent() ? 0 : bucket.packed.getOrDefault(target, 0.0);
             store(folder, target, bucket.rows * COMPRESSED + Math.max(0, bucket.bytes - bucket.rows - omitted), 2, 1);
         } else {
             log.add(target, Purpose.BACKUPS, agenda.now(), Traffic
-                    .uploading(1, 0, Math.min(bucket.bytes, (bucket.changes - folder.changes) * BYTES_PER_VERSION) * COMPRESSED)
+                    .uploading(1, 0, Math.min(bucket.bytes,
+                            (bucket.changes - folder.changes) * BYTES_PER_VERSION) * COMPRESSED)
                     .plus(Traffic.metadataRequests(2, 2)).plus(timeline));
         }
         folder.createdAt = agenda.now();
@@ -207,7 +216,8 @@ final class BackupModel {
     }
 
     private void sendSettings(String target, double times) {
-        store(settings.computeIfAbsent(target, _ -> new BackupFolder()), target, SETTINGS_BYTES, DAILY_BACKUPS_KEPT, times);
+        store(settings.computeIfAbsent(target, _ -> new BackupFolder()), target, SETTINGS_BYTES, DAILY_BACKUPS_KEPT,
+                times);
     }
 
     /** Lists the folder, reads the owner's marker, uploads and verifies. Pruning reads the marker again. */
@@ -217,14 +227,16 @@ final class BackupModel {
         folder.copies.add(new StoredBackup(now, bytes));
         log.recordStorage(target, Purpose.BACKUPS, now, bytes);
         log.add(target, Purpose.BACKUPS, now,
-                Traffic.uploading(1, 0, bytes).plus(Traffic.metadataRequests(listings, prune(folder, target, kept) ? 3 : 2))
+                Traffic.uploading(1, 0, bytes).plus(Traffic.metadataRequests(listings, prune(folder, target, kept)
+                        ? 3
+                        : 2))
                         .plus(timeline)
                         .times(times));
     }
 
     /**
-     * Keeps the last backup of each hour for a day and of so many days, but only one that is older than {@link #FULL_BACKUP_INTERVAL}. Returns whether
-     * any went.
+     * Keeps the last backup of each hour for a day and of so many days, but only one that is older than
+     * {@link #FULL_BACKUP_INTERVAL}. Returns whether any went.
      */
     private boolean prune(BackupFolder folder, String target, int kept) {
         int before = folder.copies.size();
@@ -234,7 +246,8 @@ final class BackupModel {
         boolean tooOld = false;
         for (Iterator<StoredBackup> copies = folder.copies.descendingIterator(); copies.hasNext();) {
             StoredBackup copy = copies.next();
-            boolean ofHour = !copy.createdAt.isBefore(dayBefore) && hours.add(copy.createdAt.truncatedTo(ChronoUnit.HOURS));
+            boolean ofHour = !copy.createdAt.isBefore(dayBefore)
+                    && hours.add(copy.createdAt.truncatedTo(ChronoUnit.HOURS));
             boolean ofDay = days.size() < kept && days.add(copy.createdAt.truncatedTo(ChronoUnit.DAYS));
             if (tooOld || !(ofHour || ofDay)) {
                 copies.remove();

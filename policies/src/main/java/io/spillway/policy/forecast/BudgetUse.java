@@ -34,7 +34,8 @@ public final class BudgetUse {
     public BudgetUse(Budget budget, Map<Limit, Double> spent, Instant from) {
         this.budget = budget;
         this.periods = budget.limits().stream()
-                .map(limit -> new Period(limit, spent.getOrDefault(limit, 0.0), budget.nextPeriodStart(limit, from))).toList();
+                .map(limit -> new Period(limit, spent.getOrDefault(limit, 0.0), budget.nextPeriodStart(limit, from)))
+                .toList();
     }
 
     /**

@@ -18,9 +18,9 @@ import io.spillway.policy.due.OutlookCache.ObjectGroup;
 import io.spillway.policy.forecast.Cohort.Traits;
 
 /**
- * Collects the versions for a replay in bounded memory. At first each is a cohort of its own, so the replay is exact. Past the
- * bound, versions with the same traits are merged, and then those with similar ones: sums stay exact, and dates get coarser. For one
- * thread.
+ * Collects the versions for a replay in bounded memory. At first each is a cohort of its own, so the replay is exact.
+ * Past the bound, versions with the same traits are merged, and then those with similar ones: sums stay exact, and
+ * dates get coarser. For one thread.
  */
 public final class Cohorts {
     /** This many cohorts take about 4 MB, and one second to replay a year under a daily budget. */
@@ -70,8 +70,10 @@ public final class Cohorts {
         if (!timeline.isIdle() || protects || version.target().isPresent()) {
             Optional<Instant> fileTime = Optional.ofNullable(version.facts().mtime());
             add(new Cohort(new Traits(bucket, timeline, version.target().orElse(Cohort.LOCAL), version.copy(),
-                    ticks.tickAtOrAfter(version.pinnedUntil()), ticks.tickAtOrAfter(version.busyUntil()), sizeClass(version.size()),
-                    PackModel.ageGroup(version.created(), fileTime, ticks.at(0)), expected), version.created(), fileTime,
+                    ticks.tickAtOrAfter(version.pinnedUntil()), ticks.tickAtOrAfter(version.busyUntil()),
+                    sizeClass(version.size()),
+                    PackModel.ageGroup(version.created(), fileTime, ticks.at(0)), expected), version.created(),
+                    fileTime,
                     Objects.requireNonNullElse(version.facts().key(), ""), version.facts().place().isCurrent(), count,
                     bytes,
                     parts));

@@ -15,7 +15,8 @@ import io.spillway.policy.Policy;
 /**
  * The state of an appliance that decides what a policy's runs do, besides its objects.
  *
- * @param pressed the policy as the next run gets it, with the capacity rules that act now; empty if the pool's level is unknown
+ * @param pressed the policy as the next run gets it, with the capacity rules that act now; empty if the pool's level is
+ *     unknown
  * @param spent of the policy's budget in the current periods
  * @param links by the name of a target or pair
  * @param upkeep empty to leave out grace periods, audits, backups and compaction

@@ -100,7 +100,8 @@ public final class Replay {
         cohorts.stream().filter(cohort -> !cohort.traits.target().equals(Cohort.LOCAL))
                 .collect(Collectors.groupingBy(cohort -> List.of(cohort.traits.target(), cohort.traits.bucket())))
                 .forEach((where, there) -> PackModel
-                        .groupIntoBatches(there, destinations.apply(where.getFirst()), cohort -> cohort.traits.ageClass())
+                        .groupIntoBatches(there, destinations.apply(where.getFirst()),
+                                cohort -> cohort.traits.ageClass())
                         .forEach(packs::addExisting));
         for (int run = 0; run < ticks.count(); run = ticks.runAtOrAfter(run + 1)) {
             int number = run;
@@ -120,7 +121,8 @@ public final class Replay {
         }));
         agenda.play();
         Amount backlog = amount(cohort -> cohort.backlog);
-        return new Result(log, transfers.estimateFinish(backlog.bytes).filter(_ -> unpriced.isEmpty()), backlog, budgetBinds,
+        return new Result(log, transfers.estimateFinish(backlog.bytes).filter(_ -> unpriced.isEmpty()), backlog,
+                budgetBinds,
                 unpriced,
                 amount(cohort -> cohort.hidden && !cohort.deleted),
                 amount(cohort -> cohort.traits.timeline().first(Kind.LOCKED).isPresent()),

@@ -9,7 +9,10 @@ import java.util.TreeMap;
 
 import io.spillway.policy.Policy;
 
-/** The instants at which the engine consults a policy: its runs, and the openings of its window after them. The first is a run. */
+/**
+ * The instants at which the engine consults a policy: its runs, and the openings of its window after them. The first is
+ * a run.
+ */
 public final class Ticks {
     /** More frequent runs count as hourly, which bounds a year to some thousand ticks. */
     private static final Duration MIN_RUN_SPACING = Duration.ofHours(1).minusNanos(1);

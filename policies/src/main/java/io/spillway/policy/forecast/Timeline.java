@@ -3,7 +3,9 @@ package io.spillway.policy.forecast;
 import java.util.List;
 import java.util.Optional;
 
-/** What the rules want of a version from tick to tick, wherever its bytes are. Before the first step it does not exist. */
+/**
+ * What the rules want of a version from tick to tick, wherever its bytes are. Before the first step it does not exist.
+ */
 record Timeline(List<Step> steps) {
     static final int NO_RULE = -1;
 

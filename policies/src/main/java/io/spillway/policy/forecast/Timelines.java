@@ -24,8 +24,8 @@ import io.spillway.policy.forecast.Timeline.Step;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Works out timelines by S3's rules for versions and locks. An expiry changes the places of a key's other versions, so noncurrent
- * ones must come key by key, the latest first. For one thread.
+ * Works out timelines by S3's rules for versions and locks. An expiry changes the places of a key's other versions, so
+ * noncurrent ones must come key by key, the latest first. For one thread.
  */
 final class Timelines {
     /** Only this many of the nearest newer versions affect a version's position. */
@@ -143,7 +143,8 @@ final class Timelines {
     }
 
     /** Adds the steps between two ticks, and stops at an expiry. */
-    private void addSteps(Version version, List<Outlook.RuleInterval> terms, Kind expiry, int from, int until, List<Step> steps) {
+    private void addSteps(Version version, List<Outlook.RuleInterval> terms, Kind expiry, int from, int until,
+            List<Step> steps) {
         for (Outlook.RuleInterval term : terms) {
             int begin = Math.max(from, ticks.tickAtOrAfter(term.from()));
             int end = Math.min(until, ticks.tickAtOrAfter(term.until()));
@@ -162,7 +163,8 @@ final class Timelines {
                 if (free > begin) {
                     add(steps, begin, Kind.LOCKED, rule);
                 }
-                int run = ticks.runAtOrAfter(Math.max(Math.max(begin, free), ticks.tickAtOrAfter(version.pinnedUntil())));
+                int run = ticks.runAtOrAfter(Math.max(Math.max(begin, free),
+                        ticks.tickAtOrAfter(version.pinnedUntil())));
                 if (run < end) {
                     add(steps, run, expiry, rule);
                     return;

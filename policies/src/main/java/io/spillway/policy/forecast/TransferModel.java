@@ -26,7 +26,10 @@ import io.spillway.policy.Rule.Action;
 import io.spillway.policy.Window;
 import io.spillway.policy.forecast.TrafficLog.Purpose;
 
-/** Carries out the moves of a replay: queues them on their lines, commits them when they arrive, and releases the former bytes. */
+/**
+ * Carries out the moves of a replay: queues them on their lines, commits them when they arrive, and releases the former
+ * bytes.
+ */
 final class TransferModel {
     /** Transfers that finish within this interval count as arriving together. */
     private static final Duration ARRIVAL_WINDOW = Duration.ofHours(6);
@@ -73,7 +76,8 @@ final class TransferModel {
     private record Batch(Optional<Rule> rule, String bucket, String from, Instant planned) {}
 
     /** @param wake schedules a cohort for evaluation in the next run */
-    TransferModel(Policy policy, Conditions conditions, Ticks ticks, SimulatedScheduler agenda, TrafficLog log, PackModel packs,
+    TransferModel(Policy policy, Conditions conditions, Ticks ticks, SimulatedScheduler agenda, TrafficLog log,
+            PackModel packs,
             BackupModel backups,
             Replay.Observer observer, Consumer<Cohort> wake) {
         this.policy = policy;
@@ -86,7 +90,8 @@ final class TransferModel {
         this.observer = observer;
         this.wake = wake;
         this.throughputSince = Collections
-                .max(List.of(ticks.at(0), ticks.end().atZone(ZoneOffset.UTC).minusMonths(THROUGHPUT_MONTHS).toInstant()));
+                .max(List.of(ticks.at(0), ticks.end().atZone(ZoneOffset.UTC).minusMonths(THROUGHPUT_MONTHS)
+                        .toInstant()));
     }
 
     /**
@@ -97,7 +102,8 @@ final class TransferModel {
     List<Cohort> send(Cohort cohort, Optional<Rule> rule, Destination target) {
         Instant now = agenda.now();
         Route route = new Route(target,
-                rule.map(by -> by.then() instanceof Action.Recall ? Direction.BACK : Direction.OUT).orElse(Direction.COPY));
+                rule.map(by -> by.then() instanceof Action.Recall ? Direction.BACK : Direction.OUT)
+                        .orElse(Direction.COPY));
         List<Cohort> parts = new ArrayList<>(List.of(cohort));
         for (int i = 0; i < parts.size(); i++) {
             Cohort part = parts.get(i);
@@ -128,7 +134,8 @@ final class TransferModel {
         Conditions.Link link = conditions.links().apply(route.target.name());
         return new TransferQueue(route.direction == Direction.BACK ? link.download() : link.upload(),
                 route.direction == Direction.COPY ? Window.ALWAYS : policy.window(),
-                new BudgetUse(route.direction == Direction.BACK ? Budget.NONE : link.budget(), link.spent(), ticks.at(0)),
+                new BudgetUse(route.direction == Direction.BACK ? Budget.NONE : link.budget(), link.spent(),
+                        ticks.at(0)),
                 ticks.end());
     }
 
@@ -158,7 +165,8 @@ final class TransferModel {
 
     private void arrive(Route route, Map<Batch, List<Cohort>> batches) {
         if (route.direction != Direction.BACK
-                && batches.values().stream().flatMap(List::stream).anyMatch(cohort -> !hasProtectionCopy(cohort, route.target))) {
+                && batches.values().stream().flatMap(List::stream).anyMatch(cohort -> !hasProtectionCopy(cohort,
+                        route.target))) {
             // The owner's marker is read once in a pass that uploads.
             log.add(route.target.name(), Purpose.AUDITS, agenda.now(), Traffic.metadataRequests(0, 1));
         }
@@ -301,11 +309,14 @@ final class TransferModel {
         Duration local = Collections
                 .max(List.of(conditions.delay(Conditions.Upkeep::undelete), policy.protect().keepLocal()));
         policy.protect().target().filter(_ -> policy.protect().history().compareTo(local) > 0)
-                .ifPresent(target -> aside.computeIfAbsent(new ExpiredBatch(cohort.traits.bucket(), agenda.now()), batch -> {
-                    // The extra delay puts this after the protection round's own backup.
-                    agenda.scheduleAfter(local.plus(BackupModel.ROUND.multipliedBy(2)), () -> releaseHistory(batch, target));
-                    return new ArrayList<>();
-                }).add(cohort));
+                .ifPresent(target -> aside.computeIfAbsent(new ExpiredBatch(cohort.traits.bucket(), agenda.now()),
+                        batch -> {
+                            // The extra delay puts this after the protection round's own backup.
+                            agenda.scheduleAfter(local.plus(BackupModel.ROUND.multipliedBy(2)),
+                                    () -> releaseHistory(batch,
+                                            target));
+                            return new ArrayList<>();
+                        }).add(cohort));
     }
 
     private void releaseHistory(ExpiredBatch batch, String target) {

@@ -6,7 +6,10 @@ import java.util.function.ToDoubleFunction;
 
 import io.spillway.policy.Window;
 
-/** Sends bytes over one direction of a line, one move after the other, within the policy's window and the target's budget. */
+/**
+ * Sends bytes over one direction of a line, one move after the other, within the policy's window and the target's
+ * budget.
+ */
 final class TransferQueue {
     /** The interval at which rates and windows are looked up again. */
     private static final long STEP_SECONDS = 15 * 60;
@@ -27,7 +30,10 @@ final class TransferQueue {
         this.end = end;
     }
 
-    /** Sends a cohort, or about as many of its objects as go within a time. An arrival at the end or later means "not in time". */
+    /**
+     * Sends a cohort, or about as many of its objects as go within a time. An arrival at the end or later means "not in
+     * time".
+     */
     Sent send(Cohort cohort, Instant now, Duration maxDuration) {
         nextFreeAt = window.nextOpenTime(nextFreeAt.isAfter(now) ? nextFreeAt : now);
         Instant pause = nextFreeAt.plus(maxDuration);
@@ -38,7 +44,8 @@ final class TransferQueue {
             Instant next = Instant.ofEpochSecond((nextFreeAt.getEpochSecond() / STEP_SECONDS + 1) * STEP_SECONDS);
             double speed = rate.applyAsDouble(nextFreeAt);
             double left = count * size - sent;
-            double bytes = budget.reserveBytes(Math.min(left, speed * Duration.between(nextFreeAt, next).toNanos() / 1e9), nextFreeAt);
+            double bytes = budget.reserveBytes(Math.min(left, speed * Duration.between(nextFreeAt,
+                    next).toNanos() / 1e9), nextFreeAt);
             sent += bytes;
             if (bytes == left) {
                 nextFreeAt = nextFreeAt.plusNanos((long) (bytes / speed * 1e9));

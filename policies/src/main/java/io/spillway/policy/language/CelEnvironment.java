@@ -29,7 +29,9 @@ import dev.cel.runtime.CelStandardFunctions;
 import dev.cel.runtime.CelStandardFunctions.StandardFunction;
 import io.spillway.policy.fact.Folder;
 
-/** cel-java set up with the facts, constants and functions of policies, and with limits that a hostile text cannot pass. */
+/**
+ * cel-java set up with the facts, constants and functions of policies, and with limits that a hostile text cannot pass.
+ */
 final class CelEnvironment {
     /** Longer conditions are generated ones, and belong into a list or several rules. */
     static final int MAX_LENGTH = 16 * 1024;

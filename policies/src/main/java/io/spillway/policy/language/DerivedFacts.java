@@ -19,7 +19,9 @@ import io.spillway.policy.fact.ObjectDate.Step;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Relation;
 
-/** Translates comparisons of folders, read counts and calendar dates. cel-java checks their types, but cannot run them. */
+/**
+ * Translates comparisons of folders, read counts and calendar dates. cel-java checks their types, but cannot run them.
+ */
 record DerivedFacts(Translation translation, ZoneId zone) {
     private static final Set<String> FUNCTIONS = Set.of(Vocabulary.READS, Vocabulary.YEARS, Vocabulary.MONTHS,
             Vocabulary.END_OF_YEAR);
@@ -49,7 +51,8 @@ record DerivedFacts(Translation translation, ZoneId zone) {
         String name = namesIn(expression).findFirst().orElseThrow();
         if (name.equals(Vocabulary.READS)) {
             translation.report(expression,
-                    "object.reads takes a constant period of days or hours, and can only be compared with a whole number",
+                    "object.reads takes a constant period of days or hours, and can only be compared with a"
+                            + " whole number",
                     "write \"object.reads(days(7)) >= 3\"");
         } else if (name.startsWith(Vocabulary.FOLDER)) {
             translation.report(expression, name + " can only be compared with a constant",

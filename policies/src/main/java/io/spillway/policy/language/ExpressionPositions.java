@@ -6,7 +6,9 @@ import java.util.stream.Stream;
 
 import dev.cel.common.ast.CelExpr;
 
-/** Where the parts of an expression begin: cel-java places a call at its operator, people look for its first character. */
+/**
+ * Where the parts of an expression begin: cel-java places a call at its operator, people look for its first character.
+ */
 record ExpressionPositions(Map<Long, Integer> offsets) {
 
     int start(CelExpr expression) {

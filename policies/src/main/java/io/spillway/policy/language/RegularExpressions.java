@@ -11,8 +11,8 @@ import com.google.re2j.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Regular expressions of RE2, bounded before they are compiled: RE2 writes every repeat out, so that a few characters such as
- * {@code ((a{1000}){1000}){1000}} become a program that no memory can hold.
+ * Regular expressions of RE2, bounded before they are compiled: RE2 writes every repeat out, so that a few characters
+ * such as {@code ((a{1000}){1000}){1000}} become a program that no memory can hold.
  */
 final class RegularExpressions {
     static final int MAX_LENGTH = 1_000;
@@ -29,7 +29,10 @@ final class RegularExpressions {
 
     private RegularExpressions() {}
 
-    /** Whether the expression matches some part of the text; one that is not valid or too large is refused with the reason. */
+    /**
+     * Whether the expression matches some part of the text; one that is not valid or too large is refused with the
+     * reason.
+     */
     static boolean find(String text, String expression) {
         return pattern(expression).matcher(text).find();
     }
@@ -56,7 +59,10 @@ final class RegularExpressions {
         }
     }
 
-    /** Reads an expression as RE2 does, as far as repeats and what they repeat are concerned. It may count too many steps, never too few. */
+    /**
+     * Reads an expression as RE2 does, as far as repeats and what they repeat are concerned. It may count too many
+     * steps, never too few.
+     */
     static final class Estimate {
         /** Counts saturate at this value, which exceeds every limit but cannot overflow when it is repeated. */
         private static final long SATURATED_STEPS = 1L << 32;

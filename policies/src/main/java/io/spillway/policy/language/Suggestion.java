@@ -21,7 +21,8 @@ public final class Suggestion {
     /** The known name at most two edits away, or a third of its length for long ones. */
     public static Optional<String> nearest(String unknown, Collection<String> known) {
         String sought = unknown.toLowerCase(Locale.ROOT);
-        return known.stream().filter(name -> editDistance(sought, name.toLowerCase(Locale.ROOT)) <= maxEditDistance(name, unknown))
+        return known.stream().filter(name -> editDistance(sought, name.toLowerCase(Locale.ROOT)) <= maxEditDistance(
+                name, unknown))
                 .min(
                         Comparator.<String>comparingInt(name -> editDistance(sought, name.toLowerCase(Locale.ROOT)))
                                 .thenComparing(Comparator.naturalOrder()));

@@ -29,8 +29,8 @@ import io.spillway.policy.predicate.Predicate.TextMatch;
 import io.spillway.policy.predicate.Relation;
 
 /**
- * Turns one checked expression into a predicate. Parts without a fact are computed by cel-java here and now; a part that the
- * predicate cannot express stays an expression, unless it depends on time, which is a fault.
+ * Turns one checked expression into a predicate. Parts without a fact are computed by cel-java here and now; a part
+ * that the predicate cannot express stays an expression, unless it depends on time, which is a fault.
  */
 final class Translation {
     private static final Map<String, Relation> RELATIONS = Map.of(
@@ -94,7 +94,10 @@ final class Translation {
                     "keep one comparison, and write the other mark as"
                             + " \"until\"");
         }
-        return marks.isEmpty() ? new Compiled.Ready(objects) : new Compiled.CapacityCondition(marks.getFirst(), objects);
+        return marks.isEmpty()
+                ? new Compiled.Ready(objects)
+                : new Compiled.CapacityCondition(marks.getFirst(),
+                        objects);
     }
 
     private static Stream<CelExpr> conjuncts(CelExpr expression) {
@@ -116,7 +119,8 @@ final class Translation {
 
     private Optional<CapacityTrigger.Watermark> asWatermark(CelExpr fact, Relation relation, CelExpr constant) {
         return fact(fact).flatMap(Vocabulary::pool).filter(_ -> isConstant(constant)).flatMap(
-                pool -> fold(constant).map(value -> new CapacityTrigger.Watermark(pool, relation, ((Number) value).doubleValue())));
+                pool -> fold(constant).map(value -> new CapacityTrigger.Watermark(pool, relation,
+                        ((Number) value).doubleValue())));
     }
 
     /**
@@ -214,7 +218,8 @@ final class Translation {
             return derived.comparison(fact, relation, constant);
         }
         return (fact(fact).isPresent() || text(fact).isPresent()) && isConstant(constant)
-                ? fold(constant).map(value -> comparisonLeaf(fact, relation, value)).orElse(Optional.of(Predicate.never()))
+                ? fold(constant).map(value -> comparisonLeaf(fact, relation, value))
+                        .orElse(Optional.of(Predicate.never()))
                 : Optional.empty();
     }
 
@@ -249,11 +254,15 @@ final class Translation {
                 : new Predicate.TextIs(fact, match, value);
     }
 
-    /** The leaf for a fact and a constant of the types that the predicate knows; empty for others, such as strings by order. */
+    /**
+     * The leaf for a fact and a constant of the types that the predicate knows; empty for others, such as strings by
+     * order.
+     */
     private Optional<Predicate> comparisonLeaf(CelExpr compared, Relation relation, Object value) {
         String name = fact(compared).orElse("");
         return switch (value) {
-            case Long number when name.equals(Facts.VERSION_POSITION) -> Optional.of(new Predicate.VersionPositionIs(relation, number));
+            case Long number when name.equals(Facts.VERSION_POSITION) -> Optional.of(new Predicate.VersionPositionIs(
+                    relation, number));
             case Boolean truth when relation == Relation.EQUAL || relation == Relation.NOT_EQUAL ->
                 Vocabulary.flag(name)
                         .map(Predicate.IsSet::new).map(is -> truth == (relation == Relation.EQUAL)
@@ -307,7 +316,8 @@ final class Translation {
                             + " > days(30)\", and combine such comparisons by &&, || and !");
             return Predicate.never();
         }
-        if (factsIn(expression).anyMatch(name -> name.equals(Facts.VERSION_POSITION) || name.equals(FlagFact.CURRENT.written()))) {
+        if (factsIn(expression).anyMatch(name -> name.equals(Facts.VERSION_POSITION)
+                || name.equals(FlagFact.CURRENT.written()))) {
             report(expression, Facts.VERSION_POSITION + " and " + FlagFact.CURRENT.written()
                     + " can only be compared with a constant",
                     "write \"" + Facts.VERSION_POSITION + " > 5\", and combine such comparisons by &&, || and !");

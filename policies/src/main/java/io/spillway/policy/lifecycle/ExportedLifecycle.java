@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 
 /**
- * Lifecycle rules from a file: XML or JSON, of S3 or of MinIO. MinIO takes forms that S3 refuses, and these are brought into
- * S3's form first, so that one reader checks all.
+ * Lifecycle rules from a file: XML or JSON, of S3 or of MinIO. MinIO takes forms that S3 refuses, and these are brought
+ * into S3's form first, so that one reader checks all.
  *
  * @param leftOut actions of MinIO that S3 does not have
  */
@@ -56,12 +56,14 @@ record ExportedLifecycle(Lifecycle lifecycle, SmallObjects small, List<String> l
             Stream.concat(Stream.of(part), part.children().stream())
                     .filter(one -> MINIO_ONLY_ACTIONS.contains(one.name()) && !one.text().equals("false"))
                     .forEach(one -> leftOut.add("rule \"" + id + "\" has MinIO's " + one.name()));
-            if (Set.of("ID", "Status", "Filter", "Prefix").contains(part.name()) || MINIO_ONLY_ACTIONS.contains(part.name())) {
+            if (Set.of("ID", "Status", "Filter", "Prefix").contains(part.name())
+                    || MINIO_ONLY_ACTIONS.contains(part.name())) {
                 continue;
             }
             List<Element> values = new ArrayList<>(part.children());
             values.removeIf(value -> MINIO_ONLY_ACTIONS.contains(value.name()));
-            if (part.name().equals("Expiration") && values.size() > 1 && values.removeAll(part.childrenNamed(MARKERS))) {
+            if (part.name().equals("Expiration") && values.size() > 1
+                    && values.removeAll(part.childrenNamed(MARKERS))) {
                 rules.add(rule(id.isEmpty() ? id : id + ", markers", common,
                         List.of(new Element("Expiration", "", part.childrenNamed(MARKERS)))));
             }
@@ -89,7 +91,8 @@ record ExportedLifecycle(Lifecycle lifecycle, SmallObjects small, List<String> l
     /** Gathers all of a rule's conditions into one Filter, dropping empty prefixes and tags. */
     private static Element filter(Element rule) throws LifecycleException {
         for (Element filter : rule.childrenNamed("Filter")) {
-            if (!filter.text().isBlank() || filter.childrenNamed("And").stream().anyMatch(and -> !and.text().isBlank())) {
+            if (!filter.text().isBlank() || filter.childrenNamed("And").stream().anyMatch(and -> !and.text()
+                    .isBlank())) {
                 throw Element.malformed("there is text where Filter has its elements");
             }
         }

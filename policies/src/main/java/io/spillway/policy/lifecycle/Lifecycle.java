@@ -36,7 +36,8 @@ public record Lifecycle(List<LifecycleRule> rules) {
                         rule.transitions().stream().filter(move -> !storageClasses.contains(move.storageClass()))
                                 .toList(),
                         rule.noncurrentExpiration(),
-                        rule.noncurrentTransitions().stream().filter(move -> !storageClasses.contains(move.storageClass()))
+                        rule.noncurrentTransitions().stream()
+                                .filter(move -> !storageClasses.contains(move.storageClass()))
                                 .toList(),
                         rule.abortAfter())).toList());
     }

@@ -15,15 +15,15 @@ import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.TagFact;
 import io.spillway.policy.lifecycle.Lifecycle.Expiration;
 import io.spillway.policy.lifecycle.Lifecycle.Filter;
-import io.spillway.policy.lifecycle.Lifecycle.NoncurrentTransition;
 import io.spillway.policy.lifecycle.Lifecycle.LifecycleRule;
+import io.spillway.policy.lifecycle.Lifecycle.NoncurrentTransition;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.policy.lifecycle.Lifecycle.Transition;
 import io.spillway.policy.lifecycle.Lifecycle.When;
 
 /**
- * Writes the text of a policy that does what an S3 lifecycle configuration does. What has no counterpart is left out and named: a
- * policy that silently did less would be found out on the invoice.
+ * Writes the text of a policy that does what an S3 lifecycle configuration does. What has no counterpart is left out
+ * and named: a policy that silently did less would be found out on the invoice.
  */
 public final class LifecycleConversion {
     /** S3 leaves smaller objects where they are, unless a rule names a size or the bucket says otherwise. */
@@ -113,10 +113,12 @@ public final class LifecycleConversion {
                 }
             }
         });
-        rule.noncurrentExpiration().ifPresent(expiration -> add(expiration.days(), rule.id() + ", old versions", objects,
+        rule.noncurrentExpiration().ifPresent(expiration -> add(expiration.days(), rule.id() + ", old versions",
+                objects,
                 noncurrentCondition(expiration.days(), expiration.newer()), "expire: {}"));
         for (Transition transition : rule.transitions()) {
-            add(rule, transition.when(), transitionConditions(rule, transition.storageClass()), tier(transition.storageClass()));
+            add(rule, transition.when(), transitionConditions(rule, transition.storageClass()),
+                    tier(transition.storageClass()));
         }
         for (NoncurrentTransition transition : rule.noncurrentTransitions()) {
             add(transition.days(), rule.id() + ", old versions", transitionConditions(rule, transition.storageClass()),

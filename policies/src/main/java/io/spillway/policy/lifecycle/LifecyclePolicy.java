@@ -25,8 +25,8 @@ import io.spillway.policy.fact.Facts.FlagFact;
 import io.spillway.policy.fact.Facts.TagFact;
 import io.spillway.policy.lifecycle.Lifecycle.Expiration;
 import io.spillway.policy.lifecycle.Lifecycle.Filter;
-import io.spillway.policy.lifecycle.Lifecycle.NoncurrentTransition;
 import io.spillway.policy.lifecycle.Lifecycle.LifecycleRule;
+import io.spillway.policy.lifecycle.Lifecycle.NoncurrentTransition;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.policy.lifecycle.Lifecycle.Transition;
 import io.spillway.policy.lifecycle.Lifecycle.When;
@@ -129,7 +129,8 @@ public final class LifecyclePolicy {
                 case When.Date(Instant date) ->
                     Math.clamp(ChronoUnit.DAYS.between(Instant.EPOCH, date), 0, Integer.MAX_VALUE);
             };
-            addTransition(rule, "", transition.storageClass(), days, Predicate.and(List.of(objects, when(transition.when()))));
+            addTransition(rule, "", transition.storageClass(), days, Predicate.and(List.of(objects,
+                    when(transition.when()))));
         }
         for (NoncurrentTransition transition : rule.noncurrentTransitions()) {
             addTransition(rule, "old versions ", transition.storageClass(), transition.days(),

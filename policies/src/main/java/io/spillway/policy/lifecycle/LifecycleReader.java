@@ -21,18 +21,19 @@ import java.util.stream.Stream;
 import io.spillway.policy.lifecycle.Lifecycle.Expiration;
 import io.spillway.policy.lifecycle.Lifecycle.Filter;
 import io.spillway.policy.lifecycle.Lifecycle.Filter.Form;
+import io.spillway.policy.lifecycle.Lifecycle.LifecycleRule;
 import io.spillway.policy.lifecycle.Lifecycle.NoncurrentExpiration;
 import io.spillway.policy.lifecycle.Lifecycle.NoncurrentTransition;
-import io.spillway.policy.lifecycle.Lifecycle.LifecycleRule;
 import io.spillway.policy.lifecycle.Lifecycle.Transition;
 import io.spillway.policy.lifecycle.Lifecycle.When;
 import io.spillway.policy.lifecycle.LifecycleException.Kind;
 
 /**
- * Reads a {@code LifecycleConfiguration} and refuses what S3 refuses, with S3's codes and sentences. Where Amazon's reference
- * and S3's recorded answers differ, the reference decides.
+ * Reads a {@code LifecycleConfiguration} and refuses what S3 refuses, with S3's codes and sentences. Where Amazon's
+ * reference and S3's recorded answers differ, the reference decides.
  *
- * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutBucketLifecycleConfiguration.html">PutBucketLifecycleConfiguration</a>
+ * @see <a
+ *     href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutBucketLifecycleConfiguration.html">PutBucketLifecycleConfiguration</a>
  */
 public final class LifecycleReader {
     private static final int MAX_RULES = 1000;
@@ -90,7 +91,8 @@ public final class LifecycleReader {
         for (Element element : root.children()) {
             LifecycleRule rule = rule(element);
             if (!ids.add(rule.id())) {
-                throw invalidArgument("Rule ID must be unique. Found same ID for more than one rule: \"" + rule.id() + "\"");
+                throw invalidArgument("Rule ID must be unique. Found same ID for more than one rule: \"" + rule.id()
+                        + "\"");
             }
             rules.add(rule);
         }
@@ -120,7 +122,8 @@ public final class LifecycleReader {
         }
         Filter filter = filter(rule, id);
         LifecycleRule read = new LifecycleRule(id, status.equals("Enabled"), filter, expiration(rule, id),
-                transitions(rule, id), readNoncurrentExpiration(rule, id), readNoncurrentTransitions(rule, id), readAbortDays(rule, id));
+                transitions(rule, id), readNoncurrentExpiration(rule, id), readNoncurrentTransitions(rule, id),
+                readAbortDays(rule, id));
         if (read.expiration().isEmpty() && read.transitions().isEmpty() && read.noncurrentExpiration().isEmpty()
                 && read.noncurrentTransitions().isEmpty() && read.abortAfter().isEmpty()) {
             throw invalidRequest("At least one action needs to be specified in a rule. Rule \"" + id + "\" has none");
@@ -172,13 +175,15 @@ public final class LifecycleReader {
                         + MAX_TAG_KEY_LENGTH + " characters, a value up to " + MAX_TAG_VALUE_LENGTH);
             }
             if (tags.put(key, value) != null) {
-                throw invalidRequest("Duplicate Tag Keys are not allowed. Rule \"" + id + "\" has \"" + key + "\" twice");
+                throw invalidRequest("Duplicate Tag Keys are not allowed. Rule \"" + id + "\" has \"" + key
+                        + "\" twice");
             }
         }
         Optional<Long> larger = size(parent, "ObjectSizeGreaterThan", 0, id);
         Optional<Long> smaller = size(parent, "ObjectSizeLessThan", 1, id);
         if (larger.isPresent() && smaller.isPresent() && larger.get() >= smaller.get()) {
-            throw invalidRequest("'ObjectSizeLessThan' has to be a value greater than 'ObjectSizeGreaterThan'. Rule \"" + id
+            throw invalidRequest("'ObjectSizeLessThan' has to be a value greater than 'ObjectSizeGreaterThan'. Rule \""
+                    + id
                     + "\" concerns no object");
         }
         return new Filter(form, prefix, tags, larger, smaller);
@@ -187,7 +192,8 @@ public final class LifecycleReader {
     private static Optional<Long> size(Element parent, String name, int min, String id) throws LifecycleException {
         Optional<Long> size = number(parent, name);
         if (size.isPresent() && (size.get() < min || size.get() > MAX_SIZE_FILTER)) {
-            throw invalidRequest("'" + name + "' should be between " + min + " and " + MAX_SIZE_FILTER + ". In rule \"" + id
+            throw invalidRequest("'" + name + "' should be between " + min + " and " + MAX_SIZE_FILTER + ". In rule \""
+                    + id
                     + "\" it is " + size.get());
         }
         return size;
@@ -244,7 +250,9 @@ public final class LifecycleReader {
         long days = number(action, name).orElseThrow(() -> Element.malformed("the " + of + " of rule \"" + id
                 + "\" needs " + name));
         if (days < min || days > Integer.MAX_VALUE) {
-            throw invalidArgument("'" + name + "' for " + of + " action must be a " + (min > 0 ? "positive" : "nonnegative")
+            throw invalidArgument("'" + name + "' for " + of + " action must be a " + (min > 0
+                    ? "positive"
+                    : "nonnegative")
                     + " integer. In rule \"" + id + "\" it is " + days);
         }
         return (int) days;
@@ -280,19 +288,22 @@ public final class LifecycleReader {
 
     private static void requireDistinct(List<String> classes, String action, String id) throws LifecycleException {
         if (classes.stream().distinct().count() < classes.size()) {
-            throw invalidArgument("'StorageClass' must be different for '" + action + "' actions in same 'Rule'. See rule \""
+            throw invalidArgument("'StorageClass' must be different for '" + action
+                    + "' actions in same 'Rule'. See rule \""
                     + id + "\"");
         }
     }
 
-    private static Optional<NoncurrentExpiration> readNoncurrentExpiration(Element rule, String id) throws LifecycleException {
+    private static Optional<NoncurrentExpiration> readNoncurrentExpiration(Element rule, String id)
+            throws LifecycleException {
         Optional<Element> found = rule.child("NoncurrentVersionExpiration");
         if (found.isEmpty()) {
             return Optional.empty();
         }
         found.get().requireOnly(Set.of(NONCURRENT_DAYS, NEWER), Set.of());
-        return Optional.of(new NoncurrentExpiration(days(found.get(), NONCURRENT_DAYS, found.get().name(), 1, id), readNewerVersions(
-                rule, found.get(), id)));
+        return Optional.of(new NoncurrentExpiration(days(found.get(), NONCURRENT_DAYS, found.get().name(), 1, id),
+                readNewerVersions(
+                        rule, found.get(), id)));
     }
 
     private List<NoncurrentTransition> readNoncurrentTransitions(Element rule, String id) throws LifecycleException {
@@ -335,11 +346,13 @@ public final class LifecycleReader {
                 : rule.expiration().filter(Expiration.LoneMarkers.class::isInstance)
                         .map(_ -> "ExpiredObjectDeleteMarker");
         if (action.isPresent() && !rule.filter().tags().isEmpty()) {
-            throw invalidRequest(action.get() + " cannot be specified with Tags. Write it into a rule of its own, not into \""
+            throw invalidRequest(action.get()
+                    + " cannot be specified with Tags. Write it into a rule of its own, not into \""
                     + rule.id() + "\"");
         }
         if (action.isPresent() && rule.filter().hasSize()) {
-            throw invalidRequest(action.get() + " cannot be specified with Object Size. Write it into a rule of its own, not"
+            throw invalidRequest(action.get()
+                    + " cannot be specified with Object Size. Write it into a rule of its own, not"
                     + " into \"" + rule.id() + "\"");
         }
     }

@@ -17,8 +17,8 @@ import io.spillway.policy.fact.Truth;
 import io.spillway.policy.scope.QualifiedName;
 
 /**
- * A checked condition as data, under three-valued logic: a leaf whose fact is missing is unknown, {@code and}, {@code or} and
- * {@code not} are Kleene's. Equal conditions written alike give equal trees.
+ * A checked condition as data, under three-valued logic: a leaf whose fact is missing is unknown, {@code and},
+ * {@code or} and {@code not} are Kleene's. Equal conditions written alike give equal trees.
  */
 public sealed interface Predicate {
     static Predicate always() {
@@ -117,7 +117,10 @@ public sealed interface Predicate {
         });
     }
 
-    /** Whether it asks for a folder, read counts or the calendar, none of which changes a fixed time after a column of the object. */
+    /**
+     * Whether it asks for a folder, read counts or the calendar, none of which changes a fixed time after a column of
+     * the object.
+     */
     default boolean dependsOnDerivedFacts() {
         return leaves().anyMatch(
                 leaf -> leaf instanceof NowIs || leaf instanceof FolderSizeIs || leaf instanceof ReadsAtLeast);
@@ -277,7 +280,10 @@ public sealed interface Predicate {
         }
     }
 
-    /** The version was read at least {@code count} times, from 1 to {@link Facts#MAX_READS}, within the period before now. */
+    /**
+     * The version was read at least {@code count} times, from 1 to {@link Facts#MAX_READS}, within the period before
+     * now.
+     */
     record ReadsAtLeast(int count, Duration period) implements ColumnLeaf {
         @Override
         public <R> R accept(PredicateVisitor<R> visitor) {
@@ -343,11 +349,15 @@ public sealed interface Predicate {
     }
 
     /**
-     * A part of a condition that the tree cannot express, kept in the expression language itself. It does not depend on time:
-     * the checker refuses time in such a part, so that the instant at which an object becomes due can always be computed.
+     * A part of a condition that the tree cannot express, kept in the expression language itself. It does not depend on
+     * time: the checker refuses time in such a part, so that the instant at which an object becomes due can always be
+     * computed.
      */
     interface Condition {
-        /** The value for these facts; unknown when a fact that decides it is missing, or when it fails (a division by zero). */
+        /**
+         * The value for these facts; unknown when a fact that decides it is missing, or when it fails (a division by
+         * zero).
+         */
         Truth test(Facts facts);
 
         /** The part as a policy would write it. Two conditions of equal text are equal. */

@@ -9,12 +9,13 @@ import io.spillway.policy.fact.ObjectDate;
 import io.spillway.policy.predicate.Predicate.PredicateVisitor;
 
 /**
- * What a container's file can answer of a predicate: a tree of {@link Predicate.ColumnLeaf} leaves, constants, {@code and} and
- * {@code or} that is true for every object for which the predicate is true (and maybe for more). A query selects by
- * {@code candidates}; the predicate itself is then evaluated for each row, which {@code exact} makes needless.
+ * What a container's file can answer of a predicate: a tree of {@link Predicate.ColumnLeaf} leaves, constants,
+ * {@code and} and {@code or} that is true for every object for which the predicate is true (and maybe for more). A
+ * query selects by {@code candidates}; the predicate itself is then evaluated for each row, which {@code exact} makes
+ * needless.
  *
- * <p>Negations are first pushed down to the leaves, which Kleene's logic allows; what is left is monotone, so that replacing a
- * leaf that no column answers by "true" can only widen it. A candidate tree therefore holds no {@code not}.
+ * <p>Negations are first pushed down to the leaves, which Kleene's logic allows; what is left is monotone, so that
+ * replacing a leaf that no column answers by "true" can only widen it. A candidate tree therefore holds no {@code not}.
  *
  * <p>The query is one for current versions, so what depends on the place of a version is decided here.
  */

@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Prices that an operator has entered for one target, in the units of a price book. The amounts are canonical decimals. */
+/**
+ * Prices that an operator has entered for one target, in the units of a price book. The amounts are canonical decimals.
+ */
 public record EnteredPrice(Map<String, String> settings) {
     public EnteredPrice {
         Map<String, String> checked = new TreeMap<>(Map.of("currency", "USD"));

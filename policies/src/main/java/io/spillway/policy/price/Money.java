@@ -3,7 +3,8 @@ package io.spillway.policy.price;
 import java.util.Locale;
 
 /**
- * An amount of money, or a price. Where a price is not known, an amount is "at least so much", and never silently nothing.
+ * An amount of money, or a price. Where a price is not known, an amount is "at least so much", and never silently
+ * nothing.
  *
  * @param amount in the currency of the price book; what is known of it
  * @param complete whether every price in it was known

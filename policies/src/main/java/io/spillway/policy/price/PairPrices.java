@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
+import io.spillway.policy.price.Tariff.AutoTiering;
 import io.spillway.policy.price.Tariff.Book;
 import io.spillway.policy.price.Tariff.Minimums;
 import io.spillway.policy.price.Tariff.Overhead;
 import io.spillway.policy.price.Tariff.PriceTier;
-import io.spillway.policy.price.Tariff.AutoTiering;
 
 /** What it costs to keep the same objects in two places: both are paid, and one of them is read. */
 public final class PairPrices {
@@ -90,7 +90,8 @@ public final class PairPrices {
         second.storage().forEach(step -> ends.add(step.upTo() / gigabyteRatio));
         List<PriceTier> steps = new ArrayList<>();
         for (double end : ends) {
-            steps.add(new PriceTier(end, price(first, end).plus(price(second, end * gigabyteRatio).times(gigabyteMonthRatio()))));
+            steps.add(new PriceTier(end, price(first, end).plus(price(second, end * gigabyteRatio)
+                    .times(gigabyteMonthRatio()))));
         }
         return steps;
     }

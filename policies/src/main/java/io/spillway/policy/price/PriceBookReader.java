@@ -11,14 +11,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 import io.spillway.policy.price.PriceBooks.ParseResult;
+import io.spillway.policy.price.Tariff.AutoTiering;
 import io.spillway.policy.price.Tariff.Book;
 import io.spillway.policy.price.Tariff.Download;
+import io.spillway.policy.price.Tariff.IdleTier;
 import io.spillway.policy.price.Tariff.Minimums;
 import io.spillway.policy.price.Tariff.Overhead;
-import io.spillway.policy.price.Tariff.Restore;
 import io.spillway.policy.price.Tariff.PriceTier;
-import io.spillway.policy.price.Tariff.IdleTier;
-import io.spillway.policy.price.Tariff.AutoTiering;
+import io.spillway.policy.price.Tariff.Restore;
 import io.spillway.policy.yaml.Fields;
 import io.spillway.policy.yaml.Problem;
 import io.spillway.policy.yaml.Problems;
@@ -29,9 +29,11 @@ import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
 /** Reads the file of one provider's prices. */
 final class PriceBookReader {
     private static final String UNKNOWN = "unknown";
-    private static final Set<String> BOOK_KEYS = Set.of("apiVersion", "prices", "currency", "source", "date", "gigabyte",
+    private static final Set<String> BOOK_KEYS = Set.of("apiVersion", "prices", "currency", "source", "date",
+            "gigabyte",
             "month", "regions");
-    private static final Set<String> CLASS_KEYS = Set.of("storage", "put", "part", "get", "retrieval", "restore", "least",
+    private static final Set<String> CLASS_KEYS = Set.of("storage", "put", "part", "get", "retrieval", "restore",
+            "least",
             "overhead", "watched");
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,12}([.][0-9]{1,12})?");
@@ -99,12 +101,14 @@ final class PriceBookReader {
                         requireName("a storage class", entry);
                         TariffId place = new TariffId(book.provider(), region.key(), entry.key());
                         addNotices(place, book, provider, region.at(), entry);
-                        Fields.of("a storage class", entry.value(), CLASS_KEYS, Set.of(), problems).ifPresent(prices -> {
-                            classes.add(readTariff(place, book, prices, download));
-                            prices.optional("storage")
-                                    .flatMap(price -> PriceNotice.ofStorage(classes.getLast(), price.at(), known))
-                                    .ifPresent(notices::add);
-                        });
+                        Fields.of("a storage class", entry.value(), CLASS_KEYS, Set.of(),
+                                problems).ifPresent(prices -> {
+                                    classes.add(readTariff(place, book, prices, download));
+                                    prices.optional("storage")
+                                            .flatMap(price -> PriceNotice.ofStorage(classes.getLast(), price.at(),
+                                                    known))
+                                            .ifPresent(notices::add);
+                                });
                     }));
         });
     }
@@ -121,7 +125,8 @@ final class PriceBookReader {
                 price(prices, "get", former.map(Tariff::get)),
                 price(prices, "retrieval", former.map(Tariff::retrieval).or(() -> Optional.of(Money.ZERO))),
                 prices.optional("restore").map(this::restores).or(() -> former.map(Tariff::restores)).orElse(List.of()),
-                prices.optional("least").map(this::readMinimums).or(() -> former.map(Tariff::minimums)).orElse(new Minimums(0, 0)),
+                prices.optional("least").map(this::readMinimums).or(() -> former.map(Tariff::minimums))
+                        .orElse(new Minimums(0, 0)),
                 prices.optional("overhead").map(this::overhead).or(() -> former.map(Tariff::overhead))
                         .orElse(Overhead.NONE),
                 prices.optional("watched").map(this::readAutoTiering).or(() -> former.map(Tariff::autoTiering))
@@ -177,7 +182,8 @@ final class PriceBookReader {
                             .ifPresent(stage -> unread.add(new IdleTier(days(stage),
                                     price(stage, "price", Optional.empty())))));
             if (unread.size() > AutoTiering.MAX_STAGES) {
-                problems.add(watched.at("unread"), "more than " + AutoTiering.MAX_STAGES + " times unread", "leave some out");
+                problems.add(watched.at("unread"), "more than " + AutoTiering.MAX_STAGES + " times unread",
+                        "leave some out");
             }
             return new AutoTiering(watched.size("from").orElse(0L), price(watched, "fee", Optional.empty()), unread);
         }).orElse(AutoTiering.DISABLED);

@@ -39,7 +39,8 @@ public final class PriceBooks {
                 PriceBooks.class.getClassLoader().resources(CONNECTOR_BOOK_RESOURCE)).toList()) {
             books = switch (books.with(text(name))) {
                 case ParseResult.Accepted(PriceBooks more, _) -> more;
-                case ParseResult.Rejected(List<Problem> problems) -> throw new IllegalStateException(name + ": " + problems);
+                case ParseResult.Rejected(List<Problem> problems) -> throw new IllegalStateException(name + ": "
+                        + problems);
             };
         }
         return new PriceBooks(books.tariffs, List.of());
@@ -54,8 +55,8 @@ public final class PriceBooks {
     }
 
     /**
-     * These prices, and over them those of a text. A class that is known already keeps the prices that the text leaves out: a
-     * contract need only say what it changes.
+     * These prices, and over them those of a text. A class that is known already keeps the prices that the text leaves
+     * out: a contract need only say what it changes.
      */
     public ParseResult with(String text) {
         return new PriceBookReader(this).read(text);

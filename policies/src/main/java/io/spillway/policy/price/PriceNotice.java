@@ -56,7 +56,8 @@ public record PriceNotice(Problem problem, TariffId place, Optional<TariffId> me
     static Optional<PriceNotice> ofNew(TariffId place, Position provider, Position region, Position storageClass,
             PriceBooks known) {
         List<TariffId> places = known.all().stream().map(Tariff::place).toList();
-        Optional<TariffId> same = places.stream().filter(other -> normalise(other).equals(normalise(place))).findFirst();
+        Optional<TariffId> same = places.stream().filter(other -> normalise(other).equals(normalise(place)))
+                .findFirst();
         boolean misspelt = same.isPresent() || place.provider().equalsIgnoreCase("aws")
                 && !(AWS_REGION.matcher(place.region().toLowerCase(Locale.ROOT)).matches()
                         && AWS_CLASSES.contains(place.storageClass().toUpperCase(Locale.ROOT)));

@@ -19,7 +19,8 @@ import java.util.List;
  * @param autoTiering the prices of automatic tiering
  * @param download egress to the internet
  */
-public record Tariff(TariffId place, Book book, List<PriceTier> storage, Money put, Money part, Money get, Money retrieval,
+public record Tariff(TariffId place, Book book, List<PriceTier> storage, Money put, Money part, Money get,
+        Money retrieval,
         List<Restore> restores, Minimums minimums, Overhead overhead, AutoTiering autoTiering, Download download) {
     private static final double THOUSAND = 1000;
 
@@ -98,7 +99,8 @@ public record Tariff(TariffId place, Book book, List<PriceTier> storage, Money p
      * @param freeShare of the month's average stored bytes, which are free as well
      */
     public record Download(double free, double freeShare, List<PriceTier> steps) {
-        static final Download UNKNOWN = new Download(0, 0, List.of(new PriceTier(Double.POSITIVE_INFINITY, Money.UNKNOWN)));
+        static final Download UNKNOWN = new Download(0, 0, List.of(new PriceTier(Double.POSITIVE_INFINITY,
+                Money.UNKNOWN)));
 
         public Download {
             steps = List.copyOf(steps);
@@ -110,7 +112,8 @@ public record Tariff(TariffId place, Book book, List<PriceTier> storage, Money p
      *
      * @param small the number of {@linkplain #smallBelow small} objects
      * @param smallBytes their total size
-     * @param unread the bytes of the other objects that have reached the first, and the second, {@link AutoTiering} stage
+     * @param unread the bytes of the other objects that have reached the first, and the second, {@link AutoTiering}
+     *     stage
      */
     public record StoredUsage(double objects, double bytes, double small, double smallBytes, List<Double> unread) {
         public StoredUsage {
@@ -128,7 +131,8 @@ public record Tariff(TariffId place, Book book, List<PriceTier> storage, Money p
                         .toList(),
                 minimums, new Overhead(overhead.own(), overhead.index(), unpriced(overhead.indexPrice())),
                 new AutoTiering(autoTiering.from(), unpriced(autoTiering.fee()),
-                        autoTiering.unread().stream().map(one -> new IdleTier(one.days(), unpriced(one.price()))).toList()),
+                        autoTiering.unread().stream().map(one -> new IdleTier(one.days(), unpriced(one.price())))
+                                .toList()),
                 new Download(download.free(), download.freeShare(), unpriced(download.steps())));
     }
 
@@ -148,7 +152,8 @@ public record Tariff(TariffId place, Book book, List<PriceTier> storage, Money p
     /** Returns a tariff for local disks, whose only cost is a monthly price per TiB. */
     public static Tariff disks(double tebibyte, String currency) {
         return new Tariff(new TariffId("here", "here", "disks"), new Book("here", currency, "what a TiB costs here", "",
-                1L << 40, Duration.ZERO), List.of(new PriceTier(Double.POSITIVE_INFINITY, Money.of(tebibyte))), Money.ZERO,
+                1L << 40, Duration.ZERO), List.of(new PriceTier(Double.POSITIVE_INFINITY, Money.of(tebibyte))),
+                Money.ZERO,
                 Money.ZERO, Money.ZERO, Money.ZERO, List.of(), new Minimums(0, 0), Overhead.NONE, AutoTiering.DISABLED,
                 new Download(0, 0, List.of(new PriceTier(Double.POSITIVE_INFINITY, Money.ZERO))));
     }
@@ -171,7 +176,8 @@ public record Tariff(TariffId place, Book book, List<PriceTier> storage, Money p
     public Money storageCost(StoredUsage stock, double already, Duration time) {
         double months = book.month().isZero() ? 1 : (double) time.toMillis() / book.month().toMillis();
         double unread = autoTiering.unread().isEmpty() ? 0 : stock.unread().getFirst();
-        Money kept = tieredCost(storage, gigabytes(already), gigabytes(billedBytes(stock) - unread)).plus(unread(stock));
+        Money kept = tieredCost(storage, gigabytes(already), gigabytes(billedBytes(stock) - unread))
+                .plus(unread(stock));
         Money index = overhead.indexPrice().times(gigabytes(stock.objects() * overhead.index()));
         Money fee = autoTiering.fee().times((stock.objects() - stock.small()) / THOUSAND);
         return kept.plus(index).plus(fee).times(months);
@@ -182,7 +188,8 @@ public record Tariff(TariffId place, Book book, List<PriceTier> storage, Money p
         Money sum = Money.ZERO;
         for (int stage = 0; stage < autoTiering.unread().size(); stage++) {
             double longer = stage + 1 < autoTiering.unread().size() ? stock.unread().get(stage + 1) : 0;
-            sum = sum.plus(autoTiering.unread().get(stage).price().times(gigabytes(stock.unread().get(stage) - longer)));
+            sum = sum.plus(autoTiering.unread().get(stage).price().times(gigabytes(stock.unread()
+                    .get(stage) - longer)));
         }
         return sum;
     }
@@ -247,7 +254,8 @@ public record Tariff(TariffId place, Book book, List<PriceTier> storage, Money p
 
     /** The most that it costs to read one object of this size and send it home, when no free gigabytes are left. */
     public Money singleReadCost(long size) {
-        return inRegionReadCost(1, (double) size).plus(download.steps().getFirst().price().times(gigabytes((double) size)));
+        return inRegionReadCost(1, (double) size).plus(download.steps().getFirst().price()
+                .times(gigabytes((double) size)));
     }
 
     /**

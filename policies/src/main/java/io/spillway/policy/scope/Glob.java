@@ -19,7 +19,8 @@ public record Glob(String pattern) {
 
     public boolean matches(String qualified) {
         String name = QualifiedName.local(qualified);
-        // A name is a pattern without stars; row[j]: the part of the pattern read so far matches the first j characters.
+        // A name is a pattern without stars; row[j]: the part of the pattern read so far matches the first j
+        // characters.
         boolean[] row = new boolean[name.length() + 1];
         row[0] = true;
         for (int i = 0; i < pattern.length(); i++) {

@@ -1,6 +1,9 @@
 package io.spillway.policy.scope;
 
-/** Outside the default namespace, the stored name of an account, bucket, target, policy or webhook is {@code NAMESPACE~NAME} (ADR 45). */
+/**
+ * Outside the default namespace, the stored name of an account, bucket, target, policy or webhook is
+ * {@code NAMESPACE~NAME} (ADR 45).
+ */
 public final class QualifiedName {
     /** Legal in no name, and needs no escaping in a URL, an ARN, a file name or a shell. */
     public static final char SEPARATOR = '~';

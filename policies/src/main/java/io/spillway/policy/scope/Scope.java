@@ -6,7 +6,8 @@ import java.util.Optional;
 /**
  * The containers that a policy applies to.
  *
- * @param capacityOverlay whether it is a capacity policy for all accounts, which stands beside the containers' own policies
+ * @param capacityOverlay whether it is a capacity policy for all accounts, which stands beside the containers' own
+ *     policies
  */
 public record Scope(String account, List<Glob> containers, boolean capacityOverlay) {
     public static final String ANY_ACCOUNT = "*";
@@ -28,9 +29,13 @@ public record Scope(String account, List<Glob> containers, boolean capacityOverl
         return coversAccount(otherAccount) && containers.stream().anyMatch(glob -> glob.matches(container));
     }
 
-    /** The first pair of globs that some container's name would match both; empty when no container can be in both scopes. */
+    /**
+     * The first pair of globs that some container's name would match both; empty when no container can be in both
+     * scopes.
+     */
     public Optional<Overlap> overlapWith(Scope other) {
-        if (capacityOverlay != other.capacityOverlay || !coversAccount(other.account) && !other.coversAccount(account)) {
+        if (capacityOverlay != other.capacityOverlay || !coversAccount(other.account)
+                && !other.coversAccount(account)) {
             return Optional.empty();
         }
         return containers.stream().flatMap(mine -> other.containers.stream().filter(mine::overlaps).map(

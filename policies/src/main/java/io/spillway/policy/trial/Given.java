@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-import io.spillway.policy.Policy;
 import io.spillway.policy.CapacityTrigger;
+import io.spillway.policy.Policy;
 import io.spillway.policy.Rule;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.Place;
@@ -32,10 +32,12 @@ record Given(Facts facts, Set<String> activeCapacityRules) {
     private static final Set<String> KEYS = Set.of("key", "size", "created", "read", "reads", "bucket", "tags",
             "versions", "replaced",
             "marker", "locked", "mtime", "metadata", "others", "pool");
-    private static final String READS_REMEDY = "write the times of the reads, as in \"reads: [2026-01-05, 2026-01-06T08:00:00Z]\"";
+    private static final String READS_REMEDY =
+            "write the times of the reads, as in \"reads: [2026-01-05, 2026-01-06T08:00:00Z]\"";
     private static final String OTHERS_REMEDY = "write the other objects of its folders, as in"
             + " \"others: [{ key: apollo/b.mov, size: 1GiB, created: 2026-01-01, read: 2026-02-01 }]\"";
-    private static final String POOL_REMEDY = "write \"pool: { used: 0.9 }\", \"pool: { used: 90% }\" or \"pool: { free: 100GiB }\"";
+    private static final String POOL_REMEDY =
+            "write \"pool: { used: 0.9 }\", \"pool: { used: 90% }\" or \"pool: { free: 100GiB }\"";
 
     static Optional<Given> read(Yaml node, Policy policy, Problems problems) {
         return Fields.of("\"given\"", node, KEYS, Set.of(), problems).map(given -> {
@@ -86,7 +88,8 @@ record Given(Facts facts, Set<String> activeCapacityRules) {
             if (text.matches("0([.][0-9]{1,9})?|1([.]0+)?|([0-9]{1,2}([.][0-9]{1,9})?|100) ?%")) {
                 levels.put(CapacityTrigger.Fact.USED, Double.parseDouble(text.replaceFirst(" ?%", "e-2")));
             } else {
-                problems.add(used.at(), "\"" + text + "\" is neither a fraction from 0 to 1 nor a percentage", POOL_REMEDY);
+                problems.add(used.at(), "\"" + text + "\" is neither a fraction from 0 to 1 nor a percentage",
+                        POOL_REMEDY);
             }
         });
         if (pool.has("free")) {
@@ -110,7 +113,8 @@ record Given(Facts facts, Set<String> activeCapacityRules) {
 
     /** A case that says nothing of versions is about a current one. */
     private static Place place(Fields given, Problems problems) {
-        String remedy = "write \"versions: 3, replaced: 2026-01-02\" for an old version: its place, newest first, and when"
+        String remedy = "write \"versions: 3, replaced: 2026-01-02\" for an old version: its place, newest"
+                + " first, and when"
                 + " the next newer one was written";
         Optional<Yaml.Scalar> number = given.optionalText("versions", remedy);
         Optional<Instant> replaced = given.has("replaced") ? given.instant("replaced") : Optional.empty();

@@ -35,7 +35,8 @@ import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
 /** The test cases of one policy, read from a file next to it. */
 public final class PolicyCases {
     private static final String NONE = "none";
-    static final String EXAMPLE = "write cases as \"- { name: old films go, given: { key: a.mov, size: 2GiB, created: 2026-01-01 },"
+    static final String EXAMPLE = "write cases as \"- { name: old films go, given: { key: a.mov, size: 2GiB, created:"
+            + " 2026-01-01 },"
             + " at: 2026-03-01, expect: { rule: films } }\"";
 
     private static final Pattern PAIR = Pattern.compile("([a-z0-9-]+)[+]([a-z0-9-]+)");
@@ -150,7 +151,8 @@ public final class PolicyCases {
                                     text(wanted,
                                             "action"),
                                     wanted.has("due") ? wanted.instant("due") : Optional.empty(),
-                                    text(wanted, "due").filter(due -> !due.contains("T")).isPresent(), facts.activeCapacityRules(),
+                                    text(wanted, "due").filter(due -> !due.contains("T")).isPresent(),
+                                    facts.activeCapacityRules(),
                                     retained(wanted))))));
                 });
     }
@@ -192,10 +194,11 @@ public final class PolicyCases {
         for (Rule rule : policy.rules()) {
             for (Leaf leaf : rule.when().leaves().distinct().toList()) {
                 all++;
-                constantValue(leaf).ifPresent(always -> parts.add("rule \"" + rule.name() + "\": " + Explanation.of(leaf,
-                        new Facts(null, null, null, null, null, null, null), Instant.EPOCH).text().replace(
-                                " (it is not known)", "")
-                        .replace(" (it is 0)", "")
+                constantValue(leaf).ifPresent(always -> parts.add("rule \"" + rule.name() + "\": "
+                        + Explanation.of(leaf,
+                                new Facts(null, null, null, null, null, null, null), Instant.EPOCH).text().replace(
+                                        " (it is not known)", "")
+                                .replace(" (it is 0)", "")
                         + " is " + always + " in every case"));
             }
         }

@@ -48,7 +48,8 @@ public final class Fields {
      * @param known the keys of this version
      * @param reserved the keys of later versions
      */
-    public static Optional<Fields> of(String what, Yaml node, Set<String> known, Set<String> reserved, Problems problems) {
+    public static Optional<Fields> of(String what, Yaml node, Set<String> known, Set<String> reserved,
+            Problems problems) {
         if (!(node instanceof Yaml.Mapping mapping)) {
             problems.add(node.at(), what + " has to be a mapping, this is " + node.kind(), "write \"key: value\" with "
                     + known.stream().sorted().collect(Collectors.joining(", ")));
@@ -65,8 +66,9 @@ public final class Fields {
                 problems.add(entry.at(), "\"" + entry.key() + "\" is not in this version of Spillway",
                         "leave it out; the policy guide lists what this version knows");
             } else {
-                problems.add(entry.at(), "unknown key \"" + entry.key() + "\" in " + what, Suggestion.remedyFor(entry.key(),
-                        known));
+                problems.add(entry.at(), "unknown key \"" + entry.key() + "\" in " + what,
+                        Suggestion.remedyFor(entry.key(),
+                                known));
             }
         });
     }
@@ -131,8 +133,9 @@ public final class Fields {
     public static Optional<Long> parseBytes(String text) {
         Matcher size = SIZE.matcher(text);
         return size.matches()
-                ? Optional.ofNullable(UNITS.get(size.group(2))).filter(unit -> Long.parseLong(size.group(1)) <= Long.MAX_VALUE / unit)
-.map(unit -> unit * Long.parseLong(size.group(1)))
+                ? Optional.ofNullable(UNITS.get(size.group(2)))
+                        .filter(unit -> Long.parseLong(size.group(1)) <= Long.MAX_VALUE / unit)
+                        .map(unit -> unit * Long.parseLong(size.group(1)))
                 : Optional.empty();
     }
 

@@ -6,7 +6,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Characters that word processors and web pages put into a text, and that look like those which YAML and conditions need. */
+/**
+ * Characters that word processors and web pages put into a text, and that look like those which YAML and conditions
+ * need.
+ */
 public final class LookalikeCharacters {
 
     private static final Pattern ODD = Pattern
@@ -16,7 +19,9 @@ public final class LookalikeCharacters {
 
     private LookalikeCharacters() {}
 
-    /** The problem, with the odd character of its line if there is one: that is the likelier cause, and cannot be seen. */
+    /**
+     * The problem, with the odd character of its line if there is one: that is the likelier cause, and cannot be seen.
+     */
     static Problem annotate(Problem problem, String text) {
         return findInLine(text, problem.line()).filter(odd -> !problem.message().contains(odd.message()))
                 .map(odd -> new Problem(problem.line(), odd.column(),
@@ -47,7 +52,10 @@ public final class LookalikeCharacters {
                         .map(point -> name(point) + "; " + remedy(point));
     }
 
-    /** An odd character in place of the colon or blank of {@code key: value} or {@code - item}, which makes one word of the line. */
+    /**
+     * An odd character in place of the colon or blank of {@code key: value} or {@code - item}, which makes one word of
+     * the line.
+     */
     public static Optional<String> findAsSeparator(String word) {
         return SEPARATOR.matcher(word).results().findFirst().flatMap(start -> findAtEnds(start.group()));
     }

@@ -11,7 +11,8 @@ package io.spillway.policy.yaml;
 public record Problem(int line, int column, String message, String remedy) {
 
     /**
-     * The problem as a person reads it: place and message, the line of the text with a caret under the column, the remedy.
+     * The problem as a person reads it: place and message, the line of the text with a caret under the column, the
+     * remedy.
      *
      * @param name how to call the text, as a rule its file name
      * @param text the text that was checked

@@ -3,9 +3,9 @@ package io.spillway.policy.yaml;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
 
 /**
- * Finds where in the text each character of a scalar's value was written. Folding, indentation and quoting only add or change
- * white space and escapes: the other characters of the value stand in the text in their order, so one walk over both aligns
- * them. A folded line break is placed where the walk stands, before the break or after it.
+ * Finds where in the text each character of a scalar's value was written. Folding, indentation and quoting only add or
+ * change white space and escapes: the other characters of the value stand in the text in their order, so one walk over
+ * both aligns them. A folded line break is placed where the walk stands, before the break or after it.
  */
 final class ScalarAlignment {
     private final SourceText source;

@@ -12,9 +12,9 @@ import io.spillway.policy.TestPolicies;
 import io.spillway.policy.bill.BillingTerms.Growth;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.price.Money;
-import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.Tariff;
+import io.spillway.policy.price.TariffId;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,8 +92,9 @@ class SimulationTest {
     @Test
     void whatIsDeletedEarlyIsPaidForTheLeastTime() {
         BillingTerms terms = terms("aws", "us-east-1", "GLACIER", ALONE);
-        Bill bill = bill(ALL, 20_000, 100_000_000, new BillingTerms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(),
-                0, new Growth.None(), Optional.of(NOW.plus(Duration.ofDays(60))), ALONE, 0));
+        Bill bill = bill(ALL, 20_000, 100_000_000,
+                new BillingTerms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(),
+                        0, new Growth.None(), Optional.of(NOW.plus(Duration.ofDays(60))), ALONE, 0));
 
         assertBill(bill, 0.60, 6.71, 20.73);
         assertThat(bill.total().months().get(3)).isEqualTo(Money.ZERO);
@@ -106,8 +107,9 @@ class SimulationTest {
     @Test
     void backblazeGivesTenGigabytesAndReadsUpToThreeTimesWhatIsStored() {
         BillingTerms terms = terms("b2", "us-west", "standard", ALONE);
-        Bill bill = bill(ALL, 3_000, 100_000_000, new BillingTerms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(),
-                0.3, new Growth.None(), Optional.empty(), ALONE, 0));
+        Bill bill = bill(ALL, 3_000, 100_000_000,
+                new BillingTerms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(),
+                        0.3, new Growth.None(), Optional.empty(), ALONE, 0));
 
         assertThat(bill.total().once()).isEqualTo(Money.ZERO);
         assertThat(bill.total().firstYear().amount()).isCloseTo(24.52, CENT);
@@ -118,14 +120,17 @@ class SimulationTest {
     void smallObjectsInAClassForLargeOnesCostMoreThanInTheUsualClass() {
         BillingTerms terms = terms("aws", "us-east-1", "STANDARD_IA", ALONE);
         Tariff standard = tariff("aws", "us-east-1", "STANDARD");
-        Bill bill = bill(ALL, 50_000, 60 << 10, new BillingTerms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(
-                "warm", List.of(standard)), 0, new Growth.None(), Optional.empty(), ALONE, 0));
+        Bill bill = bill(ALL, 50_000, 60 << 10,
+                new BillingTerms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(
+                        "warm", List.of(standard)), 0, new Growth.None(), Optional.empty(), ALONE, 0));
 
         assertBill(bill, 0.50, 0.0763, 1.4155);
         assertThat(bill.warnings()).anyMatch(trap -> trap.contains("50,000 objects are smaller than 128 KiB"));
         // With uploads at half the price, 103.96 against 141.55.
-        assertThat(bill(ALL, 500_000, 60 << 10, new BillingTerms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(
-                "warm", List.of(standard)), 0, new Growth.None(), Optional.empty(), ALONE, 0)).warnings())
+        assertThat(bill(ALL, 500_000, 60 << 10,
+                new BillingTerms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(
+                        "warm", List.of(standard)), 0, new Growth.None(), Optional.empty(), ALONE, 0))
+                .warnings())
                 .anyMatch(trap -> trap.contains("STANDARD would cost $10 in the first year"));
     }
 
@@ -143,7 +148,8 @@ class SimulationTest {
     @Test
     void aMoveThatStaysDearerThanStayingNeverPays() {
         BillingTerms terms = terms("aws", "us-east-1", "STANDARD_IA", ALONE);
-        BillingTerms beside = new BillingTerms(NOW, terms.targets(), Map.of(), Optional.of(tariff("aws", "us-east-1", "STANDARD")),
+        BillingTerms beside = new BillingTerms(NOW, terms.targets(), Map.of(),
+                Optional.of(tariff("aws", "us-east-1", "STANDARD")),
                 Map.of(), 0, new Growth.None(), Optional.empty(), ALONE, 0);
 
         Bill.CostSummary small = bill(ALL, 1_000, 60 << 10, beside).total();
@@ -183,8 +189,10 @@ class SimulationTest {
         Policy steps = TestPolicies
                 .of("object.age >= days(90) => { tier: deep }", "object.age >= days(0) => { tier: warm }")
                 .policy();
-        BillingTerms terms = new BillingTerms(NOW, Map.of("warm", tariff("aws", "us-east-1", "STANDARD"), "deep", tariff("aws",
-                "us-east-1", "GLACIER_IR")), Map.of(), Optional.of(Tariff.disks(10.24, "USD")), Map.of(), 0,
+        BillingTerms terms = new BillingTerms(NOW,
+                Map.of("warm", tariff("aws", "us-east-1", "STANDARD"), "deep", tariff("aws",
+                        "us-east-1", "GLACIER_IR")),
+                Map.of(), Optional.of(Tariff.disks(10.24, "USD")), Map.of(), 0,
                 new Growth.None(), Optional.empty(), ALONE, 0);
         Simulation simulation = new Simulation(steps, terms);
         simulation.add(facts(1L << 30, NOW), Optional.empty(), Optional.empty());
@@ -201,8 +209,10 @@ class SimulationTest {
     @Test
     void anObjectThatIsInATargetIsComparedWithItsPriceThere() {
         Policy move = TestPolicies.of("object.size > 0 => { tier: deep }").policy();
-        BillingTerms terms = new BillingTerms(NOW, Map.of("warm", tariff("aws", "us-east-1", "STANDARD"), "deep", tariff("aws",
-                "us-east-1", "GLACIER_IR")), Map.of(), Optional.of(Tariff.disks(10.24, "USD")), Map.of(), 0,
+        BillingTerms terms = new BillingTerms(NOW,
+                Map.of("warm", tariff("aws", "us-east-1", "STANDARD"), "deep", tariff("aws",
+                        "us-east-1", "GLACIER_IR")),
+                Map.of(), Optional.of(Tariff.disks(10.24, "USD")), Map.of(), 0,
                 new Growth.None(), Optional.empty(), ALONE, 0);
         Simulation simulation = new Simulation(move, terms);
         simulation.add(facts(1L << 30, NOW), Optional.of("warm"), Optional.empty());
@@ -251,8 +261,10 @@ class SimulationTest {
     @Test
     void dataThatGrowsIsExpectedAndPaid() {
         BillingTerms terms = terms("aws", "us-east-1", "STANDARD", ALONE);
-        BillingTerms growing = new BillingTerms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(), 0, new Growth.Monthly(
-                0.05), Optional.empty(), ALONE, 0);
+        BillingTerms growing = new BillingTerms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(), 0,
+                new Growth.Monthly(
+                        0.05),
+                Optional.empty(), ALONE, 0);
 
         Bill bill = bill(ALL, 1_000, 1 << 30, growing);
 
@@ -298,8 +310,10 @@ class SimulationTest {
     }
 
     private static BillingTerms terms(String provider, String region, String storageClass, RemoteLayout layout) {
-        return new BillingTerms(NOW, Map.of("warm", tariff(provider, region, storageClass)), Map.of(), Optional.empty(), Map
-                .of(), 0, new Growth.None(), Optional.empty(), layout, 0);
+        return new BillingTerms(NOW, Map.of("warm", tariff(provider, region, storageClass)), Map.of(), Optional.empty(),
+                Map
+                        .of(),
+                0, new Growth.None(), Optional.empty(), layout, 0);
     }
 
     private static Tariff tariff(String provider, String region, String storageClass) {

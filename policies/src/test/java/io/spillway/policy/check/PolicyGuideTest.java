@@ -30,7 +30,8 @@ class PolicyGuideTest {
     void eachRecipePassesCasesThatTryAllItsRules(String name) throws Exception {
         Policy policy = ((CheckResult.Accepted) new PolicyChecker().check(recipe(name), Set.of("archive"))).policy();
 
-        PolicyCases.Result result = ((PolicyCases.ParseResult.Accepted) PolicyCases.read(recipe(name + ".cases"), policy))
+        PolicyCases.Result result = ((PolicyCases.ParseResult.Accepted) PolicyCases.read(recipe(name + ".cases"),
+                policy))
                 .cases().run(policy);
 
         assertThat(result.outcomes()).allSatisfy(outcome -> assertThat(outcome.failure()).isEmpty());

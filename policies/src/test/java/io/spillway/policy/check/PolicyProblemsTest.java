@@ -23,7 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class PolicyProblemsTest {
     private static final PolicyChecker CHECKER = new PolicyChecker();
-    private static final KnownNames KNOWN = new KnownNames(Set.of("b2-archive", "s3-warm"), Set.of("single", "archive-disks"));
+    private static final KnownNames KNOWN = new KnownNames(Set.of("b2-archive", "s3-warm"),
+            Set.of("single", "archive-disks"));
 
     record Case(String name, String policy, String expected) {
         @Override

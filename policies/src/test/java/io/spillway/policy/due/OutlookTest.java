@@ -180,7 +180,8 @@ class OutlookTest {
             case Compiled.CapacityCondition _,Compiled.Refused _ -> throw new AssertionError("not a plain condition");
         }, actions.get(i))).toList();
         return new PolicyVersion(new Policy("p", new Scope("media", List.of(new Glob("*"))), Optional.empty(), false,
-                new Schedule.Every(Duration.ofDays(1)), Window.ALWAYS, Budget.NONE, Duration.ZERO, Policy.DEFAULT_BRAKE_PERCENT, rules),
+                new Schedule.Every(Duration.ofDays(1)), Window.ALWAYS, Budget.NONE, Duration.ZERO,
+                Policy.DEFAULT_BRAKE_PERCENT, rules),
                 1);
     }
 

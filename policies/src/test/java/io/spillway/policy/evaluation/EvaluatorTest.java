@@ -13,8 +13,8 @@ import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.Place;
 import org.junit.jupiter.api.Test;
 
-import static io.spillway.policy.evaluation.Evaluator.evaluateAtCommit;
 import static io.spillway.policy.evaluation.Evaluator.evaluate;
+import static io.spillway.policy.evaluation.Evaluator.evaluateAtCommit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class EvaluatorTest {

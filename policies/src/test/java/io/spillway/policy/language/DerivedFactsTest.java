@@ -128,7 +128,8 @@ class DerivedFactsTest {
                 .read("apiVersion: spillway/v1\npolicy: p\ncases: [{ name: c, given: { pool: { " + pool
                         + " } }, at: 2026-01-01, expect: { " + expect + " } }]", policy);
 
-        assertThat((read instanceof PolicyCases.ParseResult.Accepted(PolicyCases cases) ? cases.run(policy) : read).toString())
+        assertThat((read instanceof PolicyCases.ParseResult.Accepted(PolicyCases cases) ? cases.run(policy) : read)
+                .toString())
                 .contains(result);
     }
 

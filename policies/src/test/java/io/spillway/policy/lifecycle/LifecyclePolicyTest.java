@@ -232,8 +232,9 @@ class LifecyclePolicyTest {
 
     @Test
     void amongTargetsOfOwnNamesTheLatestStepCounts() throws Exception {
-        Lifecycle lifecycle = LifecycleReader.readWithAnyClass("<LifecycleConfiguration>" + rule(ALL + transition(1, "WARM")
-                + transition(5, "GLACIER") + transition(9, "TAPE")) + "</LifecycleConfiguration>", () -> "r");
+        Lifecycle lifecycle = LifecycleReader
+                .readWithAnyClass("<LifecycleConfiguration>" + rule(ALL + transition(1, "WARM")
+                        + transition(5, "GLACIER") + transition(9, "TAPE")) + "</LifecycleConfiguration>", () -> "r");
         Policy policy = LifecyclePolicy.of(lifecycle, SmallObjects.STAY, "p", Scope.EVERYTHING, Optional.empty(),
                 name -> name.toLowerCase(Locale.ROOT), WRITTEN).orElseThrow();
 

@@ -41,6 +41,7 @@ class PairPricesTest {
         Tariff b2 = of("b2:us-west:standard");
         Tariff both = PairPrices.addPairs(Map.of("deep", deep, "near", b2)).get("deep+near");
         assertThat(both.restores()).isEmpty();
-        assertThat(both.singleReadCost(1L << 30).amount()).isCloseTo(b2.singleReadCost(1L << 30).amount(), within(1e-4));
+        assertThat(both.singleReadCost(1L << 30).amount()).isCloseTo(b2.singleReadCost(1L << 30).amount(),
+                within(1e-4));
     }
 }

@@ -53,7 +53,8 @@ final class ChangesSinceFailover {
     /** Reads a container's change log, and returns whether it is complete. */
     private boolean readLog(ChangeLog log, ContainerRef container, Set<BucketKey> wanted) throws ObjectStoreException {
         long after = 0;
-        while (log.read(Section.SINCE_FAILOVER_FOLLOWER, container, after, PAGE_SIZE) instanceof Feed.Changes<Change>(var changes)) {
+        while (log.read(Section.SINCE_FAILOVER_FOLLOWER, container, after,
+                PAGE_SIZE) instanceof Feed.Changes<Change>(var changes)) {
             for (Change change : changes) {
                 change.slot().map(slot -> new BucketKey(container, slot.key()))
                         .filter(place -> wanted.contains(place) && isClientWrite(change))
@@ -95,14 +96,17 @@ final class ChangesSinceFailover {
     Optional<String> conflictOf(DivergentVersion left) {
         if (isFromEarlierFailover(left) || truncatedLogs.contains(left.container().ref())) {
             return Optional.of(
-                    "clients may have changed it since the failover; if it is still wanted, take it by its key, and with --as if another object has that key");
+                    "clients may have changed it since the failover; if it is still wanted, take it by its key, and"
+                            + " with --as if another object has that key");
         }
         return Optional.ofNullable(lastChanges.get(new BucketKey(left.container().ref(), left.key()))).map(change -> {
             String time = " here at " + change.time().truncatedTo(ChronoUnit.SECONDS);
             if (change.kind() != Change.Kind.PUT) {
                 return "it was deleted" + time + "; if it is still wanted, take it by its key";
             }
-            return (change.origin().by().equals(RECOVERY_ORIGIN) ? "another version of it was taken" : "it was written again")
+            return (change.origin().by().equals(RECOVERY_ORIGIN)
+                    ? "another version of it was taken"
+                    : "it was written again")
                     + time + "; take this one under another key, with --as";
         });
     }
@@ -113,7 +117,8 @@ final class ChangesSinceFailover {
      * @param settled whether both sites agree on a container, and nothing in it awaits an operator
      */
     static void releaseLogs(ChangeLog log, SettledCheck settled) throws ObjectStoreException, IOException {
-        List<ContainerRef> page = log.containersWithChanges(Section.SINCE_FAILOVER_FOLLOWER, Optional.empty(), PAGE_SIZE);
+        List<ContainerRef> page = log.containersWithChanges(Section.SINCE_FAILOVER_FOLLOWER, Optional.empty(),
+                PAGE_SIZE);
         while (!page.isEmpty()) {
             for (ContainerRef container : page) {
                 if (settled.test(container)) {

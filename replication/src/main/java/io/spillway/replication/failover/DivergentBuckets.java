@@ -36,7 +36,8 @@ final class DivergentBuckets {
         Optional<ContainerEntry> here = directory.findContainer(former.name());
         if (here.isPresent() && !here.get().account().equals(former.account())) {
             throw new IOException(
-                    "it belongs to account " + former.account() + ", and the bucket of this name now belongs to account "
+                    "it belongs to account " + former.account()
+                            + ", and the bucket of this name now belongs to account "
                             + here.get().account() + "; drop it, or delete that bucket first");
         }
         return here.map(ContainerEntry::ref);

@@ -243,7 +243,8 @@ public final class DivergentChanges {
         for (Entry entry : page.entries()) {
             resolution.apply(entry).ifPresentOrElse(reason -> conflicts.add(new Conflict(entry, reason)),
                     () -> done
-                            .computeIfAbsent(new SiteBucket(entry.here(), entry.container().ref()), _ -> new ArrayList<>())
+                            .computeIfAbsent(new SiteBucket(entry.here(), entry.container().ref()),
+                                    _ -> new ArrayList<>())
                             .add(entry.change().id()));
         }
         for (var ids : done.entrySet()) {

@@ -89,8 +89,8 @@ public final class DivergentWrites {
     private final Predicate<ContainerRef> peerRolledBack;
 
     /**
-     * @param peerRolledBack whether the peer has rolled a container back to the failover point, so that it can list its divergent
-     *     writes
+     * @param peerRolledBack whether the peer has rolled a container back to the failover point, so that it can list its
+     *     divergent writes
      */
     public DivergentWrites(SiteContext siteContext, Link link, Predicate<ContainerRef> peerRolledBack) {
         this.peerRolledBack = peerRolledBack;
@@ -109,7 +109,8 @@ public final class DivergentWrites {
     /** A peer that has not come back would only make the caller wait. */
     private boolean listsPeer(DivergenceQuery wanted) throws IOException {
         return siteContext.sites().find().filter(site -> site.role() == Role.WRITES).isPresent()
-                && (!peerReportedAt.plus(PEER_TIMEOUT).isBefore(siteContext.clock().instant()) || unreportedBuckets(wanted).isEmpty());
+                && (!peerReportedAt.plus(PEER_TIMEOUT).isBefore(siteContext.clock().instant())
+                        || unreportedBuckets(wanted).isEmpty());
     }
 
     /**
@@ -363,7 +364,8 @@ public final class DivergentWrites {
     private void put(DivergentVersion left, ObjectKey key, boolean latest) throws IOException, ObjectStoreException {
         if (buckets.find(left.container()).isEmpty()) {
             buckets.create(left.container(), emptyPiece(left).settings().orElseThrow(() -> new IOException(
-                    "the other site's release does not send the bucket's permissions; upgrade it, or create and configure the bucket here")));
+                    "the other site's release does not send the bucket's permissions; upgrade it, or create and"
+                            + " configure the bucket here")));
         }
         WriteCondition condition = latest ? ifUnchanged(left) : WriteCondition.IF_ABSENT;
         DivergentSource bytes = new DivergentSource(left);
@@ -371,7 +373,8 @@ public final class DivergentWrites {
         // A plain PUT cannot reproduce the ETag and checksum of a multipart upload.
         if (Envelope.isIn(head.attributes())
                 || head.etag().contains("-") && directory.levels().current().isAtLeast(FormatLevel.V24)) {
-            siteContext.node().rewrites().putStored(ownerContext(left.container().account(), siteContext.clock()), left.bucket(),
+            siteContext.node().rewrites().putStored(ownerContext(left.container().account(), siteContext.clock()),
+                    left.bucket(),
                     head.withKeyAndAttributes(key, head.attributes()), condition, bytes);
             return;
         }
@@ -391,7 +394,8 @@ public final class DivergentWrites {
 
     /** Returns the context for writing as the bucket's owner, so that its quota applies. */
     static RequestContext ownerContext(AccountName account, InstantSource clock) {
-        return new RequestContext(new Principal.AccountPrincipal(account, ChangesSinceFailover.RECOVERY_ORIGIN, KeyRights.ALL),
+        return new RequestContext(new Principal.AccountPrincipal(account, ChangesSinceFailover.RECOVERY_ORIGIN,
+                KeyRights.ALL),
                 "left-behind",
                 clock.instant().plus(TIMEOUT));
     }
@@ -454,7 +458,6 @@ public final class DivergentWrites {
         }
     }
 
-
     public Message.Answered handle(Message.ListLeft request) throws IOException {
         return new Message.LeftPage(listLocal(request.wanted(), request.after()));
     }
@@ -466,7 +469,8 @@ public final class DivergentWrites {
 
     public Message.Answered handle(Message.ReadLeft request) throws IOException {
         try {
-            ObjectVersion version = directory.findIncludingExpired(request.container(), request.key(), request.version())
+            ObjectVersion version = directory.findIncludingExpired(request.container(), request.key(),
+                    request.version())
                     .filter(_ -> isDivergent(request)).orElseThrow(() -> new IOException("it is gone"));
             boolean encrypted = Envelope.isIn(version.head().attributes());
             if (encrypted && request.level().orElse(0) < Envelope.requiredLevel(version.head().attributes()).number()) {
@@ -497,7 +501,8 @@ public final class DivergentWrites {
         try {
             Optional<Position> after = Optional.empty();
             while (true) {
-                List<Expired> page = directory.stream().leftBehind(request.container(), request.key().value(), after, PAGE_SIZE);
+                List<Expired> page = directory.stream().leftBehind(request.container(), request.key().value(), after,
+                        PAGE_SIZE);
                 if (page.stream().anyMatch(left -> left.version().equals(request.version()))) {
                     return true;
                 }

@@ -85,7 +85,8 @@ public final class FailoverDrill {
         buckets.sort((one, other) -> one.name().compareTo(other.name()));
         List<String> problems = settings.drill();
         return new DrillReport(begun, recoveryPoint, Duration.between(begun, siteContext.clock().instant()),
-                (int) siteContext.keys().list().stream().filter(key -> siteContext.namespace().contains(key.account())).count(),
+                (int) siteContext.keys().list().stream().filter(key -> siteContext.namespace().contains(key.account()))
+                        .count(),
                 buckets, Optional.of(problems),
                 Optional.of(containers.stream()
                         .filter(bucket -> !siteContext.selector().isGoverned(bucket.account(), bucket.name()))

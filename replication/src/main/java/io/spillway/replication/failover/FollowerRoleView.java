@@ -57,7 +57,8 @@ public final class FollowerRoleView {
                 directory.stateStore().save(sites.namespace().qualify(CONFIRMATION_ROW), now);
                 cachedConfirmation = now;
             } catch (ObjectStoreException e) {
-                throw new IllegalStateException("the site's role cannot be published to the other nodes: " + e.getMessage(), e);
+                throw new IllegalStateException("the site's role cannot be published to the other nodes: "
+                        + e.getMessage(), e);
             }
         }
     }

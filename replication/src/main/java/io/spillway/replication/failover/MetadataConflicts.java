@@ -71,7 +71,8 @@ final class MetadataConflicts {
     private boolean isUnchanged(Entry entry) throws ObjectStoreException {
         ContainerRef container = entry.container().ref();
         // The change log reaches back to the latest failover only.
-        if (directory.stream().replicationState(container).epochs().getLast().first() != entry.change().position() + 1) {
+        if (directory.stream().replicationState(container).epochs().getLast().first() != entry.change().position()
+                + 1) {
             return false;
         }
         if (!unchanged.containsKey(container)) {

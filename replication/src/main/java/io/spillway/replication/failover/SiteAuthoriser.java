@@ -35,7 +35,8 @@ public final class SiteAuthoriser implements Authoriser {
                 case HANDS_OVER -> throw new ObjectStoreException.Unavailable(
                         "a failover between this site and site " + other.get().name() + " is in progress",
                         RETRY_AFTER);
-                case RESTORED -> throw new ObjectStoreException.Unavailable(SiteRoles.restoredMessage(other.get()), RETRY_AFTER);
+                case RESTORED -> throw new ObjectStoreException.Unavailable(SiteRoles.restoredMessage(other.get()),
+                        RETRY_AFTER);
                 case FOLLOWS -> throw ObjectStoreException.ReadOnly.secondarySite("site " + other.get().name());
             }
         }

@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class SiteRoles {
     private static final Logger LOG = LoggerFactory.getLogger(SiteRoles.class);
-    private static final String SPLIT_BRAIN_MESSAGE = "split brain: both sites are primary. On the site that should stay primary, run: spillway site promote"
+    private static final String SPLIT_BRAIN_MESSAGE = "split brain: both sites are primary. On the site that should"
+            + " stay primary, run: spillway site promote"
             + " --lost. The other becomes the secondary and keeps its divergent writes";
     /** Client writes get 503 during a switchover. */
     static final Duration SWITCHOVER_TIMEOUT = Duration.ofSeconds(60);
@@ -148,7 +149,6 @@ public final class SiteRoles {
         recoveryPoint = time;
     }
 
-
     /** Handles the peer's response to a heartbeat or offer, and demotes this site if the peer's epoch is higher. */
     public Message.Heard handle(Answered answer) throws IOException, ObjectStoreException {
         if (!(answer instanceof Message.Heard other)) {
@@ -235,7 +235,6 @@ public final class SiteRoles {
                 siteContext.targets().fingerprints(), Optional.of(siteContext.directory().levels().current().number()),
                 Optional.of(leftBehind.changes().localCount()), timeline.marks());
     }
-
 
     /**
      * Makes this site the primary. The epoch is durable before the first bucket accepts writes, and the role takes
@@ -324,8 +323,9 @@ public final class SiteRoles {
             if (replicated && timeline.hasDiverged()) {
                 leftBehind.setAsideUnacknowledged(container.ref(), writing);
             }
-            if (!replicated && !stream.isWriting(container.ref()) && (wasLastWriter(stream.replicationState(container.ref()))
-                    || writing && stream.replicationState(container.ref()).position() == 0)) {
+            if (!replicated && !stream.isWriting(container.ref())
+                    && (wasLastWriter(stream.replicationState(container.ref()))
+                            || writing && stream.replicationState(container.ref()).position() == 0)) {
                 leftBehind.setAsideAll(container.ref());
             }
         }
@@ -375,7 +375,8 @@ public final class SiteRoles {
     /** @param found the result of the peer's switchover request */
     public Message.Beat newHeartbeat(Optional<Finding> found) throws IOException, ObjectStoreException {
         Site site = site();
-        return new Message.Beat(siteContext.self(), site.role(), site.epoch(), recoveryPoint, found, timeline.advance());
+        return new Message.Beat(siteContext.self(), site.role(), site.epoch(), recoveryPoint, found,
+                timeline.advance());
     }
 
     /** Aborts a switchover and stays primary. If the peer may hold an offer, it must acknowledge this first. */
@@ -383,13 +384,15 @@ public final class SiteRoles {
         if (offered) {
             Answered answer;
             try {
-                answer = link.send(new Message.Beat(siteContext.self(), Role.WRITES, epoch, recoveryPoint, Optional.empty(),
+                answer = link.send(new Message.Beat(siteContext.self(), Role.WRITES, epoch, recoveryPoint,
+                        Optional.empty(),
                         timeline.marks()));
             } catch (IOException e) {
                 throw new IOException("the other site stopped answering during the failover: " + e.getMessage()
                         + ". If it is lost, make this site the primary again with: spillway site promote --lost", e);
             }
-            if (!(answer instanceof Message.Heard(Role role, long there, Optional<Wish> _, long _, var _, var _, var _, var _)
+            if (!(answer instanceof Message.Heard(Role role, long there, Optional<Wish> _, long _, var _, var _, var _,
+                    var _)
                     && role == Role.FOLLOWS
                     && there == epoch)) {
                 Message.Heard _ = handle(answer);
@@ -516,7 +519,8 @@ public final class SiteRoles {
         if (site().role() == Role.WRITES) {
             return over
                     ? Optional.of(
-                            "this site has been promoted, but its buckets accept no writes yet; spillway site status says why")
+                            "this site has been promoted, but its buckets accept no writes yet; spillway site"
+                                    + " status says why")
                     : Optional.empty();
         }
         if (switchoverRequest.isEmpty()) {
@@ -525,14 +529,20 @@ public final class SiteRoles {
                     ? reason
                     : Optional.of("the other site is still the primary; its spillway site status says why");
         }
-        if (isPeerReachable() && peerIsSecondary && site().role() == Role.FOLLOWS && now.isAfter(requestedAt.plus(PEER_PROBE_TIMEOUT))) {
+        if (isPeerReachable() && peerIsSecondary && site().role() == Role.FOLLOWS
+                && now.isAfter(requestedAt.plus(PEER_PROBE_TIMEOUT))) {
             return Optional.of(
-                    "neither site is the primary; promote the one with the right data with: spillway site promote --lost");
+                    "neither site is the primary; promote the one with the right data with: spillway site"
+                            + " promote --lost");
         }
         if (!isPeerReachable() && now.isAfter(requestedAt.plus(PEER_PROBE_TIMEOUT))) {
             return Optional
-                    .of("the other site does not answer. If it is lost, run this with --lost; the writes that it accepted "
-                            + (recoveryPoint.equals(Instant.EPOCH) ? "" : "after " + truncateToSeconds(recoveryPoint) + " ")
+                    .of("the other site does not answer. If it is lost, run this with --lost; the writes that"
+                            + " it accepted "
+                            + (recoveryPoint.equals(Instant.EPOCH)
+                                    ? ""
+                                    : "after " + truncateToSeconds(recoveryPoint)
+                                            + " ")
                             + "will be missing");
         }
         return over

@@ -175,9 +175,13 @@ public final class SiteInstance implements AutoCloseable {
                         + ", then launch it again");
             }
             if (System.nanoTime() - end > 0) {
-                throw new ProvisioningException("the instance " + machine.id() + " is not serving yet; run this command again to keep waiting, which also removes the keys that were sent to it");
+                throw new ProvisioningException("the instance " + machine.id() + " is not serving yet; run this"
+                        + " command again to keep waiting, which also removes the keys that were sent to it");
             }
-            progress.accept("the machine is installing the package and restoring" + (last.isEmpty() ? "" : ": " + last));
+            progress.accept("the machine is installing the package and restoring" + (last.isEmpty()
+                    ? ""
+                    : ": "
+                            + last));
             TimeUnit.SECONDS.sleep(POLL_SECONDS);
             last = lastConsoleLine(machines, machine);
         }

@@ -117,7 +117,8 @@ final class AccountTables {
             for (SharedKey key : keys.exportKeys(namespace::contains)) {
                 KeyEntry entry = key.entry();
                 all.put(entry.account() + "/" + entry.id(),
-                        Cbor.encodeBase64(new SharedKey(new KeyEntry(entry.id(), entry.account(), entry.rights(), Instant.EPOCH,
+                        Cbor.encodeBase64(new SharedKey(new KeyEntry(entry.id(), entry.account(), entry.rights(),
+                                Instant.EPOCH,
                                 entry.expires().map(end -> end.truncatedTo(ChronoUnit.MILLIS)),
                                 entry.stopped().map(end -> end.truncatedTo(ChronoUnit.MILLIS))), key.secret())));
             }
@@ -126,7 +127,8 @@ final class AccountTables {
 
         @Override
         public void write(NamespaceName namespace, String id, Optional<String> value) {
-            keys.applyReplicatedKey(account(id), nameOf(id), value.map(text -> Cbor.decodeBase64(text, SharedKey.class)));
+            keys.applyReplicatedKey(account(id), nameOf(id), value.map(text -> Cbor.decodeBase64(text,
+                    SharedKey.class)));
         }
 
         @Override

@@ -65,7 +65,9 @@ final class SettingsExchange {
         peerOutline = callPeer(new SettingsMessage.Read(epoch, peer.name(), local.hasConsent()), Outline.class);
         site.targets().completeShreds(peerOutline.shredded());
         localOutline = local.outline();
-        base = new HashMap<>(localOutline.baseEpoch() > peerOutline.baseEpoch() ? localOutline.base() : peerOutline.base());
+        base = new HashMap<>(localOutline.baseEpoch() > peerOutline.baseEpoch()
+                ? localOutline.base()
+                : peerOutline.base());
         if (peerOutline.led()) {
             pull();
         } else if (peerOutline.baseEpoch() == 0 && followsAnyBucket()) {
@@ -81,7 +83,8 @@ final class SettingsExchange {
                 changes.entrySet().removeAll(peerOutline.base().entrySet());
             }
             rebase(changes);
-            var _ = callPeer(new SettingsMessage.Rebase(peerOutline.ticket(), Map.of(), /* complete= */ true), Written.class);
+            var _ = callPeer(new SettingsMessage.Rebase(peerOutline.ticket(), Map.of(), /* complete= */ true),
+                    Written.class);
         }
     }
 
@@ -98,8 +101,10 @@ final class SettingsExchange {
     }
 
     private List<String> names() {
-        return Stream.of(localOutline.digests(), peerOutline.digests(), base).flatMap(map -> map.keySet().stream()).distinct()
-                .filter(name -> isCompared(SettingsReplica.kindOf(name)) && !peerOutline.pinned().contains(name)).sorted()
+        return Stream.of(localOutline.digests(), peerOutline.digests(), base).flatMap(map -> map.keySet().stream())
+                .distinct()
+                .filter(name -> isCompared(SettingsReplica.kindOf(name)) && !peerOutline.pinned().contains(name))
+                .sorted()
                 .toList();
     }
 
@@ -179,10 +184,12 @@ final class SettingsExchange {
         }
         local.kinds().stream().filter(kind -> !isCompared(kind))
                 .forEach(kind -> differences.add(new SettingDifference(kind + "*",
-                        "one site cannot read them; see spillway status at both, and check that they run the same release",
+                        "one site cannot read them; see spillway status at both, and check that they run the"
+                                + " same release",
                         true)));
         peerOutline.retained().forEach(name -> differences.add(new SettingDifference(name,
-                "the secondary keeps what it has received, because it has used this target; to lock it out, replace the credentials at the provider",
+                "the secondary keeps what it has received, because it has used this target; to lock it out, replace"
+                        + " the credentials at the provider",
                 false)));
         localOutline.features().stream().filter(feature -> !peerOutline.features().contains(feature)).sorted()
                 .forEach(feature -> differences
@@ -258,8 +265,9 @@ final class SettingsExchange {
     }
 
     /**
-     * Orders changes so that an interrupted exchange fails closed. Revocations come first, and other removals after what replaces
-     * them. A new function precedes its module, and so refuses requests meanwhile; a new version follows it, and so causes no outage.
+     * Orders changes so that an interrupted exchange fails closed. Revocations come first, and other removals after
+     * what replaces them. A new function precedes its module, and so refuses requests meanwhile; a new version follows
+     * it, and so causes no outage.
      */
     private int rank(String name, String from, String to) {
         StateKind kind = local.table(name).kind();
@@ -277,7 +285,8 @@ final class SettingsExchange {
     /** Sends the first of these entries, removes them from the list, and returns the refusals. */
     private List<SettingDifference> sendBatch(List<String> names) throws IOException {
         List<Value> values = local.fetch(batch(names)).values();
-        Written written = callPeer(new SettingsMessage.Write(peerOutline.ticket(), values, expected(values, this::peerDigest)),
+        Written written = callPeer(new SettingsMessage.Write(peerOutline.ticket(), values, expected(values,
+                this::peerDigest)),
                 Written.class);
         names.subList(0, values.size()).clear();
         return written.refused();

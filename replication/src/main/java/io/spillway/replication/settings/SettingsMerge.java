@@ -6,9 +6,9 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.state.StateKind;
 
 /**
- * Decides an entry's fate from three digests: the primary's, the secondary's, and the base, which is what the two last agreed on.
- * The base tells a deletion from an entry that the peer never had. Only the site that received last knows it for certain, since the
- * sender may have missed an acknowledgement.
+ * Decides an entry's fate from three digests: the primary's, the secondary's, and the base, which is what the two last
+ * agreed on. The base tells a deletion from an entry that the peer never had. Only the site that received last knows it
+ * for certain, since the sender may have missed an acknowledgement.
  */
 final class SettingsMerge {
     static final String ABSENT = "-";
@@ -69,7 +69,10 @@ final class SettingsMerge {
         return Verdict.keep(secondary.equals(ABSENT) ? isCredential(kind) ? base : DECLINED : ownOfSecondary);
     }
 
-    /** Whether the primary takes an entry that the former primary had not sent. A deleted key stays deleted, whichever did it. */
+    /**
+     * Whether the primary takes an entry that the former primary had not sent. A deleted key stays deleted, whichever
+     * did it.
+     */
     Verdict pull(StateKind kind, String primary, String former, String base) {
         if (kind.site() == StateKind.Site.COUNTERS || former.equals(UNREADABLE) || isSettled(base)) {
             return Verdict.keep(base);

@@ -44,7 +44,10 @@ import org.slf4j.LoggerFactory;
 import static io.spillway.replication.settings.SettingsMerge.ABSENT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** This site's replicated settings as named entries. The secondary answers the primary with it; {@link SettingsSync} decides. */
+/**
+ * This site's replicated settings as named entries. The secondary answers the primary with it; {@link SettingsSync}
+ * decides.
+ */
 public final class SettingsReplica {
     static final String CONSENT = "consent";
     static final String WAS_PRIMARY = "led";
@@ -322,7 +325,8 @@ public final class SettingsReplica {
     }
 
     private List<String> received() {
-        return record.list(SyncRecord.RECEIVED_PREFIX).keySet().stream().filter(name -> tables.containsKey(kindOf(name)))
+        return record.list(SyncRecord.RECEIVED_PREFIX).keySet().stream()
+                .filter(name -> tables.containsKey(kindOf(name)))
                 .toList();
     }
 

@@ -18,8 +18,8 @@ import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.SettingDifference;
 
 /**
- * Runs on the primary, and keeps the secondary's settings equal to its own. After a change of roles it first takes what the former
- * primary had not sent, and hands the base over.
+ * Runs on the primary, and keeps the secondary's settings equal to its own. After a change of roles it first takes what
+ * the former primary had not sent, and hands the base over.
  */
 public final class SettingsSync {
     /** A periodic comparison sends the counters, and detects the secondary's local changes. */
@@ -89,7 +89,8 @@ public final class SettingsSync {
 
     /** Adds to a drill what only a comparison of the sites shows. */
     public DrillReport addDifferencesTo(DrillReport drill) {
-        return drill.withProblems(differences().stream().filter(SettingDifference::blocking).map(SettingDifference::toString))
+        return drill.withProblems(differences().stream().filter(SettingDifference::blocking)
+                .map(SettingDifference::toString))
                 .withProblems(drill.ungoverned().orElse(List.of()).stream()
                         .flatMap(name -> site.directory().findContainer(new ContainerName(name)).stream())
                         .filter(bucket -> site.selector().isGoverned(bucket.account(), bucket.name()))
@@ -110,7 +111,10 @@ public final class SettingsSync {
         }
     }
 
-    /** Compares all settings. When this returns the secondary has them, except for large functions, which must not delay objects. */
+    /**
+     * Compares all settings. When this returns the secondary has them, except for large functions, which must not delay
+     * objects.
+     */
     public synchronized void compare(Site peer) throws IOException, ObjectStoreException {
         Object stamp = site.directory().settingsStamp();
         sentStamp = new Object();

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the other site's targets over after a promotion. Each is claimed once for each promotion, so that two primaries in a split brain
- * do not take it from each other in turn. A claim is durable, and is retried until it succeeds or this site is the secondary again.
+ * Takes the other site's targets over after a promotion. Each is claimed once for each promotion, so that two primaries
+ * in a split brain do not take it from each other in turn. A claim is durable, and is retried until it succeeds or this
+ * site is the secondary again.
  */
 public final class TargetClaims {
     private static final String CLAIM_PREFIX = "claim/";
@@ -69,7 +70,8 @@ public final class TargetClaims {
     }
 
     private List<String> pending(Site peer) {
-        return record.list(CLAIM_PREFIX).entrySet().stream().filter(claim -> Long.parseLong(claim.getValue()) == peer.epoch())
+        return record.list(CLAIM_PREFIX).entrySet().stream()
+                .filter(claim -> Long.parseLong(claim.getValue()) == peer.epoch())
                 .map(Map.Entry::getKey).toList();
     }
 

@@ -21,7 +21,8 @@ public record LocalSettings(List<StateTable> tables, Set<String> features, TakeO
     public static final LocalSettings NONE = new LocalSettings(List.of(), Set.of(), (_, _) -> List.of());
 
     /** Adds a table for each further kind that the catalogue replicates, which must be stored as rows. */
-    public static LocalSettings of(List<StateTable> given, SealedStateStore rows, Set<String> features, TakeOver targets) {
+    public static LocalSettings of(List<StateTable> given, SealedStateStore rows, Set<String> features,
+            TakeOver targets) {
         List<StateTable> tables = new ArrayList<>(given);
         for (StateKind kind : StateKind.values()) {
             boolean needed = switch (kind.site()) {

@@ -40,7 +40,10 @@ public interface LocalTargets {
      */
     String keys(Set<AccountName> accounts) throws IOException;
 
-    /** The accounts' keys for server-side encryption, in the form of {@link #keys}. The other site needs them even without a target. */
+    /**
+     * The accounts' keys for server-side encryption, in the form of {@link #keys}. The other site needs them even
+     * without a target.
+     */
     String sseKeys(Set<AccountName> accounts);
 
     /** Whether an account key is missing here, although it was not shredded. */

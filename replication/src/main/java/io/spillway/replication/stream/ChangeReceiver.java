@@ -66,7 +66,8 @@ public final class ChangeReceiver {
     private final NamespaceName namespace;
     private final RefusedBuckets refused;
 
-    public ChangeReceiver(NamespaceName namespace, ClusterNode node, SealedAccessKeys keys, PointerVerifier pointerVerifier,
+    public ChangeReceiver(NamespaceName namespace, ClusterNode node, SealedAccessKeys keys,
+            PointerVerifier pointerVerifier,
             LocalTargets localTargets) {
         this.directory = node.directory();
         this.stream = directory.stream();
@@ -132,7 +133,10 @@ public final class ChangeReceiver {
 
     private Message.Answered stateResponse(ContainerRef container, Standing there) throws ObjectStoreException {
         return new Message.Stands(there,
-                there.late() == 0 ? List.of() : stream.lateSlots(container, Optional.empty(), MAX_LATE_SLOTS_PER_RESPONSE),
+                there.late() == 0
+                        ? List.of()
+                        : stream.lateSlots(container, Optional.empty(),
+                                MAX_LATE_SLOTS_PER_RESPONSE),
                 stream.sectionBytes());
     }
 
@@ -189,7 +193,8 @@ public final class ChangeReceiver {
         return inReplicatedContainer(preview.container(), () -> {
             List<Message.Lacking> lacking = new ArrayList<>();
             for (Item.Version version : preview.versions()) {
-                if (firstMetachunk(preview.container(), version).filter(held -> isSafeFromDeletion(held, preview.targets())).isEmpty()) {
+                if (firstMetachunk(preview.container(), version).filter(held -> isSafeFromDeletion(held,
+                        preview.targets())).isEmpty()) {
                     classifyVersion(preview.container(), version, new ArrayList<>(), lacking);
                 }
             }
@@ -213,12 +218,14 @@ public final class ChangeReceiver {
     }
 
     /** Returns the first metachunk of a version, if this site has the version. */
-    private Optional<Metachunk> firstMetachunk(ContainerRef container, Item.Version version) throws ObjectStoreException {
+    private Optional<Metachunk> firstMetachunk(ContainerRef container, Item.Version version)
+            throws ObjectStoreException {
         return directory.findIncludingExpired(container, version.key(), version.version()).isPresent()
                 || version.origin().isPresent()
-                        && directory.findIncludingExpired(container, version.origin().get(), version.version()).isPresent()
-                                ? directory.metachunks(container, version.version(), 0, 1).stream().findFirst()
-                                : Optional.empty();
+                        && directory.findIncludingExpired(container, version.origin().get(), version.version())
+                                .isPresent()
+                                        ? directory.metachunks(container, version.version(), 0, 1).stream().findFirst()
+                                        : Optional.empty();
     }
 
     /**
@@ -291,7 +298,8 @@ public final class ChangeReceiver {
     }
 
     /** Stores a missing version in a container for which this site is primary. */
-    void receive(ContainerRef container, Item.Version version, PieceSource source) throws IOException, ObjectStoreException {
+    void receive(ContainerRef container, Item.Version version, PieceSource source) throws IOException,
+            ObjectStoreException {
         if (missingKey(version).isPresent()) {
             // It stays late, because only a backfill brings keys from the former primary.
             return;
@@ -346,7 +354,10 @@ public final class ChangeReceiver {
         }
     }
 
-    /** The accounts that the primary may shred. Below format level 25, also those whose keys, identities and functions are its own. */
+    /**
+     * The accounts that the primary may shred. Below format level 25, also those whose keys, identities and functions
+     * are its own.
+     */
     public Predicate<AccountName> followingAccounts(List<ContainerEntry> coming) {
         Set<AccountName> shared = sharedAccounts();
         coming.forEach(container -> shared.add(container.account()));
@@ -370,11 +381,13 @@ public final class ChangeReceiver {
                 chunks.discardUncommitted(container.ref()::equals);
                 problem(directory.adoptContainer(container)).ifPresent(problem -> problems.put(name,
                         kept.contains(name)
-                                ? "the other site keeps the copy of a deleted bucket of this name; to replicate this one, create it again under another name"
+                                ? "the other site keeps the copy of a deleted bucket of this name; to replicate this"
+                                        + " one, create it again under another name"
                                 : problem));
             } else if (isOwn(container.ref()) && !keepsCopy(container.ref())) {
                 problems.put(name,
-                        "the other site has a bucket of this name itself, which was never replicated; to replicate this one, create it again under another name");
+                        "the other site has a bucket of this name itself, which was never replicated; to replicate"
+                                + " this one, create it again under another name");
             }
         }
         replicated.keySet().retainAll(primaryContainers(accounts));

@@ -184,7 +184,8 @@ public final class ChangeSender {
             }
             uploader.forgetEnded(container);
             switch (link.send(new Message.Take(container, section, shared.localFingerprints()))) {
-                case Message.Stands(Standing there, List<LateSlot> _, int _) when Section.lastCommonPosition(section.epochs(),
+                case Message.Stands(Standing there, List<LateSlot> _, int _) when Section.lastCommonPosition(
+                        section.epochs(),
                         there.epochs()) < there.position() -> {
                     // The peer kept writing after this site was promoted, so it must set those writes aside.
                     now = progress(link.send(new Message.GoBack(container,
@@ -210,7 +211,10 @@ public final class ChangeSender {
                     canYield = true;
                 }
                 case Message.Lacks(List<Message.Lacking> versions, Optional<Integer> streams) -> {
-                    Map<VersionId, String> overtaken = inOrder ? Map.of() : overwrittenTooOften(section, versions, tries);
+                    Map<VersionId, String> overtaken = inOrder
+                            ? Map.of()
+                            : overwrittenTooOften(section, versions,
+                                    tries);
                     unsendable.putAll(overtaken);
                     List<Message.Lacking> sent = versions.stream()
                             .filter(lacking -> !overtaken.containsKey(lacking.version())).toList();
@@ -328,7 +332,8 @@ public final class ChangeSender {
     }
 
     private static IOException strictOrderBlocked(Optional<ObjectKey> key, String reason) {
-        return new IOException("the bucket is replicated in strict order, and is blocked by " + key.map(ObjectKey::value).orElse("an object")
+        return new IOException("the bucket is replicated in strict order, and is blocked by "
+                + key.map(ObjectKey::value).orElse("an object")
                 + ": " + reason);
     }
 
@@ -359,7 +364,8 @@ public final class ChangeSender {
                     && (!pair.here.exemptions().equals(pair.there.exemptions())
                             || withReads && !pair.here.reads().equals(pair.there.reads()));
             if (pair.equal() && (lacksExemptions || points && pair.peerHasMorePointers())) {
-                resendRange(container, after.isPresent() ? after : markBeforeFirst(container), pair.here.stretch().last());
+                resendRange(container, after.isPresent() ? after : markBeforeFirst(container),
+                        pair.here.stretch().last());
             }
             slots += pair.here.slots();
             bytes += pair.here.bytes();
@@ -443,7 +449,8 @@ public final class ChangeSender {
                 return new Compared(here, there);
             }
         }
-        throw new IOException("the two sites could not be compared: one does not answer, or the bucket changes continuously");
+        throw new IOException("the two sites could not be compared: one does not answer, or the bucket changes"
+                + " continuously");
     }
 
     private Progress fetchProgress(ContainerRef container) throws IOException {
@@ -473,11 +480,13 @@ public final class ChangeSender {
     private Optional<Section> nextSection(ContainerRef container, Progress now, List<LateSlot> wanted,
             Map<VersionId, String> unsendable) throws ObjectStoreException {
         Map<String, String> readable = shared.commonFingerprints().orElse(Map.of());
-        // Deletes overtake omitted writes. That would break a strict order, and damage a copy that is only being listed again.
+        // Deletes overtake omitted writes. That would break a strict order, and damage a copy that is only being listed
+        // again.
         boolean mayOmit = firstSyncs.contains(container) && !strict.test(container)
                 && peerLevel >= FormatLevel.V25.number()
                 && directory.levels().current().isAtLeast(FormatLevel.V25);
-        return stream().nextSection(container, new Ask(FOLLOWER, now.there(), wanted, unsendable, readable, now.maxSectionBytes(),
+        return stream().nextSection(container, new Ask(FOLLOWER, now.there(), wanted, unsendable, readable,
+                now.maxSectionBytes(),
                 uploader.sectionDataBytes(), Optional.of(true).filter(_ -> mayOmit)));
     }
 
@@ -488,14 +497,16 @@ public final class ChangeSender {
         Optional<Mark> seeded = section.stretch().map(Section.Stretch::last).orElse(there.seeded());
         Standing then = new Standing(section.epochs(), section.to(),
                 section.stretch().isPresent() ? seeded.isEmpty() : there.whole(), seeded, 0, section.complete());
-        Optional<Section> ahead = nextSection(container, new Progress(then, List.of(), now.lateSince(), now.maxSectionBytes()), List.of(),
+        Optional<Section> ahead = nextSection(container, new Progress(then, List.of(), now.lateSince(),
+                now.maxSectionBytes()), List.of(),
                 Map.of());
         List<Item.Version> apart = ahead.filter(next -> next.minimumLevel().number() <= peerLevel).stream()
                 .flatMap(next -> ObjectUploader.versions(next).values().stream())
                 .filter(version -> version.metachunks() > 0 && version.body().isEmpty() && version.pointer().isEmpty())
                 .toList();
         if (!apart.isEmpty()
-                && link.send(new Message.Preview(container, apart, shared.localFingerprints())) instanceof Message.Lacks lacks) {
+                && link.send(new Message.Preview(container, apart,
+                        shared.localFingerprints())) instanceof Message.Lacks lacks) {
             uploader.start(container, ahead.orElseThrow(), lacks);
         }
     }

@@ -79,7 +79,10 @@ public final class FunctionSync {
         return problem;
     }
 
-    /** At the standby: stores the rows, and removes those that the primary does not have; modules only once none is missing. */
+    /**
+     * At the standby: stores the rows, and removes those that the primary does not have; modules only once none is
+     * missing.
+     */
     public static Message.MissingRows receive(SealedFunctions functions, Message.Functions message,
             Predicate<AccountName> accounts) throws ObjectStoreException {
         Predicate<String> shared = rowsOf(accounts);
@@ -88,7 +91,8 @@ public final class FunctionSync {
             functions.applyReplicatedRow(name, message.rows().getOrDefault(name, ""));
         }
         Map<String, String> here = digests(functions, accounts);
-        // A new function precedes its module, and so fails closed. A new version follows its module, and so causes no outage.
+        // A new function precedes its module, and so fails closed. A new version follows its module, and so causes no
+        // outage.
         List<String> missing = message.digests().entrySet().stream()
                 .filter(row -> row.getValue().isEmpty()
                         ? !here.containsKey(row.getKey())

@@ -77,8 +77,10 @@ public final class ObjectUploader implements AutoCloseable {
     /** Containers in which an upload has ended that a section did not wait for. */
     private final Set<ContainerRef> ended = ConcurrentHashMap.newKeySet();
     /** First in, first out, so that a section's objects go before those of the next. */
-    private final ExecutorService readers = Executors.newFixedThreadPool(READERS_PER_POOL, Thread.ofVirtual().factory());
-    private final ExecutorService readersOfLarge = Executors.newFixedThreadPool(READERS_PER_POOL, Thread.ofVirtual().factory());
+    private final ExecutorService readers = Executors.newFixedThreadPool(READERS_PER_POOL,
+            Thread.ofVirtual().factory());
+    private final ExecutorService readersOfLarge = Executors.newFixedThreadPool(READERS_PER_POOL,
+            Thread.ofVirtual().factory());
 
     /** @param result why the bytes did not arrive; empty if they did */
     private record Upload(ContainerRef container, Item.Version item, int staged,
@@ -340,7 +342,8 @@ public final class ObjectUploader implements AutoCloseable {
     /** Reads a piece of a version that the primary lacks, for its backfill. */
     Message.Bytes readForBackfill(Message.LendBytes wanted) throws IOException, ObjectStoreException {
         Metachunk metachunk = directory.metachunks(wanted.container(), wanted.version().version(), wanted.offset(), 1)
-                .stream().findFirst().orElseThrow(() -> new IOException("the former primary no longer has the object either"));
+                .stream().findFirst()
+                .orElseThrow(() -> new IOException("the former primary no longer has the object either"));
         try (ObjectContent content = open(wanted.container(), wanted.version())) {
             content.select(new ByteRange(metachunk.offset() + wanted.at(), metachunk.length() - wanted.at()));
             ByteBuffer buffer = ByteBuffer

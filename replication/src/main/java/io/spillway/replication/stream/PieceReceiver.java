@@ -41,7 +41,8 @@ final class PieceReceiver {
     }
 
     Message.Here receive(Message.Bytes message) throws ObjectStoreException {
-        boolean taken = chunks.receivePiece(entry(message.container()), message.version(), message.piece(), message.bytes(),
+        boolean taken = chunks.receivePiece(entry(message.container()), message.version(), message.piece(),
+                message.bytes(),
                 IN_ORDER);
         return new Message.Here(taken ? message.piece().at() + message.bytes().remaining() : 0);
     }
@@ -68,15 +69,20 @@ final class PieceReceiver {
     private Message.Received receive(ContainerEntry container, Message.Pieces.Part part, ByteBuffer bytes) {
         try {
             return new Message.Received(
-                    !chunks.receivePiece(container, part.version(), part.piece(), bytes, TransferMemory.NODE), List.of());
+                    !chunks.receivePiece(container, part.version(), part.piece(), bytes, TransferMemory.NODE),
+                    List.of());
         } catch (ObjectStoreException e) {
             return new Message.Received(false,
                     List.of(new Message.Reason(part.version(), String.valueOf(e.getMessage()))));
         }
     }
 
-    /** Stages the metachunks that do not fit the section's log entry. The primary cannot know how many volumes each names here. */
-    List<Arrived> stageOverflow(ContainerRef container, Section section, List<Arrived> arrived) throws ObjectStoreException {
+    /**
+     * Stages the metachunks that do not fit the section's log entry. The primary cannot know how many volumes each
+     * names here.
+     */
+    List<Arrived> stageOverflow(ContainerRef container, Section section, List<Arrived> arrived)
+            throws ObjectStoreException {
         if (arrived.isEmpty()) {
             return arrived;
         }

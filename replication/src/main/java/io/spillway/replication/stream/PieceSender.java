@@ -31,12 +31,17 @@ import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.site.Intervals;
 
-/** Sends pieces concurrently, as many as fill the line. This is the one place that repeats a lost or straggling piece. */
+/**
+ * Sends pieces concurrently, as many as fill the line. This is the one place that repeats a lost or straggling piece.
+ */
 final class PieceSender implements AutoCloseable {
     private static final int MAX_ATTEMPTS = 4;
     /** How often a waiting thread checks for a straggling request or for free memory. */
     private static final long POLL_MILLIS = 100;
-    /** Buffers outside the budget, each for large and for other objects, so that replication never stops for lack of memory. */
+    /**
+     * Buffers outside the budget, each for large and for other objects, so that replication never stops for lack of
+     * memory.
+     */
     private static final int RESERVED_BUFFERS = 2;
 
     private final Link link;
@@ -45,7 +50,9 @@ final class PieceSender implements AutoCloseable {
     private final Semaphore reservedForSmall = new Semaphore(RESERVED_BUFFERS);
     /** Lets one piece of a smaller object bypass the queue of large ones. */
     private final Semaphore overtaking = new Semaphore(1);
-    /** A buffer lives long enough to be promoted, so new ones would cause full collections. Emptied when none is in use. */
+    /**
+     * A buffer lives long enough to be promoted, so new ones would cause full collections. Emptied when none is in use.
+     */
     private final Deque<ByteBuffer> free = new ArrayDeque<>();
     private int inUse;
     private volatile Optional<Integer> streams = Optional.empty();
@@ -68,7 +75,9 @@ final class PieceSender implements AutoCloseable {
         return streams.isEmpty();
     }
 
-    /** How many pieces of an object may be sent from its oldest unanswered one on. The other site holds them in memory. */
+    /**
+     * How many pieces of an object may be sent from its oldest unanswered one on. The other site holds them in memory.
+     */
     int window() {
         return Math.clamp(streams.orElse(1), 1, Message.Pieces.STREAMS);
     }
@@ -77,7 +86,10 @@ final class PieceSender implements AutoCloseable {
         return lane.state();
     }
 
-    /** Waits for a buffer. Buffers take half of the budget at most, because the transport may hold a sealed copy of each. */
+    /**
+     * Waits for a buffer. Buffers take half of the budget at most, because the transport may hold a sealed copy of
+     * each.
+     */
     PieceBatch newBatch(ContainerRef container, boolean large) throws InterruptedException {
         Semaphore own = large ? reservedForLarge : reservedForSmall;
         try (var _ = Work.waitFor(Wait.QUEUE)) {

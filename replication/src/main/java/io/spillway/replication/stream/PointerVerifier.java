@@ -38,7 +38,8 @@ public final class PointerVerifier {
     private final RemoteChunks chunks;
     private final ExecutorService threads;
     private final Semaphore readPermits = new Semaphore(MAX_CONCURRENT_READS);
-    private final Cache<RemoteObject, Boolean> verified = Caffeine.newBuilder().maximumSize(MAX_CACHE_ENTRIES).expireAfterWrite(CACHE_TTL)
+    private final Cache<RemoteObject, Boolean> verified = Caffeine.newBuilder().maximumSize(MAX_CACHE_ENTRIES)
+            .expireAfterWrite(CACHE_TTL)
             .executor(Runnable::run).build();
 
     public PointerVerifier(RemoteChunks chunks, ExecutorService threads) {

@@ -10,8 +10,8 @@ import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.cluster.registry.SyncRecord;
 
 /**
- * The buckets of the primary's last announcement that the secondary did not accept. They are stored, because a lost primary
- * cannot repeat it. Below format level 25, a restart forgets them.
+ * The buckets of the primary's last announcement that the secondary did not accept. They are stored, because a lost
+ * primary cannot repeat it. Below format level 25, a restart forgets them.
  */
 final class RefusedBuckets {
     private static final String ROW = "refused";

@@ -23,7 +23,10 @@ import io.spillway.replication.site.SiteContext;
 public final class ReplicatedBuckets {
     /** Marks local buckets that the peer's patterns must not select. */
     private static final String LOCAL_MARK = "own";
-    /** Marks buckets that the secondary did not accept. A failover must not set their objects aside, even after a restart. */
+    /**
+     * Marks buckets that the secondary did not accept. A failover must not set their objects aside, even after a
+     * restart.
+     */
     private static final String REFUSED_MARK = "refused";
 
     private final SiteContext siteContext;
@@ -218,12 +221,14 @@ public final class ReplicatedBuckets {
                     throw new IOException("bucket " + name + " is a site replica here, and site " + site.name()
                             + " has the original; end its replication there when that site is the primary");
                 }
-                if (!isReplicaRetained(container) && !isReplicated(site, container) && !isRetainedAtPeer(container.ref())) {
+                if (!isReplicaRetained(container) && !isReplicated(site, container)
+                        && !isRetainedAtPeer(container.ref())) {
                     throw new IOException("bucket " + name + " is not replicated to site " + site.name());
                 }
                 if (refused.test(container.ref()) && !stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
                     throw new IOException("site " + site.name() + " does not accept bucket " + name
-                            + ", so there is no copy to keep; leave the bucket out of --buckets and of policies that replicate");
+                            + ", so there is no copy to keep; leave the bucket out of --buckets and of policies"
+                            + " that replicate");
                 }
                 ending.add(container);
             }
@@ -236,7 +241,8 @@ public final class ReplicatedBuckets {
         selectionVersion++;
     }
 
-    private List<ContainerEntry> bucketsToResume(Site site, List<String> again) throws IOException, ObjectStoreException {
+    private List<ContainerEntry> bucketsToResume(Site site, List<String> again) throws IOException,
+            ObjectStoreException {
         List<ContainerEntry> rejoining = new ArrayList<>();
         for (String name : again) {
             Optional<ContainerEntry> container = containers().stream()
@@ -245,15 +251,18 @@ public final class ReplicatedBuckets {
                 throw new IOException("bucket " + name + " was deleted here, so its copy at site " + site.name()
                         + " stays as it is; replicate a bucket of another name");
             }
-            if (container.isEmpty() || !isReplicaRetained(container.get()) && !isRetainedAtPeer(container.get().ref())) {
-                throw new IOException("bucket " + name + " has no retained site replica; spillway site status lists those that do");
+            if (container.isEmpty() || !isReplicaRetained(container.get()) && !isRetainedAtPeer(container.get()
+                    .ref())) {
+                throw new IOException("bucket " + name
+                        + " has no retained site replica; spillway site status lists those that do");
             }
             if (!stream.isWriting(container.get().ref())) {
                 throw new IOException("bucket " + name + " is a site replica here, and site " + site.name()
                         + " has the original; fail over to that site first");
             }
             if (!siteContext.isSelected(site, site.buckets(), container.get())) {
-                throw new IOException("bucket " + name + " is not selected for replication; name it with --buckets too");
+                throw new IOException("bucket " + name
+                        + " is not selected for replication; name it with --buckets too");
             }
             rejoining.add(container.get());
         }

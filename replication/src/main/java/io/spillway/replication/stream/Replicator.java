@@ -120,7 +120,8 @@ public final class Replicator implements AutoCloseable {
         this.functions = new FunctionSync(siteContext.functions(), link);
         this.meter = new SyncMeter(siteContext.namespace(), directory);
         this.uploader = new ObjectUploader(directory, siteContext.reader(), link, timeouts.large(), meter);
-        this.sender = new ChangeSender(directory, uploader, link, timeouts, siteContext.clock(), this::isStrict, targets);
+        this.sender = new ChangeSender(directory, uploader, link, timeouts, siteContext.clock(), this::isStrict,
+                targets);
         this.backfill = new Backfill(siteContext, receiver, link, timeouts.late());
         this.peerTimeout = timeouts.silence();
     }
@@ -158,12 +159,15 @@ public final class Replicator implements AutoCloseable {
             lastAnnouncement = null;
         }
         Instant now = siteContext.clock().instant();
-        Announcement accounts = new Announcement(directory.registryPosition(), site.buckets(), site.epoch(), replicatedBuckets.selectionVersion(),
+        Announcement accounts = new Announcement(directory.registryPosition(), site.buckets(), site.epoch(),
+                replicatedBuckets.selectionVersion(),
                 targets.keysHash(), peerLevel);
-        if (!accounts.equals(lastAnnouncement) || needsReannouncement() && announcedAt.plus(REANNOUNCE_INTERVAL).isBefore(now)) {
+        if (!accounts.equals(lastAnnouncement) || needsReannouncement() && announcedAt.plus(REANNOUNCE_INTERVAL)
+                .isBefore(now)) {
             announcementIncomplete = !announceAccounts(site);
             // Read the keys' hash again, because the keys depend on the buckets just announced.
-            lastAnnouncement = new Announcement(accounts.position(), accounts.patterns(), accounts.epoch(), accounts.choices(),
+            lastAnnouncement = new Announcement(accounts.position(), accounts.patterns(), accounts.epoch(),
+                    accounts.choices(),
                     targets.keysHash(), accounts.level());
             announcedAt = now;
         }
@@ -278,7 +282,8 @@ public final class Replicator implements AutoCloseable {
      *
      * @param announced buckets that were announced as existing; the response says nothing about one deleted since
      */
-    private void unfollowDeleted(Set<ContainerRef> announced, Set<String> pendingDeletions) throws ObjectStoreException {
+    private void unfollowDeleted(Set<ContainerRef> announced, Set<String> pendingDeletions)
+            throws ObjectStoreException {
         for (ContainerRef container : changedBuckets()) {
             if (!announced.contains(container) && isDeleted(container) && directory.findContainer(container)
                     .filter(entry -> pendingDeletions.contains(entry.name().value())).isEmpty()) {
@@ -292,10 +297,12 @@ public final class Replicator implements AutoCloseable {
     /** Returns all buckets with unreplicated changes, since the recovery point depends on every one. */
     private Set<ContainerRef> changedBuckets() throws ObjectStoreException {
         Set<ContainerRef> changed = new HashSet<>();
-        List<ContainerRef> page = directory.changeLog().containersWithChanges(ChangeSender.FOLLOWER, Optional.empty(), PAGE_SIZE);
+        List<ContainerRef> page = directory.changeLog().containersWithChanges(ChangeSender.FOLLOWER, Optional.empty(),
+                PAGE_SIZE);
         while (!page.isEmpty()) {
             changed.addAll(page);
-            page = directory.changeLog().containersWithChanges(ChangeSender.FOLLOWER, Optional.of(page.getLast()), PAGE_SIZE);
+            page = directory.changeLog().containersWithChanges(ChangeSender.FOLLOWER, Optional.of(page.getLast()),
+                    PAGE_SIZE);
         }
         changed.removeIf(siteContext::isForeign);
         resendUpTo.entrySet().removeIf(debt -> Optional.ofNullable(sender.progress().get(debt.getKey()))
@@ -400,7 +407,8 @@ public final class Replicator implements AutoCloseable {
 
     /** Returns whether a bucket is selected for replication and the peer has not refused it. */
     public boolean willReplicate(Site site, ContainerEntry container) throws ObjectStoreException {
-        return site.role() == Role.WRITES && replicatedBuckets.isReplicated(site, container) && !isRefused(container.ref());
+        return site.role() == Role.WRITES && replicatedBuckets.isReplicated(site, container)
+                && !isRefused(container.ref());
     }
 
     /** Returns the selected buckets that were refused or damaged at the last announcement. */
@@ -448,7 +456,8 @@ public final class Replicator implements AutoCloseable {
                     there.add(account);
                 } else {
                     others.add(container.ref());
-                    if (replicatedBuckets.isReplicaRetained(container) || replicatedBuckets.isRetainedAtPeer(container.ref())) {
+                    if (replicatedBuckets.isReplicaRetained(container)
+                            || replicatedBuckets.isRetainedAtPeer(container.ref())) {
                         there.add(account);
                     }
                 }
@@ -460,12 +469,16 @@ public final class Replicator implements AutoCloseable {
         boolean bucketsOnly = settings.isActive();
         // Keys, holds and functions are there before the buckets that they guard.
         settings.compare(site);
-        Answered answer = link.send(new Message.Accounts(as, bucketsOnly ? List.of() : siteContext.keys().exportKeys(shared),
+        Answered answer = link.send(new Message.Accounts(as, bucketsOnly
+                ? List.of()
+                : siteContext.keys()
+                        .exportKeys(shared),
                 bucketsOnly ? Map.of() : limits, sent, others,
                 site.buckets(), site.strict(), targets.keysOf(there),
                 bucketsOnly ? Optional.empty() : siteContext.identities().exportDocuments(shared),
                 Optional.of(true).filter(_ -> bucketsOnly)));
-        if (!(answer instanceof Message.Adopted(Map<String, String> troubles, List<String> kept, List<ContainerRef> copied))) {
+        if (!(answer instanceof Message.Adopted(Map<String, String> troubles, List<String> kept,
+                List<ContainerRef> copied))) {
             throw new IOException(answer instanceof Message.Failed(String reason)
                     ? reason
                     : "the other site answered " + answer);

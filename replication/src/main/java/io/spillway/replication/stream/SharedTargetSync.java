@@ -47,9 +47,10 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
     }
 
     private Optional<String> currentKeys() throws IOException {
-        String ofTargets = takesTargets && localTargets.hasAny() || commonFingerprints().filter(both -> !both.isEmpty()).isPresent()
-                ? localTargets.keys(accounts)
-                : "";
+        String ofTargets = takesTargets && localTargets.hasAny() || commonFingerprints().filter(both -> !both.isEmpty())
+                .isPresent()
+                        ? localTargets.keys(accounts)
+                        : "";
         String all = ofTargets + "\n" + (takesSseKeys ? localTargets.sseKeys(accounts) : "");
         return Optional.of(all.strip()).filter(text -> !text.isEmpty());
     }

@@ -19,7 +19,10 @@ import io.spillway.replication.protocol.MessageFormat.Numbered;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fetches object data from the {@link BulkPolls} of a primary that cannot dial this site. Pollers run only while data flows. */
+/**
+ * Fetches object data from the {@link BulkPolls} of a primary that cannot dial this site. Pollers run only while data
+ * flows.
+ */
 public final class BulkPollers {
     private static final Logger LOG = LoggerFactory.getLogger(BulkPollers.class);
     private static final Duration POLL_TIMEOUT = LongPollLink.MAX_POLL_HOLD.plusSeconds(10);
@@ -69,7 +72,8 @@ public final class BulkPollers {
     private Optional<Numbered<Answered>> poll(int poller, Optional<Numbered<Answered>> last) throws IOException {
         ByteBuffer[] call = Stream.concat(Stream.of(ByteBuffer.wrap(new byte[]{(byte) poller})),
                 Stream.of(MessageFormat.encode(last))).toArray(ByteBuffer[]::new);
-        Optional<Numbered<Said>> request = MessageFormat.decodeNumbered(primary.call(path, POLL_TIMEOUT, call), Said.class);
+        Optional<Numbered<Said>> request = MessageFormat.decodeNumbered(primary.call(path, POLL_TIMEOUT, call),
+                Said.class);
         return request.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Numbered<>(request.get().number(), receiver.send(request.get().message())));

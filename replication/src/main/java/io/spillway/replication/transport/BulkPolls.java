@@ -26,8 +26,9 @@ import io.spillway.replication.protocol.MessageFormat;
 import io.spillway.replication.protocol.MessageFormat.Numbered;
 
 /**
- * Sends object data to a site that cannot be dialled, through its {@link BulkPollers}. Heartbeats and sections keep the pollers of the
- * {@link LongPollLink} to themselves. Each poller has a number, so its next poll tells at once whether a request was lost.
+ * Sends object data to a site that cannot be dialled, through its {@link BulkPollers}. Heartbeats and sections keep the
+ * pollers of the {@link LongPollLink} to themselves. Each poller has a number, so its next poll tells at once whether a
+ * request was lost.
  */
 public final class BulkPolls implements Link, AutoCloseable {
     /** Pollers stop when idle or failing, so the peer is asked to start them at this interval while requests wait. */

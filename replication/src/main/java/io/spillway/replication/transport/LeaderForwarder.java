@@ -66,7 +66,8 @@ public final class LeaderForwarder implements AutoCloseable {
         boolean admitted = PeerCall.operation(path).equals(PeerCall.PAIR)
                 ? isInvited(path, ticket)
                 : siteContext.sites().find()
-                        .flatMap(site -> new PairKey(site.secret(), siteContext.random()).verifyTicket(path, ticket)).isPresent();
+                        .flatMap(site -> new PairKey(site.secret(), siteContext.random()).verifyTicket(path, ticket))
+                        .isPresent();
         return admitted ? Optional.of(new PeerCall() {
             @Override
             public boolean isNew() {

@@ -104,7 +104,10 @@ public final class LongPollLink implements Link, AutoCloseable {
         }
     }
 
-    /** Polls outlive a site that restarts. This retires them, and fails the requests that they took instead of awaiting the timeout. */
+    /**
+     * Polls outlive a site that restarts. This retires them, and fails the requests that they took instead of awaiting
+     * the timeout.
+     */
     private synchronized long register() {
         long poll = lastPoll.incrementAndGet();
         polls.add(poll);

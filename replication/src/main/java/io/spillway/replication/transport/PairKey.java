@@ -66,7 +66,8 @@ public final class PairKey {
     record Call(byte[] head, String ticket, SealedBlocks.Sealing sealed) {}
 
     Call seal(String path, CallSequence sequence, ByteBuffer... message) {
-        byte[] head = ByteBuffer.allocate(HEAD_BYTES).put(salt()).putLong(sequence.session).putLong(sequence.number).array();
+        byte[] head = ByteBuffer.allocate(HEAD_BYTES).put(salt()).putLong(sequence.session).putLong(sequence.number)
+                .array();
         byte[] whole = join(head, path.getBytes(StandardCharsets.UTF_8));
         return new Call(whole, HEX.formatHex(head) + ":" + HEX.formatHex(derive(ticketKey, whole)),
                 new SealedBlocks.Sealing(derive(callKey, whole), message));

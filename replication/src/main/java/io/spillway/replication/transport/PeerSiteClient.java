@@ -151,13 +151,15 @@ public final class PeerSiteClient implements AutoCloseable {
                 throw new IOException(endpoint + " answered with status " + status
                         + (status == 403
                                 ? PeerCall.operation(path).equals(PeerCall.PAIR)
-                                        ? ": the invitation is wrong, used, or older than an hour; make a new one there, in the same namespace,"
+                                        ? ": the invitation is wrong, used, or older than an hour; make a new one"
+                                                + " there, in the same namespace,"
                                                 + " with: spillway site invite"
                                         : ": it does not know this site"
                                 : reason.find()
                                         ? ": " + reason.group(1)
                                         : WRONG_PORT_STATUSES.contains(status)
-                                                ? ", so it is not a Spillway S3 port; check that it is not the admin port"
+                                                ? ", so it is not a Spillway S3 port; check that it is not"
+                                                        + " the admin port"
                                                 : ""));
             }
             return key.openAnswer(call, body.toBytes());
@@ -166,7 +168,10 @@ public final class PeerSiteClient implements AutoCloseable {
         }
     }
 
-    /** The client's own publisher copies a body into buffers of 16 KiB, each of which takes a write and a change of threads. */
+    /**
+     * The client's own publisher copies a body into buffers of 16 KiB, each of which takes a write and a change of
+     * threads.
+     */
     private record SealedPublisher(SealedBlocks.Sealing body) implements HttpRequest.BodyPublisher {
         private static final int PART = SealedBlocks.Sealing.PART_BYTES;
 
@@ -204,7 +209,8 @@ public final class PeerSiteClient implements AutoCloseable {
     }
 
     /** Waits for the whole response. The HTTP client's timeout covers only the headers, and a body may never end. */
-    private int sendAndAwait(URI endpoint, HttpRequest request, ResponseBody body, Duration timeout) throws IOException {
+    private int sendAndAwait(URI endpoint, HttpRequest request, ResponseBody body, Duration timeout)
+            throws IOException {
         CompletableFuture<HttpResponse<Void>> answer = http.sendAsync(request,
                 HttpResponse.BodyHandlers.ofByteArrayConsumer(body));
         try {
@@ -220,7 +226,8 @@ public final class PeerSiteClient implements AutoCloseable {
             if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
                 throw new Unreachable(endpoint, e);
             }
-            throw new IOException(endpoint + " sent no valid response: " + (cause == null ? "" : cause.getMessage()), e);
+            throw new IOException(endpoint + " sent no valid response: " + (cause == null ? "" : cause.getMessage()),
+                    e);
         } finally {
             answer.cancel(true);
         }
@@ -239,9 +246,11 @@ public final class PeerSiteClient implements AutoCloseable {
         @Override
         public synchronized void accept(Optional<byte[]> part) {
             int more = part.map(some -> some.length).orElse(0);
-            if (closed || size + more > MAX_RESPONSE_BYTES || !responseMemory.tryAcquire(Math.max(more, MIN_PART_BYTES))) {
+            if (closed || size + more > MAX_RESPONSE_BYTES || !responseMemory.tryAcquire(Math.max(more,
+                    MIN_PART_BYTES))) {
                 throw new IllegalStateException(
-                        "a response may have at most " + MAX_RESPONSE_BYTES + " bytes, and all concurrent responses at most " + MAX_TOTAL_RESPONSE_BYTES);
+                        "a response may have at most " + MAX_RESPONSE_BYTES
+                                + " bytes, and all concurrent responses at most " + MAX_TOTAL_RESPONSE_BYTES);
             }
             part.ifPresent(parts::add);
             size += more;

@@ -44,7 +44,10 @@ final class SealedBlocks {
         return sealed;
     }
 
-    /** A message that is sealed part by part while it is sent. A whole sealed copy would live long enough to cause full collections. */
+    /**
+     * A message that is sealed part by part while it is sent. A whole sealed copy would live long enough to cause full
+     * collections.
+     */
     static final class Sealing {
         /** Parts are small, because the unsent rest of a partial socket write is copied again each time. */
         static final int PART_BYTES = 32 * SEALED_BLOCK_BYTES;
@@ -118,7 +121,8 @@ final class SealedBlocks {
         byte[] message = new byte[Math.max(0, length - blocks * TAG_BYTES)];
         for (int i = 0; i < blocks; i++) {
             initBlock(i, i == blocks - 1);
-            int _ = cipher.doFinal(sealed, from + i * SEALED_BLOCK_BYTES, Math.min(SEALED_BLOCK_BYTES, length - i * SEALED_BLOCK_BYTES), message, i * PLAINTEXT_BLOCK_BYTES);
+            int _ = cipher.doFinal(sealed, from + i * SEALED_BLOCK_BYTES, Math.min(SEALED_BLOCK_BYTES,
+                    length - i * SEALED_BLOCK_BYTES), message, i * PLAINTEXT_BLOCK_BYTES);
         }
         return message;
     }

@@ -37,9 +37,12 @@ public final class AccountCommand extends ConsoleCommand {
                     "  spillway account quota research --buckets none"})
     int quota(@Parameters(paramLabel = "ACCOUNT", description = "The account's name.") String account,
             @Option(names = "--buckets", paramLabel = "N", description = "Buckets.") @Nullable String buckets,
-            @Option(names = "--objects", paramLabel = "N", description = "Objects in all its buckets.") @Nullable String objects,
-            @Option(names = "--bytes", paramLabel = "SIZE", description = "Bytes in all its buckets, such as 5TiB.") @Nullable String bytes,
-            @Option(names = "--uploads", paramLabel = "N", description = "Open multipart uploads.") @Nullable String uploads,
+            @Option(names = "--objects", paramLabel = "N",
+            description = "Objects in all its buckets.") @Nullable String objects,
+            @Option(names = "--bytes", paramLabel = "SIZE",
+            description = "Bytes in all its buckets, such as 5TiB.") @Nullable String bytes,
+            @Option(names = "--uploads", paramLabel = "N",
+            description = "Open multipart uploads.") @Nullable String uploads,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> limits = QuotaText.parseLimits(spec, objects, bytes);
         if (buckets != null) {
@@ -62,7 +65,8 @@ public final class AccountCommand extends ConsoleCommand {
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             confirmation.require("Account " + account
-                    + " will be removed, and its access keys stop working. An account that has buckets is not removed.");
+                    + " will be removed, and its access keys stop working. An account that has buckets is"
+                    + " not removed.");
             answer.print(client, AccountCalls.remove(account),
                     removed -> "removed account %s; access keys deleted: %d%n"
                             .formatted(removed.account(), removed.keys()));
@@ -109,7 +113,8 @@ public final class AccountCommand extends ConsoleCommand {
     private static String format(AccountAnswer... accounts) {
         TextTable table = new TextTable("ACCOUNT", "BUCKETS", "OBJECTS", "BYTES", "OPEN UPLOADS");
         for (AccountAnswer account : accounts) {
-            table.add(account.account(), QuotaText.formatCount(account.buckets()), QuotaText.formatCount(account.objects()),
+            table.add(account.account(), QuotaText.formatCount(account.buckets()),
+                    QuotaText.formatCount(account.objects()),
                     QuotaText.formatSize(account.bytes()), QuotaText.formatCount(account.uploads()));
         }
         return table.toString();

@@ -29,7 +29,8 @@ public final class AdminKeyCommand extends ConsoleCommand {
                     "  spillway key admin create alice --role operator"})
     int create(
             @Parameters(paramLabel = "NAME", description = "The key's name: 1 to 64 of a-z 0-9 . _ @ -") String name,
-            @Option(names = "--role", required = true, paramLabel = "ROLE", description = "viewer, author or operator") String role,
+            @Option(names = "--role", required = true, paramLabel = "ROLE",
+            description = "viewer, author or operator") String role,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, AccessCalls.createAdminKey(name, role), key -> key.token() + "\n");
     }

@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
                 "  spillway cluster audit",
                 "  spillway cluster audit --search SPWYABCDEFGHIJKLMNOP --limit 1000"})
 public final class AuditLogCommand extends ClientCommand {
-    @Option(names = "--limit", paramLabel = "COUNT", defaultValue = "100", description = "Show at most this many entries (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--limit", paramLabel = "COUNT", defaultValue = "100",
+            description = "Show at most this many entries (default: ${DEFAULT-VALUE}).")
     private int limit;
     @Option(names = "--search", paramLabel = "TEXT", description = "Only entries that contain this text.")
     private String search = "";

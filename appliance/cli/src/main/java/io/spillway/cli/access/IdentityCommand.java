@@ -21,7 +21,8 @@ public final class IdentityCommand extends ConsoleCommand {
         return answer.show(appliance, AccessCalls.identities(), IdentityCommand::formatIdentities);
     }
 
-    @Command(name = "revoke", description = "Deletes all access keys of a user, or ends all sessions of a role.", footer = {
+    @Command(name = "revoke", description = "Deletes all access keys of a user, or ends all sessions of a role.",
+            footer = {
             "%nExample:", "  spillway account identity revoke arn:aws:iam::research:role/backup"})
     int revoke(@Parameters(paramLabel = "ARN", description = "As identity list shows it.") String arn,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {

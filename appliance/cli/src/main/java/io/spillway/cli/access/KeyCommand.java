@@ -29,15 +29,22 @@ public final class KeyCommand extends ConsoleCommand {
     @Command(name = "create", description = {"Creates an access key, and its account if that does not exist.",
             "The secret is printed only once."}, footer = {"%nExamples:", "  spillway key create --account research",
                     "  spillway key create --account research >> ~/.aws/credentials",
-                    "  spillway key create --account research --read-only --bucket results --prefix 2026/ --expires 90d"})
+                    "  spillway key create --account research --read-only --bucket results --prefix 2026/"
+                            + " --expires 90d"})
     int create(
-            @Option(names = "--account", required = true, paramLabel = "NAME", description = "1 to 64 of a-z 0-9 . _ -") String account,
+            @Option(names = "--account", required = true, paramLabel = "NAME",
+                    description = "1 to 64 of a-z 0-9 . _ -") String account,
             @Option(names = "--read-only", description = "Allow only reading and listing.") boolean readOnly,
-            @Option(names = "--bypass-governance", description = "Also allow bypassing governance retention and removing legal holds.") boolean bypassGovernance,
-            @Option(names = "--bucket", paramLabel = "NAME", defaultValue = "", description = "Restrict the key to this bucket.") String bucket,
-            @Option(names = "--prefix", paramLabel = "TEXT", defaultValue = "", description = "With --bucket: restrict the key to this prefix.") String prefix,
-            @Option(names = "--expires", paramLabel = "DURATION", defaultValue = "", description = "The key stops working after this time, such as 90d.") String expires,
-            @Option(names = "--scanner", description = "Let policies ignore its reads, as for a backup tool or a virus scanner.") boolean scanner,
+            @Option(names = "--bypass-governance", description =
+            "Also allow bypassing governance retention and removing legal holds.") boolean bypassGovernance,
+            @Option(names = "--bucket", paramLabel = "NAME", defaultValue = "",
+            description = "Restrict the key to this bucket.") String bucket,
+            @Option(names = "--prefix", paramLabel = "TEXT", defaultValue = "",
+            description = "With --bucket: restrict the key to this prefix.") String prefix,
+            @Option(names = "--expires", paramLabel = "DURATION", defaultValue = "",
+            description = "The key stops working after this time, such as 90d.") String expires,
+            @Option(names = "--scanner", description =
+            "Let policies ignore its reads, as for a backup tool or a virus scanner.") boolean scanner,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, Object> request = new HashMap<>(
                 Map.of("account", account, "readOnly", readOnly, "bypassGovernance", bypassGovernance, "bucket", bucket,
@@ -63,7 +70,8 @@ public final class KeyCommand extends ConsoleCommand {
         return updateKey(AccessCalls.disableKey(id), appliance, answer);
     }
 
-    @Command(name = "enable", description = "Enables a disabled or rotated key. An expired key stays invalid.", footer = {
+    @Command(name = "enable", description = "Enables a disabled or rotated key. An expired key stays invalid.",
+            footer = {
             "%nExample:", "  spillway key enable SPWYABCDEFGHIJKLMNOP"})
     int enable(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -94,7 +102,8 @@ public final class KeyCommand extends ConsoleCommand {
                     "  spillway key rotate SPWYABCDEFGHIJKLMNOP",
                     "  spillway key rotate SPWYABCDEFGHIJKLMNOP --overlap 1h"})
     int rotate(@Parameters(paramLabel = "KEY", description = "The old key's id.") String id,
-            @Option(names = "--overlap", paramLabel = "DURATION", defaultValue = "7d", description = "How long the old key still works (default: ${DEFAULT-VALUE}).") String overlap,
+            @Option(names = "--overlap", paramLabel = "DURATION", defaultValue = "7d",
+            description = "How long the old key still works (default: ${DEFAULT-VALUE}).") String overlap,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, AccessCalls.rotateKey(id, overlap), KeyCommand::format);
     }
@@ -111,7 +120,8 @@ public final class KeyCommand extends ConsoleCommand {
     static final class LeakOptions {
         @Parameters(paramLabel = "KEY", description = "The id of an account's or IAM user's key, also a deleted one.")
         private String id = "";
-        @Option(names = "--since", paramLabel = "TIME", converter = MomentConverter.class, description = "Leave out what the key did before this time, "
+        @Option(names = "--since", paramLabel = "TIME", converter = MomentConverter.class,
+                description = "Leave out what the key did before this time, "
                 + MomentConverter.FORMATS_HELP + ".")
         private Instant since = Instant.EPOCH;
     }
@@ -121,7 +131,8 @@ public final class KeyCommand extends ConsoleCommand {
             "  spillway key trace SPWYABCDEFGHIJKLMNOP --since 3d"})
     int trace(@Mixin LeakOptions leak, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
-        return answer.show(appliance, AccessCalls.traceKey(leak.id, leak.since), trace -> formatFindings(trace, leak.since));
+        return answer.show(appliance, AccessCalls.traceKey(leak.id, leak.since), trace -> formatFindings(trace,
+                leak.since));
     }
 
     @Command(name = "revoke", description = {
@@ -167,7 +178,9 @@ public final class KeyCommand extends ConsoleCommand {
     private static String format(KeyAnswer[] keys) {
         TextTable table = new TextTable("ACCOUNT", "ACCESS KEY", "STATE", "PERMISSIONS");
         for (KeyAnswer key : keys) {
-            table.add(key.account(), key.accessKeyId(), formatState(key), key.rights() + (key.scanner() ? "; scanner" : ""));
+            table.add(key.account(), key.accessKeyId(), formatState(key), key.rights() + (key.scanner()
+                    ? "; scanner"
+                    : ""));
         }
         return table.toString();
     }

@@ -12,7 +12,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "master", description = {
-        "Rotates master.key, which encrypts access keys, target credentials and encryption keys on this node."}, footer = {
+        "Rotates master.key, which encrypts access keys, target credentials and encryption keys on this node."},
+                footer = {
                 "%nExample:",
                 "  spillway key master rotate"})
 public final class MasterKeyCommand extends ConsoleCommand {

@@ -30,9 +30,10 @@ import picocli.CommandLine.Parameters;
         "Shows, upgrades and recovers the cluster.",
         "Three nodes tolerate the failure of one; during failover, requests"
                 + " may pause or fail, and clients must retry.",
-        "Create an invitation on a running node, then join with its token on the new machine. Clients can keep writing."}, synopsisSubcommandLabel = "COMMAND", footer = {
-                "%nExamples:", "  spillway node invite", "  spillway serve --join TOKEN",
-                "  spillway cluster status"})
+        "Create an invitation on a running node, then join with its token on the new machine. Clients can"
+                + " keep writing."}, synopsisSubcommandLabel = "COMMAND", footer = {
+                        "%nExamples:", "  spillway node invite", "  spillway serve --join TOKEN",
+                        "  spillway cluster status"})
 public final class ClusterCommand extends ConsoleCommand {
     @Command(name = "status", description = "Shows the nodes, the leader, and which nodes are unreachable.", footer = {
             "%nExample:", "  spillway cluster status"})
@@ -64,17 +65,22 @@ public final class ClusterCommand extends ConsoleCommand {
                                 : more > 0
                                         ? "Service continues if " + more
                                                 + (more == 1 ? " more node fails." : " more nodes fail.")
-                                                + "%nThat counts the quorum only; \"spillway status\" shows what the objects survive."
+                                                + ("%nThat counts the quorum only; \"spillway status\" shows what the"
+                                                        + " objects survive.")
                                                         .formatted()
                                         : more == 0
                                                 ? "If one more node fails, reads and writes stop until it is back."
-                                                : "Too many nodes are down for a quorum, so nothing can be read or written. Start them. If they are permanently lost, see \"spillway cluster recover\"."),
+                                                : "Too many nodes are down for a quorum, so nothing can be read or"
+                                                        + " written. Start them. If they are permanently lost, see"
+                                                        + " \"spillway cluster recover\"."),
                 (cluster.repairPaused()
-                        ? "Repair is paused: replicas are neither counted nor rebuilt until \"spillway job resume repair\"."
+                        ? "Repair is paused: replicas are neither counted nor rebuilt until \"spillway job"
+                                + " resume repair\"."
                         : format(cluster.repair()))
                         + (away == 0
                                 ? ""
-                                : "%nReplicas on an unreachable node still count for ten minutes. Then they are rebuilt."
+                                : ("%nReplicas on an unreachable node still count for ten minutes. Then they"
+                                        + " are rebuilt.")
                                         .formatted()));
     }
 
@@ -98,11 +104,14 @@ public final class ClusterCommand extends ConsoleCommand {
                                 + ". No node is decommissioned meanwhile.");
     }
 
-    @Command(name = "groups", description = "Shows the Raft groups that hold the metadata, or the group of one bucket.", footer = {
+    @Command(name = "groups", description = "Shows the Raft groups that hold the metadata, or the group of one bucket.",
+            footer = {
             "%nExamples:", "  spillway cluster groups", "  spillway cluster groups photos"})
     int groups(
-            @Parameters(paramLabel = "BUCKET", arity = "0..1", description = "Show only this bucket's group.") @Nullable String bucket,
-            @Option(names = "--buckets-of", paramLabel = "GROUP", description = "List this group's buckets instead.") @Nullable Integer group,
+            @Parameters(paramLabel = "BUCKET", arity = "0..1",
+                    description = "Show only this bucket's group.") @Nullable String bucket,
+            @Option(names = "--buckets-of", paramLabel = "GROUP",
+            description = "List this group's buckets instead.") @Nullable Integer group,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         if (bucket != null && group != null) {
             throw new ParameterException(spec.commandLine(),
@@ -126,7 +135,8 @@ public final class ClusterCommand extends ConsoleCommand {
             "Clients keep writing, with a pause of up to two seconds at the end."}, footer = {"%nExample:",
                     "  spillway cluster move photos --to 3 --wait"})
     int move(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket,
-            @Option(names = "--to", required = true, paramLabel = "GROUP", description = "The destination. The bucket's own group cancels a pending move.") int to,
+            @Option(names = "--to", required = true, paramLabel = "GROUP",
+            description = "The destination. The bucket's own group cancels a pending move.") int to,
             @Mixin Waiting waiting, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             client.execute(ClusterCalls.moveBucket(bucket, to));
@@ -136,7 +146,8 @@ public final class ClusterCommand extends ConsoleCommand {
         }
     }
 
-    @Command(name = "rebalance", description = "Moves buckets out of the root group, and balances the other groups by object count.", footer = {
+    @Command(name = "rebalance", description =
+            "Moves buckets out of the root group, and balances the other groups by object count.", footer = {
             "%nExample:", "  spillway cluster rebalance --wait"})
     int rebalance(@Mixin Waiting waiting, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
@@ -161,7 +172,8 @@ public final class ClusterCommand extends ConsoleCommand {
 
     @Command(name = "recover-group", description = {
             "Recovers a metadata group after most of its nodes are permanently lost.",
-            "Remove the lost nodes first. Asks for confirmation. For the root group, use \"cluster recover\"."}, footer = {
+            "Remove the lost nodes first. Asks for confirmation. For the root group, use \"cluster recover\"."},
+            footer = {
                     "%nExample:", "  spillway cluster recover-group 3"})
     int recoverGroup(
             @Parameters(paramLabel = "GROUP", description = "The group, as \"cluster groups\" names it.") int group,
@@ -172,7 +184,8 @@ public final class ClusterCommand extends ConsoleCommand {
                     "Group " + group + " holds "
                             + Plural.count(client.call(ClusterCalls.groupBuckets(group)).length, "bucket")
                             + ", whose latest writes may be lost. If no member is left, its buckets need"
-                            + " \"spillway bucket salvage\". With a second site, this one refuses writes until \"spillway site remove\".",
+                            + " \"spillway bucket salvage\". With a second site, this one refuses writes until"
+                            + " \"spillway site remove\".",
                     "recover");
             answer.print(client, ClusterCalls.recoverGroup(group),
                     _ -> "group %d is being recovered; watch \"spillway cluster groups\"%n".formatted(group));

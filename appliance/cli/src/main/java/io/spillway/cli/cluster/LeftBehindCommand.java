@@ -54,8 +54,10 @@ public final class LeftBehindCommand extends ConsoleCommand {
             "The primary lists those of both sites; the secondary lists only its own."}, footer = {
                     "%nExample:", "  spillway site left-behind list photos --prefix 2026/"})
     int list(
-            @Parameters(arity = "0..1", paramLabel = "BUCKET", description = "Only this bucket.") @Nullable String bucket,
-            @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.") @Nullable String prefix,
+            @Parameters(arity = "0..1", paramLabel = "BUCKET",
+                    description = "Only this bucket.") @Nullable String bucket,
+            @Option(names = "--prefix", paramLabel = "TEXT",
+            description = "Only keys with this prefix.") @Nullable String prefix,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             Map<String, String> query = nonNullParameters("bucket", bucket, "prefix", prefix);
@@ -103,7 +105,8 @@ public final class LeftBehindCommand extends ConsoleCommand {
         @Option(names = "--all", description = "All such objects in the bucket.")
         private boolean all;
 
-        @Option(names = "--settings", description = "Only the bucket's settings, even if they have changed since the failover.")
+        @Option(names = "--settings",
+                description = "Only the bucket's settings, even if they have changed since the failover.")
         private boolean settings;
 
         private Map<String, String> query() throws RefusedException {
@@ -113,19 +116,24 @@ public final class LeftBehindCommand extends ConsoleCommand {
             if (version != null && key == null) {
                 throw new RefusedException("--version-id needs the KEY too");
             }
-            return nonNullParameters("bucket", bucket, "key", key, "version", settings ? VersionId.NULL.value() : version, "prefix",
+            return nonNullParameters("bucket", bucket, "key", key, "version", settings
+                    ? VersionId.NULL.value()
+                    : version, "prefix",
                     prefix);
         }
     }
 
     @Command(description = {"Restores divergent writes to their bucket as new objects. Run it on the primary.",
-            "Keys that clients have overwritten or deleted since the failover are skipped and listed, with exit code 4.",
-            "Changes of tags, metadata and bucket settings are applied too. A delete needs its KEY, a permanent one also --version-id.",
+            "Keys that clients have overwritten or deleted since the failover are skipped and listed, with"
+                    + " exit code 4.",
+            "Changes of tags, metadata and bucket settings are applied too. A delete needs its KEY, a permanent one"
+                    + " also --version-id.",
             "Name a KEY to restore a deleted object. Use --as to restore an object beside a newer one."}, footer = {
                     "%nExamples:", "  spillway site left-behind take photos --all",
                     "  spillway site left-behind take photos a.jpg --as a-from-the-old-site.jpg"})
     int take(@Mixin Chosen chosen,
-            @Option(names = "--as", paramLabel = "KEY", description = "Restore a single object under this key.") @Nullable String as,
+            @Option(names = "--as", paramLabel = "KEY",
+            description = "Restore a single object under this key.") @Nullable String as,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> query = chosen.query();
         if (as != null && chosen.key == null) {

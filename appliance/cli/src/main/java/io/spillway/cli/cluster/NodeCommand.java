@@ -58,7 +58,9 @@ public final class NodeCommand extends ServiceVerbs {
                     "%nExamples:",
                     "  spillway node invite", "  spillway node invite --address 10.0.0.1:9322"})
     int invite(
-            @Option(names = "--address", paramLabel = "HOST:PORT", description = "The address at which other nodes reach this node; they also use the next port. Only the first"
+            @Option(names = "--address", paramLabel = "HOST:PORT",
+                    description = "The address at which other nodes reach this node; they also use the next port."
+                    + " Only the first"
                     + " invitation uses it (default: cluster.address, or this machine's first address).") @Nullable String address,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return printInvitation(address, null, appliance, answer);
@@ -66,7 +68,8 @@ public final class NodeCommand extends ServiceVerbs {
 
     @Command(name = "replace", description = {"Prints a join token for a new node that replaces a lost one.",
             "Its replicas are rebuilt from the other nodes. Objects whose only replica was on it are lost.",
-            "If only its data directory is lost, configure the new node with the same volumes. No data is lost then."}, footer = {
+            "If only its data directory is lost, configure the new node with the same volumes. No data is lost then."},
+            footer = {
                     "%nExample:",
                     "  spillway node replace 6f1f8c1e-8f0e-4a57-9b58-3a3f1d1f6b11"})
     int replace(

@@ -35,7 +35,8 @@ abstract class ServiceVerbs extends ConsoleCommand {
             "Load balancers avoid a locked node by /health/ready, and an unlocked node becomes the leader."}, footer = {
                     "%nExample:", "  spillway ${PARENT-COMMAND-NAME} lock 0b1c7f0e"})
     int lock(@Parameters(paramLabel = "ID", description = ID_HELP) String id,
-            @Option(names = "--score", paramLabel = "0..100", defaultValue = "0", description = "The maximum score. Default: ${DEFAULT-VALUE}") int score,
+            @Option(names = "--score", paramLabel = "0..100", defaultValue = "0",
+            description = "The maximum score. Default: ${DEFAULT-VALUE}") int score,
             @Mixin ApplianceOptions appliance) throws Exception {
         return changeServiceState(id, ClusterCalls.mark(id, Map.of("mark", "locked", "score", score)), appliance,
                 id + " is locked. Undo this with: spillway " + commandName() + " unlock " + id);
@@ -50,12 +51,14 @@ abstract class ServiceVerbs extends ConsoleCommand {
                         + commandName() + " unlock " + id);
     }
 
-    @Command(description = "Drains it permanently. A node then leaves the cluster, and a volume can be removed.", footer = {
+    @Command(description = "Drains it permanently. A node then leaves the cluster, and a volume can be removed.",
+            footer = {
             "%nExample:", "  spillway ${PARENT-COMMAND-NAME} decommission 0b1c7f0e"})
     int decommission(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin ApplianceOptions appliance)
             throws Exception {
         return changeServiceState(id, ClusterCalls.mark(id, "decommissioned"), appliance, id
-                + " is draining. When \"spillway volume list\" shows no chunks there, a node leaves automatically. For a volume, then remove it from \"volumes\" in the configuration and restart its node.");
+                + " is draining. When \"spillway volume list\" shows no chunks there, a node leaves automatically."
+                + " For a volume, then remove it from \"volumes\" in the configuration and restart its node.");
     }
 
     @Command(description = "Returns it to service after lock, drain, decommission or abandon.", footer = {"%nExample:",
@@ -66,15 +69,18 @@ abstract class ServiceVerbs extends ConsoleCommand {
     }
 
     int declareLost(String id, Confirmation confirmation, ApplianceOptions appliance) throws Exception {
-        confirmation.require("Replicas on volume " + id + " will be abandoned. Data with no replica elsewhere is lost.");
+        confirmation.require("Replicas on volume " + id
+                + " will be abandoned. Data with no replica elsewhere is lost.");
         return changeServiceState(id, ClusterCalls.mark(id, "lost"), appliance, "volume " + id
                 + " is declared lost, and its replicas are being rebuilt; see: spillway job show repair");
     }
 
-    private int changeServiceState(String id, Call<ServicesAnswer> call, ApplianceOptions appliance, String done) throws Exception {
+    private int changeServiceState(String id, Call<ServicesAnswer> call, ApplianceOptions appliance, String done)
+            throws Exception {
         try (AdminClient client = appliance.connect()) {
             if (idsOfOtherKind(client.call(ClusterCalls.services())).anyMatch(other -> other.startsWith(id))) {
-                throw new RefusedException("%s is not the ID of a %2$s; see: spillway %2$s list".formatted(id, commandName()));
+                throw new RefusedException("%s is not the ID of a %2$s; see: spillway %2$s list".formatted(id,
+                        commandName()));
             }
             client.execute(call);
         }

@@ -14,7 +14,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "services", description = {
         "Shows all nodes and volumes with their health scores and the reasons for them.",
-        "100 is best. At 0, a node or volume gets no new data, or is read only if there is no other replica."}, synopsisSubcommandLabel = "[lock | drain | decommission | lost | unlock]", footer = {
+        "100 is best. At 0, a node or volume gets no new data, or is read only if there is no other replica."},
+        synopsisSubcommandLabel = "[lock | drain | decommission | lost | unlock]", footer = {
                 "%nExamples:", "  spillway services", "  spillway services drain 0b1c7f0e-8f0e-4a57-9b58-3a3f1d1f6b11"})
 public final class ServicesCommand extends ServiceVerbs implements Callable<Integer> {
     @Mixin

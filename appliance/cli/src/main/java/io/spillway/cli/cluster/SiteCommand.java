@@ -34,20 +34,24 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "site", description = {"Manages asynchronous replication to a second site.",
-        "Clients write to the primary and can read from both sites. Failover is manual: see \"spillway site promote\"."}, footer = {
-                "%nExamples:", "  spillway site invite                    (on the future secondary)",
-                "  spillway site add cloud --endpoint https://b.example.com:9320 --invitation ABCDE-...",
-                "  spillway site replicate --buckets 'raw-*'", "  spillway site status"})
+        "Clients write to the primary and can read from both sites. Failover is manual: see \"spillway"
+                + " site promote\"."}, footer = {
+                        "%nExamples:", "  spillway site invite                    (on the future secondary)",
+                        "  spillway site add cloud --endpoint https://b.example.com:9320 --invitation ABCDE-...",
+                        "  spillway site replicate --buckets 'raw-*'", "  spillway site status"})
 public final class SiteCommand extends ConsoleCommand {
     private static final int MAX_NAMES_SHOWN = 10;
     private static final String TARGET_TAKEOVER_NOTICE = " This site takes over the other's targets.\n";
 
     @Command(name = "invite", description = {
             "Prepares this appliance to become a secondary site. It must have no buckets.",
-            "Prints a single-use invitation, valid for an hour. After pairing, this site uses the primary's access keys."}, footer = {
-                    "%nExample:", "  spillway site invite"})
+            "Prints a single-use invitation, valid for an hour. After pairing, this site uses the primary's"
+                    + " access keys."}, footer = {
+                            "%nExample:", "  spillway site invite"})
     int invite(
-            @Option(names = "--invitation", paramLabel = "TOKEN", description = "Use this token, which the other site knows already; at least 20 characters.") @Nullable String token,
+            @Option(names = "--invitation", paramLabel = "TOKEN",
+                    description =
+                    "Use this token, which the other site knows already; at least 20 characters.") @Nullable String token,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             URI here = advertisedEndpoint(client.call(ClusterCalls.status()).s3());
@@ -55,7 +59,8 @@ public final class SiteCommand extends ConsoleCommand {
             answer.print(client, SiteCalls.invite(token == null ? Map.of() : Map.of("token", token)),
                     invitation -> "run this at the other site. \"second\" will be this site's name there. "
                             + (local
-                                    ? "No other machine reaches this address: set s3.address first, unless both sites are on"
+                                    ? "No other machine reaches this address: set s3.address first, unless both"
+                                            + " sites are on"
                                             + " this one"
                                     : "If it is reached at another address than " + here.getHost()
                                             + " from there, correct that")
@@ -74,15 +79,23 @@ public final class SiteCommand extends ConsoleCommand {
     }
 
     @Command(name = "add", description = {
-            "Pairs with the site that issued an invitation, which becomes the secondary. This site opens the connections.",
+            "Pairs with the site that issued an invitation, which becomes the secondary. This site opens the"
+                    + " connections.",
             "Traffic between the sites is encrypted, even with an http:// endpoint."}, footer = {
                     "%nExample:",
-                    "  spillway site add cloud --endpoint https://b.example.com:9320 --invitation ABCDE-FGHJK-LMNPQ-RSTUV-WXYZ2"})
-    int add(@Parameters(paramLabel = "NAME", description = "The other site's name: 1 to 63 letters, digits, - and _") String name,
-            @Option(names = "--endpoint", required = true, paramLabel = "URL", description = "Its S3 endpoint. For a cluster, one per node, separated by commas.") String endpoint,
-            @Option(names = "--invitation", required = true, paramLabel = "TOKEN", description = "The invitation that \"spillway site invite\" printed there.") String token,
-            @Option(names = "--as", paramLabel = "NAME", defaultValue = "primary", description = "This site's name at the other site (default: primary).") String self,
-            @Option(names = "--buckets", paramLabel = "PATTERN", description = "Buckets to replicate; * matches any text. May be repeated. Default: none of the default namespace, all of any other.") @Nullable List<String> patterns,
+                    "  spillway site add cloud --endpoint https://b.example.com:9320 --invitation"
+                            + " ABCDE-FGHJK-LMNPQ-RSTUV-WXYZ2"})
+    int add(@Parameters(paramLabel = "NAME",
+            description = "The other site's name: 1 to 63 letters, digits, - and _") String name,
+            @Option(names = "--endpoint", required = true, paramLabel = "URL",
+            description = "Its S3 endpoint. For a cluster, one per node, separated by commas.") String endpoint,
+            @Option(names = "--invitation", required = true, paramLabel = "TOKEN",
+            description = "The invitation that \"spillway site invite\" printed there.") String token,
+            @Option(names = "--as", paramLabel = "NAME", defaultValue = "primary",
+            description = "This site's name at the other site (default: primary).") String self,
+            @Option(names = "--buckets", paramLabel = "PATTERN",
+            description = "Buckets to replicate; * matches any text. May be repeated. Default: none of the default"
+                    + " namespace, all of any other.") @Nullable List<String> patterns,
             @Mixin SiteSettingsCommand.Consent consent, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -97,10 +110,12 @@ public final class SiteCommand extends ConsoleCommand {
         return ExitCode.DONE;
     }
 
-    @Command(name = "set-endpoint", description = "Changes the other site's endpoint, for example after its instance restarted.", footer = {
+    @Command(name = "set-endpoint",
+            description = "Changes the other site's endpoint, for example after its instance restarted.", footer = {
             "%nExample:", "  spillway site set-endpoint http://203.0.113.7:9320"})
     int move(
-            @Parameters(paramLabel = "URL", description = "Its S3 endpoint. For a cluster, one per node, separated by commas.") String endpoint,
+            @Parameters(paramLabel = "URL",
+                    description = "Its S3 endpoint. For a cluster, one per node, separated by commas.") String endpoint,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, SiteCalls.setEndpoint(endpoint),
                 site -> "site " + site.name() + " now has the endpoint " + site.endpoint() + "\n");
@@ -111,17 +126,25 @@ public final class SiteCommand extends ConsoleCommand {
             "Existing objects are copied first, then each change. The secondary keeps its copy of a"
                     + " deselected bucket, and later deletes do not reach it.",
             "--end excludes a bucket even if a pattern or policy selects it. Only --again includes it again.",
-            "The same applies to buckets in which a policy deleted objects because the secondary keeps them (requires)."}, footer = {
-                    "%nExamples:", "  spillway site replicate --buckets 'raw-*' --buckets photos",
-                    "  spillway site replicate --buckets '*'", "  spillway site replicate --end archive"})
+            "The same applies to buckets in which a policy deleted objects because the secondary keeps them"
+                    + " (requires)."}, footer = {
+                            "%nExamples:", "  spillway site replicate --buckets 'raw-*' --buckets photos",
+                            "  spillway site replicate --buckets '*'", "  spillway site replicate --end archive"})
     int replicate(
             @Option(names = "--to", paramLabel = "NAME", description = "The other site's name.") @Nullable String name,
-            @Option(names = "--buckets", paramLabel = "PATTERN", description = "Bucket names; * matches any text. May be repeated.") @Nullable List<String> patterns,
-            @Option(names = "--strict", paramLabel = "PATTERN", description = "Selected buckets to replicate in strict order, such as backup repositories whose index files"
-                    + " refer to data files. An object that cannot be sent blocks all later changes in its bucket.") @Nullable List<String> strict,
-            @Option(names = "--again", paramLabel = "BUCKET", description = "Replicates this bucket again, after --end or after a policy relied on its copy. Objects deleted"
+            @Option(names = "--buckets", paramLabel = "PATTERN",
+            description = "Bucket names; * matches any text. May be repeated.") @Nullable List<String> patterns,
+            @Option(names = "--strict", paramLabel = "PATTERN",
+            description = "Selected buckets to replicate in strict order, such as backup repositories whose index files"
+                    + " refer to data files. An object that cannot be sent blocks all later changes in"
+                    + " its bucket.") @Nullable List<String> strict,
+            @Option(names = "--again", paramLabel = "BUCKET",
+            description = "Replicates this bucket again, after --end or after a policy relied on its copy."
+                    + " Objects deleted"
                     + " here since then are permanently deleted there too.") @Nullable List<String> again,
-            @Option(names = "--end", paramLabel = "BUCKET", description = "Stops replicating this bucket, even if a pattern or policy selects it. The secondary keeps its"
+            @Option(names = "--end", paramLabel = "BUCKET",
+            description = "Stops replicating this bucket, even if a pattern or policy selects it. The"
+                    + " secondary keeps its"
                     + " copy. May be repeated.") @Nullable List<String> ended,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
@@ -186,7 +209,8 @@ public final class SiteCommand extends ConsoleCommand {
             "Shows each site's role, the replication lag, and what the secondary is missing and why."}, footer = {
                     "%nExample:", "  spillway site status"})
     int status(
-            @Option(names = "--late", description = "List up to 100 late objects per bucket, instead of 10 in total.") boolean late,
+            @Option(names = "--late",
+                    description = "List up to 100 late objects per bucket, instead of 10 in total.") boolean late,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             answer.print(client, SiteCalls.status(), site -> format(site, late ? Integer.MAX_VALUE : MAX_NAMES_SHOWN)
@@ -223,12 +247,14 @@ public final class SiteCommand extends ConsoleCommand {
                 confirmation.require((hasCompletedInitialSync(now)
                         ? "This site is complete up to " + formatTime(now.complete()) + "; later writes at site "
                                 + now.name() + " are missing here"
-                        : "This site has not received everything from site " + now.name() + " yet; the rest is missing here")
+                        : "This site has not received everything from site " + now.name()
+                                + " yet; the rest is missing here")
                         + (late == 0
                                 ? "."
                                 : ", and so are " + late
                                         + " objects that spillway site status names.")
-                        + incompleteBucketsWarning(now) + " Clients must no longer reach site " + now.name() + "." + TARGET_TAKEOVER_NOTICE
+                        + incompleteBucketsWarning(now) + " Clients must no longer reach site " + now.name() + "."
+                        + TARGET_TAKEOVER_NOTICE
                         + settings + formatProblem(now));
             }
             Map<String, Object> promotion = new HashMap<>(Map.of("lost", lost));
@@ -259,7 +285,8 @@ public final class SiteCommand extends ConsoleCommand {
                                 "Site " + now.name() + " is the primary now. After failback, clients must write here.");
             }
             String compared = client.json(SiteCalls.failBack());
-            String warnings = SiteSettingsCommand.blockingDifferences(client) + SiteSettingsCommand.targetWarnings(client);
+            String warnings = SiteSettingsCommand.blockingDifferences(client)
+                    + SiteSettingsCommand.targetWarnings(client);
             answer.print(compared, ProofAnswer.class,
                     proof -> format(proof) + "this site is now the primary; send the clients here\n" + warnings);
         }
@@ -284,7 +311,8 @@ public final class SiteCommand extends ConsoleCommand {
         try (AdminClient client = appliance.connect()) {
             String proof = client.json(SiteCalls.verify());
             SiteAnswer site = client.call(SiteCalls.status());
-            answer.print(proof, ProofAnswer.class, compared -> format(compared) + formatUnreplicated(site) + formatProblem(site));
+            answer.print(proof, ProofAnswer.class, compared -> format(compared) + formatUnreplicated(site)
+                    + formatProblem(site));
             return AdminClient.read(proof, ProofAnswer.class).equal() ? ExitCode.DONE : ExitCode.PARTLY;
         }
     }
@@ -305,7 +333,8 @@ public final class SiteCommand extends ConsoleCommand {
             "It runs at either site, but only the primary knows all that the secondary lacks.",
             "The secondary writes to copies of its metadata and verifies the checksums of sample objects in"
                     + " each bucket. It checks storage policies and settings, and writes a test object to each target."
-                    + " Replication continues. The exit code is 4 if anything would be missing or would not work."}, footer = {
+                    + " Replication continues. The exit code is 4 if anything would be missing or would not work."},
+                    footer = {
                             "%nExample:", "  spillway site drill --json > drill.json"})
     int drill(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -335,7 +364,8 @@ public final class SiteCommand extends ConsoleCommand {
     int remove(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
             confirmation.require("Replication will end, and this site will accept writes independently."
-                    + " Policies from the other site are paused if they govern read-only copies here, or if this is the secondary."
+                    + " Policies from the other site are paused if they govern read-only copies here, or if this is"
+                    + " the secondary."
                     + soleCopyWarning(client.call(SiteCalls.status())));
             client.execute(SiteCalls.remove());
         }
@@ -366,7 +396,9 @@ public final class SiteCommand extends ConsoleCommand {
             case "WRITES" -> "this site is the primary; site " + site.name() + " is the secondary";
             case "HANDS_OVER" -> "a failover is in progress between this site and site " + site.name();
             default -> "site " + site.name() + " is the primary; this site is the secondary";
-        }).append(hasCompletedInitialSync(site) ? ", complete up to " + formatTime(site.complete()) : ", and is not complete yet")
+        }).append(hasCompletedInitialSync(site)
+                ? ", complete up to " + formatTime(site.complete())
+                : ", and is not complete yet")
                 .append('\n');
         text.append(formatProblem(site));
         if (site.buckets().isEmpty()) {
@@ -388,7 +420,8 @@ public final class SiteCommand extends ConsoleCommand {
                     .append(" changes; see them with: spillway site left-behind list\n");
         }
         List<String> late = site.buckets().stream().flatMap(bucket -> bucket.lateObjects().stream()
-                .map(object -> bucket.name() + "/" + object.key() + " is late since " + formatTime(object.since()) + ": "
+                .map(object -> bucket.name() + "/" + object.key() + " is late since " + formatTime(object.since())
+                        + ": "
                         + object.reason() + "\n"))
                 .limit(shown).toList();
         late.forEach(text::append);
@@ -428,7 +461,8 @@ public final class SiteCommand extends ConsoleCommand {
     /** Returns a warning about the objects that only the secondary still holds, or an empty string. */
     public static String soleCopyWarning(SiteAnswer site) {
         return "WRITES".equals(site.role()) && !site.kept().isEmpty()
-                ? " Site " + site.name() + " has the only copy of objects deleted here after replication ended, in the buckets "
+                ? " Site " + site.name() + " has the only copy of objects deleted here after replication ended, in"
+                        + " the buckets "
                         + String.join(", ", site.kept()) + "."
                 : "";
     }

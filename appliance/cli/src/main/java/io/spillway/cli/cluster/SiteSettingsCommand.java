@@ -23,19 +23,23 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "settings", description = {"Shows and resolves differences between the settings of the two sites.",
-        "The secondary receives accounts, keys, policies, targets, webhooks and alert channels. What you configure there yourself stays and wins."}, footer = {
-                "%nExamples:", "  spillway site settings list", "  spillway site settings credentials share"})
+        "The secondary receives accounts, keys, policies, targets, webhooks and alert channels. What you configure"
+                + " there yourself stays and wins."}, footer = {
+                        "%nExamples:", "  spillway site settings list", "  spillway site settings credentials share"})
 public final class SiteSettingsCommand extends ConsoleCommand {
     /** The option and prompt for sharing target credentials, used by every command that pairs sites. */
     public static final class Consent {
-        @Option(names = "--share-credentials", negatable = true, description = "Replicate the credentials of targets, so that a promoted site continues tiering. Asks on a terminal; otherwise the default is no.")
+        @Option(names = "--share-credentials", negatable = true,
+                description = "Replicate the credentials of targets, so that a promoted site continues tiering. Asks"
+                + " on a terminal; otherwise the default is no.")
         private @Nullable Boolean share;
 
         public boolean isGiven(boolean mayAsk) {
             return share != null
                     ? share
                     : mayAsk && Confirmation.askYesNo(
-                            "With the credentials of your targets, the secondary continues tiering after a failover. Anyone who controls that site could then also change what is in the targets.",
+                            "With the credentials of your targets, the secondary continues tiering after a failover."
+                                    + " Anyone who controls that site could then also change what is in the targets.",
                             "Share them? [y/N] ");
         }
     }
@@ -50,14 +54,17 @@ public final class SiteSettingsCommand extends ConsoleCommand {
             "If that site lacks the setting, it is removed at the other."}, footer = {
                     "%nExample:", "  spillway site settings resolve policies/archive --keep primary"})
     int resolve(
-            @Parameters(paramLabel = "SETTING", description = "As \"spillway site settings list\" names it.") String setting,
-            @Option(names = "--keep", required = true, paramLabel = "SITE", description = "primary or secondary, by the current roles.") String keep,
+            @Parameters(paramLabel = "SETTING",
+                    description = "As \"spillway site settings list\" names it.") String setting,
+            @Option(names = "--keep", required = true, paramLabel = "SITE",
+            description = "primary or secondary, by the current roles.") String keep,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return print(appliance, answer, SiteCalls.resolve(setting, keep));
     }
 
     @Command(description = {"Starts or ends the replication of target credentials. Run it at the primary.",
-            "When it ends, the secondary deletes those that it has received, except for targets that it has owned."}, footer = {
+            "When it ends, the secondary deletes those that it has received, except for targets that it has owned."},
+            footer = {
                     "%nExample:", "  spillway site settings credentials share"})
     int credentials(@Parameters(paramLabel = "CHOICE", description = "share or withhold") String choice,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -79,7 +86,8 @@ public final class SiteSettingsCommand extends ConsoleCommand {
     static String credentials(boolean shared) {
         return shared
                 ? "target credentials are replicated\n"
-                : "target credentials are not replicated; to change that, run at the primary: spillway site settings credentials share\n";
+                : "target credentials are not replicated; to change that, run at the primary: spillway site settings"
+                        + " credentials share\n";
     }
 
     private static String formatDifferences(Stream<SiteAnswer.DifferenceAnswer> differences) {
@@ -94,7 +102,8 @@ public final class SiteSettingsCommand extends ConsoleCommand {
     /** Lists the settings that a failover would lose or has lost, one per line. */
     static String blockingDifferences(AdminClient client) throws UnreachableException {
         return fetchLastComparison(client)
-                .map(settings -> formatDifferences(settings.differences().stream().filter(SiteAnswer.DifferenceAnswer::blocking)))
+                .map(settings -> formatDifferences(settings.differences().stream()
+                        .filter(SiteAnswer.DifferenceAnswer::blocking)))
                 .orElse("");
     }
 

@@ -11,8 +11,10 @@ import io.spillway.policy.price.Money;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "stats", description = "Shows requests, throughput, latency, errors and stored data over time, and this month's storage cost.", footer = {
-        "%nExamples:", "  spillway cluster stats", "  spillway cluster stats --range month --json"})
+@Command(name = "stats",
+        description = "Shows requests, throughput, latency, errors and stored data over time, and this month's"
+        + " storage cost.", footer = {
+                "%nExamples:", "  spillway cluster stats", "  spillway cluster stats --range month --json"})
 public final class StatsCommand extends ClientCommand {
     @Option(names = "--range", paramLabel = "RANGE", description = "hour (default), day, month or year.")
     private String range = "hour";
@@ -25,7 +27,8 @@ public final class StatsCommand extends ClientCommand {
     private static String formatStatistics(StatisticsAnswer statistics) {
         TextTable table = new TextTable("UTC", "REQ/S", "5XX/S", "MIB/S", "P99 MS", "LOCAL", "TIERED");
         for (StatisticsAnswer.Point point : statistics.points()) {
-            table.add(point.at().toString().substring(5, 19).replace('T', ' '), formatDecimal(point.reads() + point.writes()),
+            table.add(point.at().toString().substring(5, 19).replace('T', ' '), formatDecimal(point.reads()
+                    + point.writes()),
                     formatDecimal(point.serverErrors()),
                     formatDecimal((point.receivedBytes() + point.sentBytes()) / (1 << 20)),
                     point.p99Seconds() == null ? "-" : formatDecimal(point.p99Seconds() * 1000),

@@ -45,7 +45,8 @@ public final class StatusCommand extends ClientCommand {
                     ? ""
                     : formatSiteRole(client.call(SiteCalls.status()));
             answer.print(status, StatusAnswer.class,
-                    known -> formatStatus(known, site, client.address()) + new ActivityWatch(client, _ -> true).formatRunning());
+                    known -> formatStatus(known, site, client.address()) + new ActivityWatch(client, _ -> true)
+                            .formatRunning());
         }
         return ExitCode.DONE;
     }
@@ -55,7 +56,8 @@ public final class StatusCommand extends ClientCommand {
         return String.join("\n", "spillway %s serves %s from %s%n".formatted(status.version(), status.s3(),
                 status.dataDirectory())
                 + (status.swift() == null ? "" : "Swift clients log in at %s%n".formatted(status.swift())) + site,
-                formatAlarms(status, dashboard) + formatPaused(status), namespaceNotice(status) + formatLocalStorage(status),
+                formatAlarms(status, dashboard) + formatPaused(status), namespaceNotice(status)
+                        + formatLocalStorage(status),
                 formatProtection(status) + formatTargets(status));
     }
 

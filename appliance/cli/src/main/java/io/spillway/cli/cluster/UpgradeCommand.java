@@ -13,17 +13,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "upgrade", description = {"Shows and finishes an upgrade.",
-        "A new release writes the previous release's format, so you can go back, until you finish the upgrade."}, footer = {
+        "A new release writes the previous release's format, so you can go back, until you finish the upgrade."},
+        footer = {
                 "%nExamples:", "  spillway cluster upgrade status", "  spillway cluster upgrade finish"})
 public final class UpgradeCommand extends ConsoleCommand {
-    @Command(name = "status", description = "Shows the active format level, and the level that each node supports.", footer = {
+    @Command(name = "status", description = "Shows the active format level, and the level that each node supports.",
+            footer = {
             "%nExample:", "  spillway cluster upgrade status"})
     int status(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, ClusterCalls.upgradeStatus(), UpgradeCommand::formatStatus);
     }
 
     @Command(name = "finish", description = {"Raises the format level to that of this release, on all nodes.",
-            "All nodes must be up and upgraded. Clients are not interrupted. There is no way back afterwards."}, footer = {
+            "All nodes must be up and upgraded. Clients are not interrupted. There is no way back afterwards."},
+            footer = {
                     "%nExample:", "  spillway cluster upgrade finish --yes"})
     int finish(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {

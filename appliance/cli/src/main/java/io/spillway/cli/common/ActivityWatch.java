@@ -65,7 +65,8 @@ public final class ActivityWatch {
 
     /** Describes the running transfers, for commands that do not wait. */
     public String formatRunning() {
-        return fetchActivities().filter(ActivityAnswer::running).map(ActivityWatch::formatActivity).collect(Collectors.joining());
+        return fetchActivities().filter(ActivityAnswer::running).map(ActivityWatch::formatActivity)
+                .collect(Collectors.joining());
     }
 
     private Stream<ActivityAnswer> fetchActivities() {

@@ -25,20 +25,24 @@ import picocli.CommandLine.Spec;
 public final class ApplianceOptions {
     private static final String TOKEN_VARIABLE = "SPILLWAY_ADMIN_TOKEN";
 
-    @Option(names = "--data", paramLabel = "DIR", defaultValue = "${env:SPILLWAY_DATA:-spillway-data}", description = "The appliance's data directory (default: ${DEFAULT-VALUE}); it holds the admin address and token.")
+    @Option(names = "--data", paramLabel = "DIR", defaultValue = "${env:SPILLWAY_DATA:-spillway-data}", description =
+            "The appliance's data directory (default: ${DEFAULT-VALUE}); it holds the admin address and token.")
     private Path data = Path.of("");
 
-    @Option(names = "--admin", paramLabel = "URL", description = "The URL of the admin API, instead of --data, such as http://127.0.0.1:9321.")
+    @Option(names = "--admin", paramLabel = "URL",
+            description = "The URL of the admin API, instead of --data, such as http://127.0.0.1:9321.")
     private Optional<URI> admin = Optional.empty();
 
     @Option(names = "--token", paramLabel = "TOKEN", description = "The admin token. Prefer the environment variable "
             + TOKEN_VARIABLE + ".")
     private Optional<String> token = Optional.empty();
 
-    @Option(names = "--certificate", paramLabel = "FILE", description = "PEM file with the appliance's TLS certificate, if this machine does not trust it already.")
+    @Option(names = "--certificate", paramLabel = "FILE",
+            description = "PEM file with the appliance's TLS certificate, if this machine does not trust it already.")
     private Optional<Path> certificate = Optional.empty();
 
-    @Option(names = "--namespace", paramLabel = "NAME", defaultValue = "${env:SPILLWAY_NAMESPACE:-default}", converter = NamespaceConverter.class, description = "The namespace (default: SPILLWAY_NAMESPACE, or default).")
+    @Option(names = "--namespace", paramLabel = "NAME", defaultValue = "${env:SPILLWAY_NAMESPACE:-default}", converter =
+            NamespaceConverter.class, description = "The namespace (default: SPILLWAY_NAMESPACE, or default).")
     private NamespaceName namespace = NamespaceName.DEFAULT;
 
     @Spec(Spec.Target.MIXEE)
@@ -101,7 +105,8 @@ public final class ApplianceOptions {
         return RunFile.read(data).map(RunFile::admin).orElseThrow(() -> new UnreachableException(
                 DataDirectory.lockHolder(data)
                         .map(process -> "the node on " + data + " (process " + process
-                                + ") is starting or waiting for its peers; its log shows why. If most nodes are permanently lost, stop it and run: spillway cluster recover")
+                                + ") is starting or waiting for its peers; its log shows why. If most nodes are"
+                                + " permanently lost, stop it and run: spillway cluster recover")
                         .orElseGet(() -> "no appliance runs on the data directory " + data
                                 + "; start it with: spillway serve --data "
                                 + Shell.quote(data))));

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param emptyMessage the message for an empty list
  * @param totalLabel the label of the totals line
  */
-public record ObjectList<T>(Function<T, String> formatter, ToLongFunction<T> bytes, String emptyMessage, String totalLabel) {
+public record ObjectList<T>(Function<T, String> formatter, ToLongFunction<T> bytes, String emptyMessage,
+        String totalLabel) {
     /**
      * One page of objects.
      *

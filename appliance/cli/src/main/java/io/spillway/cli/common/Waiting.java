@@ -26,7 +26,8 @@ public final class Waiting {
     @Option(names = "--wait", description = "Wait for completion and show the progress.")
     private boolean wanted;
 
-    @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "1h", converter = DurationConverter.class, description = "The timeout for waiting, such as 30m (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "1h", converter = DurationConverter.class,
+            description = "The timeout for waiting, such as 30m (default: ${DEFAULT-VALUE}).")
     private Duration limit = Duration.ZERO;
 
     @Option(names = "--limit", hidden = true, converter = DurationConverter.class)
@@ -52,13 +53,16 @@ public final class Waiting {
     }
 
     /** Polls and shows progress until the work finishes or the deadline passes. Returns the last state. */
-    public static <T> T until(Predicate<T> isDone, long deadlineNanos, T first, Poll<T> next, Function<T, String> progressText,
+    public static <T> T until(Predicate<T> isDone, long deadlineNanos, T first, Poll<T> next,
+            Function<T, String> progressText,
             PrintWriter err) throws UnreachableException, RefusedException, InterruptedException {
-        return until(isDone, deadlineNanos, first, next, progressText, new ActivityWatch(() -> new ActivityAnswer[0], _ -> true), err);
+        return until(isDone, deadlineNanos, first, next, progressText, new ActivityWatch(() -> new ActivityAnswer[0],
+                _ -> true), err);
     }
 
     /** Waits for work that moves bytes, and also shows how fast they move. */
-    public static <T> T until(Predicate<T> isDone, long deadlineNanos, T first, Poll<T> next, Function<T, String> progressText,
+    public static <T> T until(Predicate<T> isDone, long deadlineNanos, T first, Poll<T> next,
+            Function<T, String> progressText,
             ActivityWatch watch, PrintWriter err) throws UnreachableException, RefusedException, InterruptedException {
         T latest = first;
         long begun = System.nanoTime();
@@ -67,7 +71,8 @@ public final class Waiting {
             while (!isDone.test(latest) && System.nanoTime() - deadlineNanos < 0) {
                 progress.update(progressText.apply(latest) + watch.progress());
                 TimeUnit.NANOSECONDS.sleep(
-                        asked + pollInterval(Duration.ofNanos(asked - begun), watch.remainingTime()).toNanos() - System.nanoTime());
+                        asked + pollInterval(Duration.ofNanos(asked - begun), watch.remainingTime())
+                                .toNanos() - System.nanoTime());
                 asked = System.nanoTime();
                 latest = next.fetch();
             }
@@ -87,7 +92,8 @@ public final class Waiting {
         @Override
         public Duration convert(String text) {
             return DurationText.parse(text).orElseThrow(
-                    () -> new TypeConversionException("\"" + text + "\" is not a duration; " + DurationText.SYNTAX_HINT));
+                    () -> new TypeConversionException("\"" + text + "\" is not a duration; "
+                            + DurationText.SYNTAX_HINT));
         }
     }
 }

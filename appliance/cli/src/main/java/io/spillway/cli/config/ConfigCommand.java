@@ -22,17 +22,20 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "config", description = {"Keeps the appliance's settings in a folder, such as in git.",
-        "The folder describes namespaces, accounts, targets, prices, webhooks, alerts, buckets, replication and policies. See docs/guides/config.md."}, footer = {
-                "%nExamples:", "  spillway config export appliance", "  spillway config diff appliance",
-                "  spillway config apply appliance"})
+        "The folder describes namespaces, accounts, targets, prices, webhooks, alerts, buckets, replication and"
+                + " policies. See docs/guides/config.md."}, footer = {
+                        "%nExamples:", "  spillway config export appliance", "  spillway config diff appliance",
+                        "  spillway config apply appliance"})
 public final class ConfigCommand extends ConsoleCommand {
     private static final String FOLDER = "The configuration folder.";
-    private static final String PRUNE = "Also remove the policies, prices, webhooks, alerts and optional settings that the folder lacks.";
+    private static final String PRUNE = "Also remove the policies, prices, webhooks, alerts and optional settings"
+            + " that the folder lacks.";
 
     @Command(description = "Writes a file for each resource. Secrets become references to variables.", footer = {
             "%nExample:", "  spillway config export appliance"})
     int export(@Parameters(paramLabel = "DIR", description = FOLDER) Path path,
-            @Option(names = "--overwrite", description = "Update an earlier export. Edits that were not applied are lost.") boolean overwrite,
+            @Option(names = "--overwrite",
+            description = "Update an earlier export. Edits that were not applied are lost.") boolean overwrite,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         var folder = new ResourceFolder(path);
         try (AdminClient client = connect(appliance)) {

@@ -163,7 +163,8 @@ final class ConfigPlan {
                 }
                 pending.remove(step.file.id());
                 done++;
-                log.append("applied " + step.file.type() + " " + step.file.name() + "\n" + ConfigText.formatNotes(notes))
+                log.append("applied " + step.file.type() + " " + step.file.name() + "\n"
+                        + ConfigText.formatNotes(notes))
                         .flush();
             }
             for (DeclaredResource resource : removed.reversed()) {

@@ -11,7 +11,10 @@ import io.spillway.admin.ResourcesAnswer.ResourceChange;
 import io.spillway.admin.ResourcesAnswer.SettingChange;
 import io.spillway.cli.text.Paragraph;
 
-/** Prints differences with + for what is added, ~ for what changes, - for what goes, and ? for what only the appliance has. */
+/**
+ * Prints differences with + for what is added, ~ for what changes, - for what goes, and ? for what only the appliance
+ * has.
+ */
 final class ConfigText {
     private static final String INDENT = "    ";
 
@@ -26,10 +29,12 @@ final class ConfigText {
             change.undeclared()
                     .forEach(key -> text
                             .append(INDENT + "? " + key + " is not in the file, and STAYS without --prune\n"));
-            text.append(formatNotes(change.notes())).append(formatPolicyEffect(found, change.kind(), change.name())).append('\n');
+            text.append(formatNotes(change.notes())).append(formatPolicyEffect(found, change.kind(), change.name()))
+                    .append('\n');
         }
         found.removed().forEach(one -> text
-                .append("- %s %s%n%s%n".formatted(one.kind(), one.name(), formatPolicyEffect(found, one.kind(), one.name()))));
+                .append("- %s %s%n%s%n".formatted(one.kind(), one.name(), formatPolicyEffect(found, one.kind(),
+                        one.name()))));
         found.kept().forEach(
                 one -> text.append(Paragraph.of("? %s %s is not in the folder; describe it, or remove it with %s"
                         .formatted(one.kind(), one.name(), Objects.requireNonNullElse(one.removal(), "--prune")))));

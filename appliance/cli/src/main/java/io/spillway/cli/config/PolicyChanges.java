@@ -86,7 +86,8 @@ final class PolicyChanges {
         PlanAnswer plan = plan(client, name, text);
         PlanAnswer seen = previewedPlans.get(name);
         if (seen == null || !Objects.equals(seen.version(), plan.version()) || !buckets(seen).equals(buckets(plan))) {
-            log.append(Paragraph.wrapLongLines(PolicyPlanCommand.formatPlan(plan, List.of()) + estimateCost(client, "After", text))).flush();
+            log.append(Paragraph.wrapLongLines(PolicyPlanCommand.formatPlan(plan, List.of()) + estimateCost(client,
+                    "After", text))).flush();
             confirmation.require("Policy " + name + (text == null ? " will be removed." : " will take effect."));
         }
         if (plan.irreversible().isPresent()) {

@@ -99,7 +99,8 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
             throw errorAt(entry.at().line(),
                     entry.key() + ": this is " + node.kind() + "; write a value, or leave the key out");
         }
-        Optional<String> odd = LookalikeCharacters.findAtEnds(entry.key()).or(() -> LookalikeCharacters.findAtEnds(scalar.text().strip()));
+        Optional<String> odd = LookalikeCharacters.findAtEnds(entry.key())
+                .or(() -> LookalikeCharacters.findAtEnds(scalar.text().strip()));
         if (odd.isPresent()) {
             throw errorAt(entry.at().line(), "the line has " + odd.get());
         }

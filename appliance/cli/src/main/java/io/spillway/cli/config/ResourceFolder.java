@@ -22,7 +22,9 @@ import io.spillway.admin.ResourcesAnswer.DeclaredResource;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.policy.language.Suggestion;
 
-/** A folder with {@code KIND/NAME.yaml} for each resource. Those of another namespace are below {@code namespaces/NAME}. */
+/**
+ * A folder with {@code KIND/NAME.yaml} for each resource. Those of another namespace are below {@code namespaces/NAME}.
+ */
 public record ResourceFolder(Path root) {
     /** This file identifies a configuration folder, so that a wrong path prunes nothing. */
     private static final String MARKER_FILE = "appliance.yaml";
@@ -55,7 +57,10 @@ public record ResourceFolder(Path root) {
         return !Files.exists(root) || entries(root).isEmpty();
     }
 
-    /** Makes the folder describe these resources. References to secrets stay, and so does a file that is right already, with its comments. */
+    /**
+     * Makes the folder describe these resources. References to secrets stay, and so does a file that is right already,
+     * with its comments.
+     */
     public void write(List<DeclaredResource> resources) throws RefusedException, IOException {
         if (isEmpty()) {
             Files.writeString(Files.createDirectories(root).resolve(MARKER_FILE),

@@ -45,7 +45,8 @@ public final class BucketCommand extends ConsoleCommand {
         TextTable table = new TextTable("BUCKET", "ACCOUNT", "OBJECTS", "BYTES", "PROBLEM");
         for (BucketsAnswer.Bucket one : buckets) {
             if (one.problem() == null) {
-                table.add(one.bucket(), one.account(), QuotaText.formatCount(new Share(one.objects(), one.mostObjects())),
+                table.add(one.bucket(), one.account(), QuotaText.formatCount(new Share(one.objects(),
+                        one.mostObjects())),
                         QuotaText.formatSize(new Share(one.bytes(), one.mostBytes())), "");
             } else {
                 table.add(one.bucket(), one.account(), "?", "?", one.problem());
@@ -62,7 +63,8 @@ public final class BucketCommand extends ConsoleCommand {
                     "  spillway bucket quota results --bytes none"})
     int quota(@Parameters(paramLabel = "BUCKET", description = "The bucket's name.") String bucket,
             @Option(names = "--objects", paramLabel = "N", description = "Objects.") @Nullable String objects,
-            @Option(names = "--bytes", paramLabel = "SIZE", description = "Bytes, such as 500GiB.") @Nullable String bytes,
+            @Option(names = "--bytes", paramLabel = "SIZE",
+            description = "Bytes, such as 500GiB.") @Nullable String bytes,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> limits = QuotaText.parseLimits(spec, objects, bytes);
         try (AdminClient client = appliance.connect()) {

@@ -47,7 +47,8 @@ public final class ExpiredCommand extends ConsoleCommand {
 
     private static String format(Expired gone) {
         return "%s (%s, version %s)%n    expired %s by rule \"%s\" of policy %s; restorable until %s%n".formatted(
-                PrintableWriter.line(gone.key()), new DataSize(gone.bytes()), gone.version(), TIME_FORMAT.format(gone.at()),
+                PrintableWriter.line(gone.key()), new DataSize(gone.bytes()), gone.version(),
+                TIME_FORMAT.format(gone.at()),
                 gone.rule(),
                 gone.policy(),
                 TIME_FORMAT.format(gone.until()));
@@ -62,7 +63,8 @@ public final class ExpiredCommand extends ConsoleCommand {
             table.add(bucket.bucket(), bucket.objects(), new DataSize(bucket.bytes()));
         }
         return table + "\n" + Paragraph.of(
-                "They use space for 7 days, here or in targets. To free it sooner: spillway object expired drop BUCKET --all");
+                "They use space for 7 days, here or in targets. To free it sooner: spillway object expired drop"
+                        + " BUCKET --all");
     }
 
     @Command(description = {"Lists the expired objects that can be restored, and until when.",
@@ -94,15 +96,19 @@ public final class ExpiredCommand extends ConsoleCommand {
     }
 
     @Command(description = {"Restores expired objects, and exempts them from rules for 30 days.",
-            "A newer object at the same key stays, and the exit code is 4: delete or rename that one first."}, footer = {
+            "A newer object at the same key stays, and the exit code is 4: delete or rename that one first."},
+            footer = {
                     "%nExamples:", "  spillway object expired restore videos raw/a.mov",
                     "  spillway object expired restore videos --prefix raw/",
                     "  spillway object expired restore videos --all --rule \"old exports\""})
     int restore(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "One object.") String key,
-            @Option(names = "--prefix", paramLabel = "TEXT", description = "All objects with this key prefix.") String prefix,
-            @Option(names = "--rule", paramLabel = "NAME", description = "Only objects that this rule expired.") String rule,
-            @Option(names = "--version-id", paramLabel = "ID", description = "Only this noncurrent version of KEY.") String version,
+            @Option(names = "--prefix", paramLabel = "TEXT",
+            description = "All objects with this key prefix.") String prefix,
+            @Option(names = "--rule", paramLabel = "NAME",
+            description = "Only objects that this rule expired.") String rule,
+            @Option(names = "--version-id", paramLabel = "ID",
+            description = "Only this noncurrent version of KEY.") String version,
             @Option(names = "--all", description = "All such objects in the bucket.") boolean all,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> wanted = selectionQuery(key, prefix, rule, version, all);
@@ -129,7 +135,8 @@ public final class ExpiredCommand extends ConsoleCommand {
     }
 
     /** Builds the query from an explicit selection, so that a forgotten argument never selects everything. */
-    private static Map<String, String> selectionQuery(@Nullable String key, @Nullable String prefix, @Nullable String rule,
+    private static Map<String, String> selectionQuery(@Nullable String key, @Nullable String prefix,
+            @Nullable String rule,
             @Nullable String version, boolean all) throws RefusedException {
         if ((key == null ? 0 : 1) + (prefix == null ? 0 : 1) + (all ? 1 : 0) != 1 && (rule == null || key != null
                 || prefix != null || all)) {
@@ -151,14 +158,18 @@ public final class ExpiredCommand extends ConsoleCommand {
 
     @Command(description = {
             "Permanently deletes expired objects before their 7 days are over, to free space.",
-            "In a versioned bucket, an object behind a delete marker stays: delete that version by its id, with any S3 client."}, footer = {
-                    "%nExamples:", "  spillway object expired drop videos raw/a.mov",
-                    "  spillway object expired drop videos --all --rule \"old exports\""})
+            "In a versioned bucket, an object behind a delete marker stays: delete that version by its id, with"
+                    + " any S3 client."}, footer = {
+                            "%nExamples:", "  spillway object expired drop videos raw/a.mov",
+                            "  spillway object expired drop videos --all --rule \"old exports\""})
     int drop(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "One object.") String key,
-            @Option(names = "--prefix", paramLabel = "TEXT", description = "All objects with this key prefix.") String prefix,
-            @Option(names = "--rule", paramLabel = "NAME", description = "Only objects that this rule expired.") String rule,
-            @Option(names = "--version-id", paramLabel = "ID", description = "Only this noncurrent version of KEY.") String version,
+            @Option(names = "--prefix", paramLabel = "TEXT",
+            description = "All objects with this key prefix.") String prefix,
+            @Option(names = "--rule", paramLabel = "NAME",
+            description = "Only objects that this rule expired.") String rule,
+            @Option(names = "--version-id", paramLabel = "ID",
+            description = "Only this noncurrent version of KEY.") String version,
             @Option(names = "--all", description = "All such objects in the bucket.") boolean all,
             @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -192,7 +203,8 @@ public final class ExpiredCommand extends ConsoleCommand {
 
     private static String format(String bucket, BroughtBack back) {
         StringBuilder text = new StringBuilder(back.objects() == 0 && back.taken().isEmpty() && back.lost().isEmpty()
-                ? "nothing was restored: no such object has expired; see what has with: spillway object expired list %s%n"
+                ? ("nothing was restored: no such object has expired; see what has with: spillway object"
+                        + " expired list %s%n")
                         .formatted(bucket)
                 : "restored: %,d, with %s%n".formatted(back.objects(), new DataSize(back.bytes())));
         back.taken()
@@ -209,12 +221,14 @@ public final class ExpiredCommand extends ConsoleCommand {
                     "%nExamples:",
                     "  spillway object expired allow videos", "  spillway object expired allow videos --for 7d"})
     int allow(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket,
-            @Option(names = "--for", paramLabel = "DURATION", description = "For how long (default: one day, and at least until after the policy's next run).") String duration,
+            @Option(names = "--for", paramLabel = "DURATION", description =
+            "For how long (default: one day, and at least until after the policy's next run).") String duration,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> time = duration == null ? Map.of() : Map.of("time", duration);
         return answer.show(appliance, ObjectCalls.allowExpiry(bucket, time), letGo -> letGo.held().isEmpty()
                 ? "the brake blocks nothing in bucket %s%n".formatted(bucket)
-                : "allowed until %s; the objects expire when the policy runs next, or now with: spillway policy run %s%n"
+                : ("allowed until %s; the objects expire when the policy runs next, or now with: spillway"
+                        + " policy run %s%n")
                         .formatted(TIME_FORMAT.format(letGo.until()),
                                 letGo.held().getFirst().policy().split(":")[0]));
     }

@@ -44,7 +44,8 @@ import picocli.CommandLine.TypeConversionException;
 public final class ExplainCommand extends ClientCommand {
     private static final int NOT_FOUND = 404;
 
-    @Parameters(paramLabel = "BUCKET/KEY", converter = ObjectPath.Converter.class, description = "The object's bucket and key.")
+    @Parameters(paramLabel = "BUCKET/KEY", converter = ObjectPath.Converter.class,
+            description = "The object's bucket and key.")
     private ObjectPath object = new ObjectPath("", "");
 
     @Option(names = "--version-id", paramLabel = "ID", description = "This version, instead of the current one.")
@@ -87,8 +88,9 @@ public final class ExplainCommand extends ClientCommand {
         HistoryAnswer.Deleted deleted = history.deleted();
         // A delete marker created by a rule is reported below, with that rule.
         if (deleted != null && history.expired().stream().noneMatch(ExpiredAnswer.Expired::marked)) {
-            text.append('\n').append(formatRow("deleted", "at %s by %s; a delete marker hides it".formatted(deleted.at(),
-                    deleted.who())));
+            text.append('\n').append(formatRow("deleted",
+                    "at %s by %s; a delete marker hides it".formatted(deleted.at(),
+                            deleted.who())));
             text.append(deleted.behind() == null
                     ? formatRow("restorable", "no: only the delete marker is left of it")
                     : formatRow("restorable", "as long as version " + deleted.behind() + " is kept, with:")
@@ -166,7 +168,9 @@ public final class ExplainCommand extends ClientCommand {
         HistoryAnswer.Outlook capacity = history.capacity();
         String remedy = history.remedy(placement);
         if (outlook == null && lifecycle == null && capacity == null) {
-            return text.append(formatRow("what next", remedy == null ? "nothing: no policy governs its bucket" : remedy))
+            return text.append(formatRow("what next", remedy == null
+                    ? "nothing: no policy governs its bucket"
+                    : remedy))
                     .toString();
         }
         if (outlook != null) {

@@ -35,7 +35,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "function", description = "Manages WebAssembly functions that run on the storage nodes.", synopsisSubcommandLabel = "COMMAND", footer = {
+@Command(name = "function", description = "Manages WebAssembly functions that run on the storage nodes.",
+        synopsisSubcommandLabel = "COMMAND", footer = {
         "%nExamples:",
         "  spillway function deploy tagger.wasm --name tagger --on created:photos", "  spillway function logs tagger"})
 public final class FunctionCommand extends ConsoleCommand {
@@ -53,7 +54,8 @@ public final class FunctionCommand extends ConsoleCommand {
         @Mixin
         private AnswerOptions answer = new AnswerOptions();
 
-        @Option(names = "--account", paramLabel = "NAME", description = "The function's account (default: default, or that of your access key).")
+        @Option(names = "--account", paramLabel = "NAME",
+                description = "The function's account (default: default, or that of your access key).")
         void account(@Nullable String name) {
             put("account", name);
         }
@@ -70,17 +72,32 @@ public final class FunctionCommand extends ConsoleCommand {
                     "%nExamples:", "  spillway function deploy tagger.wasm --name tagger --on created:photos",
                     "  spillway function deploy redact.wasm --name redact --on get:logs/public/"})
     int deploy(
-            @Parameters(paramLabel = "FILE.wasm", description = "A module built for wasm32-wasip1 or wasm32-unknown-unknown.") Path file,
-            @Option(names = "--name", required = true, paramLabel = "NAME", description = "1 to 63 letters, digits, - and _") String name,
-            @Option(names = "--on", paramLabel = "TRIGGER", description = "EVENT:BUCKET[/PREFIX] with created, removed, expired, tagged, tiered, recalled, get or put; or schedule:CRON. Repeatable.") @Nullable List<String> on,
-            @Option(names = "--filter", paramLabel = "CEL", description = "Run only for objects that match.") @Nullable String filter,
-            @Option(names = "--role", paramLabel = "ROLE", description = "The IAM role whose permissions it has. Without one, it reaches only its triggers' buckets.") @Nullable String role,
-            @Option(names = "--env", paramLabel = "KEY[=VALUE]", description = "An environment variable, stored encrypted. KEY alone takes the value from your environment. Repeatable.") @Nullable List<String> environment,
-            @Option(names = "--host", paramLabel = "HOST", description = "A host that it may call, out of functions.allowed-hosts. Repeatable.") @Nullable List<String> hosts,
-            @Option(names = "--memory", paramLabel = "SIZE", description = "Memory limit (default: 64MiB).") @Nullable String memory,
-            @Option(names = "--timeout", paramLabel = "DURATION", description = "Time limit of a run (default: 10s).") @Nullable String timeout,
-            @Option(names = "--max-output", paramLabel = "SIZE", description = "What a run may return and write (default: 64MiB).") @Nullable String maxOutput,
-            @Option(names = "--retries", paramLabel = "N", description = "Retries before an event becomes a dead letter (default: 3).") @Nullable Integer retries,
+            @Parameters(paramLabel = "FILE.wasm",
+                    description = "A module built for wasm32-wasip1 or wasm32-unknown-unknown.") Path file,
+            @Option(names = "--name", required = true, paramLabel = "NAME",
+            description = "1 to 63 letters, digits, - and _") String name,
+            @Option(names = "--on", paramLabel = "TRIGGER",
+            description = "EVENT:BUCKET[/PREFIX] with created, removed, expired, tagged, tiered, recalled, get or"
+                    + " put; or schedule:CRON. Repeatable.") @Nullable List<String> on,
+            @Option(names = "--filter", paramLabel = "CEL",
+            description = "Run only for objects that match.") @Nullable String filter,
+            @Option(names = "--role", paramLabel = "ROLE",
+            description = "The IAM role whose permissions it has. Without one, it reaches only its"
+                    + " triggers' buckets.") @Nullable String role,
+            @Option(names = "--env", paramLabel = "KEY[=VALUE]",
+            description = "An environment variable, stored encrypted. KEY alone takes the value from your"
+                    + " environment. Repeatable.") @Nullable List<String> environment,
+            @Option(names = "--host", paramLabel = "HOST",
+            description =
+            "A host that it may call, out of functions.allowed-hosts. Repeatable.") @Nullable List<String> hosts,
+            @Option(names = "--memory", paramLabel = "SIZE",
+            description = "Memory limit (default: 64MiB).") @Nullable String memory,
+            @Option(names = "--timeout", paramLabel = "DURATION",
+            description = "Time limit of a run (default: 10s).") @Nullable String timeout,
+            @Option(names = "--max-output", paramLabel = "SIZE",
+            description = "What a run may return and write (default: 64MiB).") @Nullable String maxOutput,
+            @Option(names = "--retries", paramLabel = "N", description =
+            "Retries before an event becomes a dead letter (default: 3).") @Nullable Integer retries,
             @Mixin Request request) throws Exception {
         byte[] wasm = readModule(file);
         Map<String, String> variables = parseEnvironment(environment == null ? List.of() : environment);
@@ -154,9 +171,12 @@ public final class FunctionCommand extends ConsoleCommand {
             "A get or put function receives the object as input. Exits with 1 unless the run succeeds."}, footer = {
                     "%nExample:", "  spillway function test tagger photos/cat.jpg"})
     int test(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
-            @Parameters(index = "1", arity = "0..1", paramLabel = "BUCKET/KEY", description = "Without an object, the function runs as if scheduled.") @Nullable String object,
-            @Option(names = "--param", paramLabel = "KEY=VALUE", description = "A parameter of the run. Repeatable.") @Nullable Map<String, String> parameters,
-            @Option(names = "--output", paramLabel = "FILE", description = "Save the output, if it has at most 1 MiB.") @Nullable Path output,
+            @Parameters(index = "1", arity = "0..1", paramLabel = "BUCKET/KEY",
+            description = "Without an object, the function runs as if scheduled.") @Nullable String object,
+            @Option(names = "--param", paramLabel = "KEY=VALUE",
+            description = "A parameter of the run. Repeatable.") @Nullable Map<String, String> parameters,
+            @Option(names = "--output", paramLabel = "FILE",
+            description = "Save the output, if it has at most 1 MiB.") @Nullable Path output,
             @Mixin Request request) throws Exception {
         request.put("object", object);
         request.put("parameters", parameters);
@@ -197,7 +217,8 @@ public final class FunctionCommand extends ConsoleCommand {
             "Deploys the module and settings of an earlier version as a new version."}, footer = {"%nExample:",
                     "  spillway function rollback tagger --to 3"})
     int rollback(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
-            @Option(names = "--to", paramLabel = "VERSION", description = "The version (default: the previous one).") @Nullable Integer to,
+            @Option(names = "--to", paramLabel = "VERSION",
+            description = "The version (default: the previous one).") @Nullable Integer to,
             @Mixin Request request) throws Exception {
         request.put("version", to);
         return print(request, FunctionCalls.rollBack(name, request.fields),
@@ -234,9 +255,13 @@ public final class FunctionCommand extends ConsoleCommand {
     @Command(name = "quota", description = {"Shows or changes the quotas of an account's functions."}, footer = {
             "%nExample:", "  spillway function quota --account research --functions 5 --run-time 10s"})
     int quota(
-            @Option(names = "--functions", paramLabel = "N", description = "The number of functions (default: 20).") @Nullable Integer functions,
-            @Option(names = "--modules", paramLabel = "SIZE", description = "The modules of all kept versions (default: 64MiB).") @Nullable String modules,
-            @Option(names = "--run-time", paramLabel = "DURATION", description = "Per minute on each node, or none (the default). 0s suspends the functions.") @Nullable String runTime,
+            @Option(names = "--functions", paramLabel = "N",
+                    description = "The number of functions (default: 20).") @Nullable Integer functions,
+            @Option(names = "--modules", paramLabel = "SIZE",
+            description = "The modules of all kept versions (default: 64MiB).") @Nullable String modules,
+            @Option(names = "--run-time", paramLabel = "DURATION",
+            description =
+            "Per minute on each node, or none (the default). 0s suspends the functions.") @Nullable String runTime,
             @Mixin Request request) throws Exception {
         request.put("functions", functions);
         request.put("modules", modules);
@@ -260,7 +285,8 @@ public final class FunctionCommand extends ConsoleCommand {
                     "  spillway function batch tagger photos/2026/ --yes --wait"})
     int batch(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
             @Parameters(index = "1", paramLabel = "BUCKET[/PREFIX]", description = "The objects.") String path,
-            @Option(names = "--filter", paramLabel = "CEL", description = "Run only for objects that match.") @Nullable String filter,
+            @Option(names = "--filter", paramLabel = "CEL",
+            description = "Run only for objects that match.") @Nullable String filter,
             @Mixin Confirmation confirmation, @Mixin Waiting waiting, @Mixin Request request) throws Exception {
         Map<String, Object> owner = Map.copyOf(request.fields);
         request.put("path", path);
@@ -270,7 +296,8 @@ public final class FunctionCommand extends ConsoleCommand {
             FunctionBatchAnswer planned = client.call(FunctionTriggerCalls.plan(name, request.fields));
             Waiting.Poll<FunctionBatchAnswer> status = () -> client
                     .call(FunctionTriggerCalls.batch(name, planned.batch(), owner));
-            FunctionBatchAnswer counted = Waiting.until(now -> !now.state().equals("counting"), waiting.deadlineNanos(), planned,
+            FunctionBatchAnswer counted = Waiting.until(now -> !now.state().equals("counting"), waiting.deadlineNanos(),
+                    planned,
                     status, _ -> "counting objects", err);
             try {
                 if (!counted.state().equals("ready")) {
@@ -295,11 +322,13 @@ public final class FunctionCommand extends ConsoleCommand {
         }
     }
 
-    @Command(name = "batches", hidden = true, description = "Lists the batches of a function, or cancels one.", footer = {
+    @Command(name = "batches", hidden = true, description = "Lists the batches of a function, or cancels one.",
+            footer = {
             "%nExample:",
             "  spillway function batches tagger --cancel 5f0c21aa"})
     int batches(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
-            @Option(names = "--cancel", paramLabel = "BATCH", description = "Cancel this batch.") @Nullable String cancel,
+            @Option(names = "--cancel", paramLabel = "BATCH",
+            description = "Cancel this batch.") @Nullable String cancel,
             @Mixin Request request) throws Exception {
         return cancel == null
                 ? print(request, FunctionTriggerCalls.batches(name, request.fields), FunctionTriggerText::batches)
@@ -307,11 +336,14 @@ public final class FunctionCommand extends ConsoleCommand {
                         FunctionTriggerText::batches);
     }
 
-    @Command(name = "dead-letters", description = "Lists the events that a function could not process, and retries or drops them.", footer = {
+    @Command(name = "dead-letters",
+            description = "Lists the events that a function could not process, and retries or drops them.", footer = {
             "%nExample:", "  spillway function dead-letters tagger --retry all"})
     int deadLetters(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
-            @Option(names = "--retry", paramLabel = "ID", description = "Run this dead letter, or all, once more with the current version.") @Nullable String retry,
-            @Option(names = "--drop", paramLabel = "ID", description = "Delete this dead letter, or all.") @Nullable String drop,
+            @Option(names = "--retry", paramLabel = "ID", description =
+            "Run this dead letter, or all, once more with the current version.") @Nullable String retry,
+            @Option(names = "--drop", paramLabel = "ID",
+            description = "Delete this dead letter, or all.") @Nullable String drop,
             @Mixin Request request) throws Exception {
         if (retry != null && drop != null) {
             throw new ParameterException(spec.commandLine(), "--retry and --drop exclude each other; give one");

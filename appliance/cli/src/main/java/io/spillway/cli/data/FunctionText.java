@@ -78,14 +78,16 @@ final class FunctionText {
                 : List.of(runs).reversed().stream()
                         .map(run -> "%s node %.8s v%d %s ".formatted(run.time(), run.node(), run.version(),
                                 (run.event() + " " + run.object()).strip())
-                                + formatOutcome(run.status(), run.millis(), run.reason()) + formatWithMargin("", run.log()))
+                                + formatOutcome(run.status(), run.millis(), run.reason()) + formatWithMargin("",
+                                        run.log()))
                         .collect(Collectors.joining());
     }
 
     static String dryRun(FunctionDryRun run) {
         return run.event() + " " + formatOutcome(run.status(), run.millis(), run.reason()) + "memory: "
                 + new DataSize(run.memoryBytes()) + "\n" + formatWithMargin("log:\n", run.log())
-                + formatWithMargin("effects, not carried out:\n", run.effects()) + "output: " + new DataSize(run.outputBytes())
+                + formatWithMargin("effects, not carried out:\n", run.effects()) + "output: "
+                + new DataSize(run.outputBytes())
                 + (run.contentType() == null ? "" : ", " + PrintableWriter.line(run.contentType())) + "\n"
                 + formatWithMargin("", run.preview().lines().toList());
     }

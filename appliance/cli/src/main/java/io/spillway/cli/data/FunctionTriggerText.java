@@ -23,7 +23,8 @@ final class FunctionTriggerText {
                     reads.cost() == null
                             ? "has no known price"
                             : "costs "
-                                    + new Money(reads.cost(), reads.complete()).format(String.valueOf(reads.currency())),
+                                    + new Money(reads.cost(), reads.complete())
+                                            .format(String.valueOf(reads.currency())),
                     reads.archived() ? " They are archived, so reads fail until you recall them." : ""));
         }
         return text + (batch.targets().isEmpty() ? " Nothing is read from a target." : "");

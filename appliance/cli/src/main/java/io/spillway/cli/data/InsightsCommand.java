@@ -23,7 +23,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(name = "insights", description = {"Shows current objects by age, idle time, size, type and prefix.",
-        "The scan is cached for up to 15 minutes. With --json, each row has the policy condition that selects it."}, footer = {
+        "The scan is cached for up to 15 minutes. With --json, each row has the policy condition that selects it."},
+        footer = {
                 "%nExamples:", "  spillway bucket insights", "  spillway bucket insights --bucket photos --json"})
 public final class InsightsCommand extends ClientCommand {
     private static final Duration TIMEOUT = Duration.ofHours(1);

@@ -24,9 +24,13 @@ public final class LinkCommand extends ConsoleCommand {
     @Command(description = "Prints a URL by which anybody can download one object.", footer = {"%nExample:",
             "  spillway object link create photos/beach.jpg --expires 1d"})
     int create(
-            @Parameters(paramLabel = "BUCKET/KEY", converter = ExplainCommand.ObjectPath.Converter.class, description = "The object's bucket and key.") ExplainCommand.ObjectPath object,
-            @Option(names = "--expires", paramLabel = "DURATION", defaultValue = "1h", converter = Waiting.DurationConverter.class, description = "How long it works, up to 7d (default: 1h).") Duration valid,
-            @Option(names = "--host", paramLabel = "NAME", description = "The host name in the URL, if s3.address is a wildcard.") Optional<String> host,
+            @Parameters(paramLabel = "BUCKET/KEY", converter = ExplainCommand.ObjectPath.Converter.class,
+                    description = "The object's bucket and key.") ExplainCommand.ObjectPath object,
+            @Option(names = "--expires", paramLabel = "DURATION", defaultValue = "1h",
+            converter = Waiting.DurationConverter.class,
+            description = "How long it works, up to 7d (default: 1h).") Duration valid,
+            @Option(names = "--host", paramLabel = "NAME",
+            description = "The host name in the URL, if s3.address is a wildcard.") Optional<String> host,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             answer.print(client, S3Calls.share(Map.of("bucket", object.bucket(), "key", object.key(), "seconds",
@@ -50,7 +54,8 @@ public final class LinkCommand extends ConsoleCommand {
     @Command(description = "Ends one share link. Other links and its access key keep working.", footer = {"%nExample:",
             "  spillway object link revoke SPWL0123456789ABCDEF"})
     int revoke(
-            @Parameters(paramLabel = "ID", description = "As in the list, or in the URL after X-Amz-Credential=.") String id,
+            @Parameters(paramLabel = "ID",
+                    description = "As in the list, or in the URL after X-Amz-Credential=.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, S3Calls.revoke(id), link -> "Link " + link.id() + " is revoked.\n");
     }

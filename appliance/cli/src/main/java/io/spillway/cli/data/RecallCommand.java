@@ -46,29 +46,37 @@ import picocli.CommandLine.TypeConversionException;
 public final class RecallCommand extends ClientCommand {
     private static final int NOT_FOUND = 404;
 
-    @Parameters(arity = "0..1", paramLabel = "BUCKET[/KEY]", description = "The object, or the bucket for a bulk recall.")
+    @Parameters(arity = "0..1", paramLabel = "BUCKET[/KEY]",
+            description = "The object, or the bucket for a bulk recall.")
     private String what = "";
 
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Every object with this key prefix.")
     private Optional<String> prefix = Optional.empty();
 
-    @Option(names = "--rule", paramLabel = "POLICY[/RULE]", description = "Every object that this rule has moved, or any rule of the policy.")
+    @Option(names = "--rule", paramLabel = "POLICY[/RULE]",
+            description = "Every object that this rule has moved, or any rule of the policy.")
     private Optional<String> rule = Optional.empty();
 
-    @Option(names = "--moved-since", paramLabel = "TIME", converter = PastConverter.class, description = "Every object moved by a run since this time: a duration ago (7d), or "
+    @Option(names = "--moved-since", paramLabel = "TIME", converter = PastConverter.class,
+            description = "Every object moved by a run since this time: a duration ago (7d), or "
             + PastConverter.FORMS + ".")
     private Optional<Instant> since = Optional.empty();
 
-    @Option(names = "--moved-before", paramLabel = "TIME", converter = PastConverter.class, description = "Every object moved by a run before this time.")
+    @Option(names = "--moved-before", paramLabel = "TIME", converter = PastConverter.class,
+            description = "Every object moved by a run before this time.")
     private Optional<Instant> before = Optional.empty();
 
-    @Option(names = "--tag", paramLabel = "KEY[=VALUE]", description = "Every object with this tag. Repeat it to require several tags.")
+    @Option(names = "--tag", paramLabel = "KEY[=VALUE]",
+            description = "Every object with this tag. Repeat it to require several tags.")
     private List<String> tags = new ArrayList<>();
 
-    @Option(names = "--speed", paramLabel = "SPEED", defaultValue = "bulk", description = "The retrieval tier for archive classes: bulk, standard or expedited (default: ${DEFAULT-VALUE}, which costs least).")
+    @Option(names = "--speed", paramLabel = "SPEED", defaultValue = "bulk",
+            description = "The retrieval tier for archive classes: bulk, standard or expedited (default:"
+            + " ${DEFAULT-VALUE}, which costs least).")
     private String speed = "";
 
-    @Option(names = "--stay", paramLabel = "DURATION", converter = StayConverter.class, description = "How long rules leave the objects local, such as 12h, 90d, 1y or forever (default: 30d). It replaces an"
+    @Option(names = "--stay", paramLabel = "DURATION", converter = StayConverter.class, description =
+            "How long rules leave the objects local, such as 12h, 90d, 1y or forever (default: 30d). It replaces an"
             + " earlier stay, and 0s ends that.")
     private Optional<String> stays = Optional.empty();
 
@@ -99,7 +107,8 @@ public final class RecallCommand extends ClientCommand {
             return text.equals(RecallJobAnswer.FOREVER)
                     ? text
                     : DurationText.parse(text).map(Instant.now()::plus).orElseThrow(() -> new TypeConversionException(
-                            "\"" + text + "\" is not a duration; " + DurationText.SYNTAX_HINT + ", or forever")).toString();
+                            "\"" + text + "\" is not a duration; " + DurationText.SYNTAX_HINT + ", or forever"))
+                            .toString();
         }
     }
 
@@ -186,7 +195,8 @@ public final class RecallCommand extends ClientCommand {
 
     private RefusedException timeoutError(String what) {
         return new RefusedException(what + " not here after " + waiting.timeoutText()
-                + "; the recall continues. Objects in an archive class take hours. spillway status shows whether a target is unreachable, and spillway object lost names objects whose data is lost");
+                + "; the recall continues. Objects in an archive class take hours. spillway status shows whether a"
+                + " target is unreachable, and spillway object lost names objects whose data is lost");
     }
 
     private static String formatResult(RecallAnswer result) {

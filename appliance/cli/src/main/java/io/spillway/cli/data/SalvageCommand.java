@@ -21,22 +21,26 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "salvage", description = {"Rebuilds a bucket whose metadata is lost on every node.",
-        "It copies what the newest backup, the packs and the chunk files hold into a new bucket. Repeat the command to resume.",
+        "It copies what the newest backup, the packs and the chunk files hold into a new bucket. Repeat the"
+                + " command to resume.",
         "The exit code is 4 if anything is doubtful, missing, pending or skipped."}, footer = {"%nExamples:",
                 "  spillway bucket salvage photos --into photos-2", "  spillway bucket salvage photos --discard"})
 public final class SalvageCommand extends ClientCommand {
     private static final Duration TIMEOUT = Duration.ofDays(365);
 
-    @Parameters(arity = "0..1", paramLabel = "BUCKET", description = "The lost bucket. Without it, all salvages are shown.")
+    @Parameters(arity = "0..1", paramLabel = "BUCKET",
+            description = "The lost bucket. Without it, all salvages are shown.")
     private String bucket = "";
 
     @Option(names = "--into", paramLabel = "BUCKET", description = "The new bucket (default: BUCKET-salvaged).")
     private String into = "";
 
-    @Option(names = "--discard", description = "Delete the lost bucket with its chunks, packs and backups, and free its name.")
+    @Option(names = "--discard",
+            description = "Delete the lost bucket with its chunks, packs and backups, and free its name.")
     private boolean discard;
 
-    @Option(names = "--force", description = "Salvage without nodes and targets that do not answer; give up a damaged database"
+    @Option(names = "--force",
+            description = "Salvage without nodes and targets that do not answer; give up a damaged database"
             + " that still opens; discard what is not salvaged.")
     private boolean force;
 

@@ -24,10 +24,12 @@ public final class SearchCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "BUCKET[/PREFIX]", description = "Where to search.")
     private String path = "";
 
-    @Parameters(index = "1", paramLabel = "TEXT", description = "Text that the key contains, tag:KEY, or tag:KEY=VALUE.")
+    @Parameters(index = "1", paramLabel = "TEXT",
+            description = "Text that the key contains, tag:KEY, or tag:KEY=VALUE.")
     private String text = "";
 
-    @Option(names = "--cursor", paramLabel = "CURSOR", description = "Continues a search that found more than 1,000 objects.")
+    @Option(names = "--cursor", paramLabel = "CURSOR",
+            description = "Continues a search that found more than 1,000 objects.")
     private String cursor = "";
 
     @Override

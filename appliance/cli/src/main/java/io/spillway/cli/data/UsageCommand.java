@@ -30,7 +30,8 @@ public final class UsageCommand extends ClientCommand {
             if (recount) {
                 answer.print(client, AccountCalls.recount(), wrong -> wrong.length == 0
                         ? "all totals are correct\n"
-                        : "these totals were wrong by the amounts shown, and are now corrected\n" + table(List.of(wrong)));
+                        : "these totals were wrong by the amounts shown, and are now corrected\n"
+                                + table(List.of(wrong)));
             } else {
                 answer.print(client, AccountCalls.usage(), UsageCommand::formatUsage);
             }
@@ -59,7 +60,8 @@ public final class UsageCommand extends ClientCommand {
         return row.onlyInTargets() == null
                 ? "not counted yet"
                 : new TreeMap<>(row.onlyInTargets()).entrySet().stream()
-                        .map(in -> in.getKey() + " " + formatSignedSize(in.getValue())).collect(Collectors.joining(", "));
+                        .map(in -> in.getKey() + " " + formatSignedSize(in.getValue()))
+                        .collect(Collectors.joining(", "));
     }
 
     /** Differences may be negative. */

@@ -24,20 +24,24 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "webhook", description = {
         "Manages the HTTP endpoints that receive bucket events.",
-        "A bucket's owner subscribes a webhook in the S3 notification configuration, by its ARN: arn:spillway:sqs:::NAME"}, footer = {
-                "%nExamples:", "  spillway webhook add photos https://hooks.example.com/photos",
-                "  spillway webhook test photos", "  spillway webhook failures photos"})
+        "A bucket's owner subscribes a webhook in the S3 notification configuration, by its ARN:"
+                + " arn:spillway:sqs:::NAME"}, footer = {
+                        "%nExamples:", "  spillway webhook add photos https://hooks.example.com/photos",
+                        "  spillway webhook test photos", "  spillway webhook failures photos"})
 public final class WebhookCommand extends ConsoleCommand {
     @Command(name = "add", description = {
             "Adds a webhook for the buckets of one account. Run it again to change the URL or token.",
-            "Private addresses are refused without --allow-private, even if a host name resolves to one later."}, footer = {
+            "Private addresses are refused without --allow-private, even if a host name resolves to one later."},
+            footer = {
                     "%nExamples:", "  spillway webhook add photos https://hooks.example.com/photos --token-file token",
                     "  spillway webhook add indexer http://10.0.0.7:8080/events --allow-private --account research"})
     int add(@Parameters(paramLabel = "NAME", description = "1 to 63 letters, digits, - and _") String name,
             @Parameters(paramLabel = "URL", description = "The URL that receives events by POST.") String url,
-            @Option(names = "--token-file", paramLabel = "FILE", description = "A file with a token, which each event carries as \"Authorization: Bearer TOKEN\". It is read"
+            @Option(names = "--token-file", paramLabel = "FILE",
+            description = "A file with a token, which each event carries as \"Authorization: Bearer TOKEN\". It is read"
                     + " once and stored encrypted.") @Nullable Path token,
-            @Option(names = "--account", paramLabel = "NAME", defaultValue = "default", description = "The account whose buckets may use it (default: default). '*' is all accounts.") String account,
+            @Option(names = "--account", paramLabel = "NAME", defaultValue = "default", description =
+            "The account whose buckets may use it (default: default). '*' is all accounts.") String account,
             @Option(names = "--allow-private", description = "Allow a private or loopback address.") boolean inside,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, Object> webhook = new HashMap<>(
@@ -69,7 +73,8 @@ public final class WebhookCommand extends ConsoleCommand {
         return answer.show(appliance, WebhookCalls.list(), WebhookCommand::format);
     }
 
-    @Command(name = "test", description = "Sends a test event. If the webhook accepts it, its alarms are cleared.", footer = {
+    @Command(name = "test", description = "Sends a test event. If the webhook accepts it, its alarms are cleared.",
+            footer = {
             "%nExample:", "  spillway webhook test photos"})
     int test(@Parameters(paramLabel = "NAME", description = "As webhook list shows it.") String name,
             @Mixin ApplianceOptions appliance) throws Exception {
@@ -82,8 +87,9 @@ public final class WebhookCommand extends ConsoleCommand {
     }
 
     @Command(name = "failures", description = {"Lists the last 100 events that were dropped for a webhook, and why.",
-            "An event is dropped if the webhook rejects it for 30 minutes while accepting others, or if the backlog overflows."}, footer = {
-                    "%nExample:", "  spillway webhook failures photos"})
+            "An event is dropped if the webhook rejects it for 30 minutes while accepting others, or if the"
+                    + " backlog overflows."}, footer = {
+                            "%nExample:", "  spillway webhook failures photos"})
     int failures(@Parameters(paramLabel = "NAME", description = "As webhook list shows it.") String name,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, WebhookCalls.failures(name), WebhookCommand::format);

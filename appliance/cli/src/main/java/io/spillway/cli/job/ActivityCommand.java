@@ -13,8 +13,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "activity", description = {"Shows the rate, time left and bottleneck of each long transfer.",
-        "It covers policy runs, recalls, evacuations, backups, imports, exports and site replication, and shows what the last ones have moved."}, footer = {
-                "%nExamples:", "  spillway job activity", "  spillway job activity --wait"})
+        "It covers policy runs, recalls, evacuations, backups, imports, exports and site replication, and shows what"
+                + " the last ones have moved."}, footer = {
+                        "%nExamples:", "  spillway job activity", "  spillway job activity --wait"})
 public final class ActivityCommand extends ClientCommand {
     @Mixin
     private final Waiting waiting = new Waiting();
@@ -26,7 +27,8 @@ public final class ActivityCommand extends ClientCommand {
                     .filter(one -> one.running() || one.waiting())
                     .map(one -> one.title() + "\n" + one.progress() + "\n")
                     .collect(Collectors.joining());
-            boolean late = waiting.isRequested() && !Waiting.until(String::isEmpty, waiting.deadlineNanos(), running.fetch(), running,
+            boolean late = waiting.isRequested() && !Waiting.until(String::isEmpty, waiting.deadlineNanos(),
+                    running.fetch(), running,
                     String::strip, err()).isEmpty();
             answer.print(client, TransferCalls.activity(), all -> all.length == 0
                     ? "no transfer has run since the appliance started\n"

@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
 @Command(name = "job", description = {"Shows and controls long-running work.",
-        "Jobs are imports, exports, recalls, rollbacks, policy runs, evacuations, audits, backups, salvages, function batches, bucket moves,"
+        "Jobs are imports, exports, recalls, rollbacks, policy runs, evacuations, audits, backups, salvages, function"
+                + " batches, bucket moves,"
                 + " and the upkeep jobs repair, verify, balance and encrypt."}, footer = {"%nExamples:",
                         "  spillway job list", "  spillway job pause repair", "  spillway job wait evacuation:old"})
 public final class JobCommand extends ConsoleCommand {
@@ -38,7 +39,9 @@ public final class JobCommand extends ConsoleCommand {
     @Command(description = "Lists the open jobs and the last finished ones.", footer = {"%nExamples:",
             "  spillway job list", "  spillway job list --kind import"})
     int list(
-            @Option(names = "--kind", paramLabel = "KIND", description = "Only audit, backup, batch, cleanup, evacuation, export, import, move, policy, recall, refetch, rollback, salvage or upkeep.") Optional<String> kind,
+            @Option(names = "--kind", paramLabel = "KIND",
+                    description = "Only audit, backup, batch, cleanup, evacuation, export, import, move, policy,"
+                    + " recall, refetch, rollback, salvage or upkeep.") Optional<String> kind,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, JobCalls.list(kind.map(one -> Map.of("kind", one)).orElse(Map.of())),
                 JobReport::list);
@@ -55,15 +58,18 @@ public final class JobCommand extends ConsoleCommand {
     }
 
     @Command(name = "wait", description = {"Waits for the end of a job, and shows its result.",
-            "Exits with 0 if the job has succeeded, with 4 if it is done with errors, and otherwise with 1."}, footer = {
+            "Exits with 0 if the job has succeeded, with 4 if it is done with errors, and otherwise with 1."},
+            footer = {
                     "%nExample:", "  spillway job wait evacuation:old --timeout 12h"})
     int await(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
-            @Option(names = "--timeout", paramLabel = "DURATION", converter = Waiting.DurationConverter.class, description = "The timeout for waiting, such as 30m (default: no limit).") Optional<Duration> timeout,
+            @Option(names = "--timeout", paramLabel = "DURATION", converter = Waiting.DurationConverter.class,
+            description = "The timeout for waiting, such as 30m (default: no limit).") Optional<Duration> timeout,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (TransferWatch watch = new TransferWatch(appliance, err())) {
             Call<BackgroundJobAnswer> call = JobCalls.show(id);
             BackgroundJobAnswer job = watch.poll(watch.call(call), call,
-                    now -> now.ended() || now.state().equals("ready"), JobReport::progress, () -> ASSUMED_REMAINING_TIME,
+                    now -> now.ended() || now.state().equals("ready"), JobReport::progress,
+                    () -> ASSUMED_REMAINING_TIME,
                     timeout);
             report(job, watch, answer);
             return switch (job.state()) {
@@ -91,7 +97,8 @@ public final class JobCommand extends ConsoleCommand {
         return job.kind().equals("import") || job.kind().equals("export");
     }
 
-    @Command(description = "Lists what an import or export has skipped or changed, up to 5,000 names of each kind.", footer = {
+    @Command(description = "Lists what an import or export has skipped or changed, up to 5,000 names of each kind.",
+            footer = {
             "%nExample:", "  spillway job findings " + TransfersCommand.EXAMPLE_ID})
     int findings(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -130,7 +137,8 @@ public final class JobCommand extends ConsoleCommand {
             "For jobs that use a target, see \"spillway target limit\"."}, footer = {"%nExamples:",
                     "  spillway job limit repair 20MiB/s", "  spillway job limit repair default"})
     int limit(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
-            @Parameters(index = "1", paramLabel = "RATE", converter = LimitConverter.class, description = "Such as 20MiB/s, or default. Upkeep jobs apply it on each node.") long rate,
+            @Parameters(index = "1", paramLabel = "RATE", converter = LimitConverter.class,
+            description = "Such as 20MiB/s, or default. Upkeep jobs apply it on each node.") long rate,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return print(JobCalls.limit(id, rate), appliance, answer);
     }

@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
         "\"repair\" rebuilds missing replicas and fragments, and moves misplaced ones.",
         "\"verify\" scrubs every chunk, by default monthly, and replaces damaged ones.",
         "\"balance\" fills new disks and nodes, by default at 50 MiB/s.",
-        "\"encrypt\" encrypts existing objects, if encryption.existing is set."}, synopsisSubcommandLabel = "[pause | resume | pace]", footer = {
+        "\"encrypt\" encrypts existing objects, if encryption.existing is set."},
+        synopsisSubcommandLabel = "[pause | resume | pace]", footer = {
                 "%nExamples:", "  spillway jobs", "  spillway jobs pause repair", "  spillway jobs pace repair 20MiB"})
 public final class JobsCommand extends ClientCommand {
     /** This many characters are enough to distinguish node IDs. */
@@ -47,7 +48,11 @@ public final class JobsCommand extends ClientCommand {
             }
             for (NodeRun run : job.runs()) {
                 table.add(job.job(), run.node().substring(0, SHORT_ID_LENGTH),
-                        (run.ended() != null ? "done " + TIME_FORMAT.format(run.ended()) : job.paused() ? "paused" : "runs")
+                        (run.ended() != null
+                                ? "done " + TIME_FORMAT.format(run.ended())
+                                : job.paused()
+                                        ? "paused"
+                                        : "runs")
                                 + limit,
                         run.count("examined"), run.count("made") + run.count("replaced"),
                         run.count("waiting") + run.count("leaving"), run.count("lost") + run.count("damaged"));
@@ -76,7 +81,8 @@ public final class JobsCommand extends ClientCommand {
             "  spillway jobs pause repair"})
     int pause(@Parameters(paramLabel = "JOB", description = "repair, verify, balance or encrypt") String job,
             @Mixin ApplianceOptions appliance) throws Exception {
-        return configureJob(job, Map.of("paused", true), appliance, job + " is paused until: spillway jobs resume " + job);
+        return configureJob(job, Map.of("paused", true), appliance, job + " is paused until: spillway jobs resume "
+                + job);
     }
 
     @Command(name = "resume", description = "Resumes a paused job.", footer = {"%nExample:",
@@ -89,7 +95,8 @@ public final class JobsCommand extends ClientCommand {
     @Command(name = "pace", description = "Sets a job's read rate limit, in bytes per second on each node.", footer = {
             "%nExample:", "  spillway jobs pace repair 20MiB"})
     int pace(@Parameters(paramLabel = "JOB", description = "repair, verify, balance or encrypt") String job,
-            @Parameters(paramLabel = "BYTES", converter = SizeConverter.class, description = "Such as 20MiB; 0B for the job's default.") DataSize pace,
+            @Parameters(paramLabel = "BYTES", converter = SizeConverter.class,
+            description = "Such as 20MiB; 0B for the job's default.") DataSize pace,
             @Mixin ApplianceOptions appliance) throws Exception {
         return configureJob(job, Map.of("bytesPerSecond", pace.bytes()), appliance,
                 job + (pace.bytes() == 0

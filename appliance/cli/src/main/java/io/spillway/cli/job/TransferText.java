@@ -36,7 +36,8 @@ public final class TransferText {
         appendRowIfNonzero(text, "unchanged", plan.unchanged());
         appendRow(text, "time", "about " + ActivityAnswer.time(plan.seconds()) + ", " + plan.assumption());
         plan.rules()
-                .forEach(rule -> appendRow(text, "next run", "rule \"%s/%s\" %s %s%s".formatted(rule.policy(), rule.rule(),
+                .forEach(rule -> appendRow(text, "next run", "rule \"%s/%s\" %s %s%s".formatted(rule.policy(),
+                        rule.rule(),
                         rule.target() == null ? "EXPIRES" : "moves", new Volume(rule.objects(), rule.bytes()),
                         rule.target() == null ? "" : " to " + rule.target())));
         if (plan.rules().isEmpty() && job.kind().equals("import")) {

@@ -56,7 +56,8 @@ public final class TransferWatch implements AutoCloseable {
     }
 
     /** Polls until the condition holds or the limit is over, and returns the last answer. */
-    public <T> T poll(T first, Call<T> next, Predicate<T> isDone, Function<T, String> progressText, Supplier<Duration> left,
+    public <T> T poll(T first, Call<T> next, Predicate<T> isDone, Function<T, String> progressText,
+            Supplier<Duration> left,
             Optional<Duration> limit) throws Exception {
         long begun = System.nanoTime();
         long answered = begun;

@@ -20,8 +20,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "transfers", description = "Shows imports and exports, and pauses, resumes, limits or cancels them.", footer = {
-        "%nExamples:", "  spillway transfers list", "  spillway transfers show " + TransfersCommand.EXAMPLE_ID + " --wait"})
+@Command(name = "transfers", description = "Shows imports and exports, and pauses, resumes, limits or cancels them.",
+        footer = {
+        "%nExamples:", "  spillway transfers list", "  spillway transfers show " + TransfersCommand.EXAMPLE_ID
+                + " --wait"})
 public final class TransfersCommand extends ConsoleCommand {
     static final String EXAMPLE_ID = "01a29a3997b489705affba78c1d0782d";
     private static final String TRANSFER_HELP = "The transfer, as \"spillway transfers list\" shows it.";
@@ -35,7 +37,8 @@ public final class TransfersCommand extends ConsoleCommand {
     @Command(description = "Shows the plan, the progress and the report of a transfer.", footer = {"%nExample:",
             "  spillway transfers show " + EXAMPLE_ID + " --wait"})
     int show(@Parameters(paramLabel = "TRANSFER", description = TRANSFER_HELP) String id,
-            @Option(names = "--wait", description = "Wait for its end. The exit code is 4 if the copy is incomplete.") boolean waits,
+            @Option(names = "--wait",
+            description = "Wait for its end. The exit code is 4 if the copy is incomplete.") boolean waits,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (TransferWatch watch = new TransferWatch(appliance, err())) {
             TransferAnswer job = watch.find(id);
@@ -50,7 +53,8 @@ public final class TransfersCommand extends ConsoleCommand {
         return ExitCode.DONE;
     }
 
-    @Command(description = "Lists links, empty folders, odd names and all that was not copied, up to 5,000 of each kind.", footer = {
+    @Command(description =
+            "Lists links, empty folders, odd names and all that was not copied, up to 5,000 of each kind.", footer = {
             "%nExample:", "  spillway transfers findings " + EXAMPLE_ID})
     int findings(@Parameters(paramLabel = "TRANSFER", description = TRANSFER_HELP) String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -72,7 +76,8 @@ public final class TransfersCommand extends ConsoleCommand {
 
     @Command(description = "Pauses a transfer. Files that are half copied start again later.", footer = {"%nExample:",
             "  spillway transfers pause " + EXAMPLE_ID})
-    int pause(@Parameters(paramLabel = "TRANSFER", description = TRANSFER_HELP) String id, @Mixin ApplianceOptions appliance,
+    int pause(@Parameters(paramLabel = "TRANSFER", description = TRANSFER_HELP) String id,
+            @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
         return change(TransferCalls.pause(id), appliance, answer);
     }
@@ -88,12 +93,14 @@ public final class TransfersCommand extends ConsoleCommand {
     @Command(description = "Changes the rate limit of a transfer.", footer = {"%nExample:",
             "  spillway transfers rate " + EXAMPLE_ID + " 20MB"})
     int rate(@Parameters(index = "0", paramLabel = "TRANSFER", description = TRANSFER_HELP) String id,
-            @Parameters(index = "1", paramLabel = "SIZE", converter = RateConverter.class, description = "The rate limit in bytes per second; 0 for no limit.") long rate,
+            @Parameters(index = "1", paramLabel = "SIZE", converter = RateConverter.class,
+            description = "The rate limit in bytes per second; 0 for no limit.") long rate,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return change(TransferCalls.setRate(id, Map.of("rate", rate)), appliance, answer);
     }
 
-    @Command(description = "Cancels a transfer, or ends the alarm about a failed one. What it has copied stays.", footer = {
+    @Command(description = "Cancels a transfer, or ends the alarm about a failed one. What it has copied stays.",
+            footer = {
             "%nExample:", "  spillway transfers cancel " + EXAMPLE_ID})
     int cancel(@Parameters(paramLabel = "TRANSFER", description = TRANSFER_HELP) String id,
             @Mixin ApplianceOptions appliance,

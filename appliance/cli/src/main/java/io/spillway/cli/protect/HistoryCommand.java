@@ -31,8 +31,10 @@ public final class HistoryCommand extends ConsoleCommand {
     @Command(description = "Counts overwrites and deletes by period and access key.", footer = {"%nExample:",
             "  spillway bucket history activity photos --since 7d --step 6h"})
     int activity(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
-            @Option(names = "--since", paramLabel = "TIME", defaultValue = "1d", converter = MomentConverter.class, description = "The start time (default: ${DEFAULT-VALUE} ago).") Instant since,
-            @Option(names = "--step", paramLabel = "DURATION", defaultValue = "10m", description = "The length of a period (default: ${DEFAULT-VALUE}).") String step,
+            @Option(names = "--since", paramLabel = "TIME", defaultValue = "1d", converter = MomentConverter.class,
+            description = "The start time (default: ${DEFAULT-VALUE} ago).") Instant since,
+            @Option(names = "--step", paramLabel = "DURATION", defaultValue = "10m",
+            description = "The length of a period (default: ${DEFAULT-VALUE}).") String step,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, ProtectionCalls.activity(bucket, Map.of("from", since.toString(), "step", step)),
                 rows -> {
@@ -48,9 +50,11 @@ public final class HistoryCommand extends ConsoleCommand {
     @Command(description = "Lists a folder as it was at a moment.", footer = {"%nExample:",
             "  spillway bucket history list photos --as-of 2h --prefix 2026/"})
     int list(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
-            @Option(names = "--as-of", required = true, paramLabel = "TIME", converter = MomentConverter.class, description = "The moment, "
+            @Option(names = "--as-of", required = true, paramLabel = "TIME", converter = MomentConverter.class,
+            description = "The moment, "
                     + MomentConverter.FORMATS_HELP + ".") Instant moment,
-            @Option(names = "--prefix", paramLabel = "TEXT", defaultValue = "", description = "The folder, with its final slash.") String prefix,
+            @Option(names = "--prefix", paramLabel = "TEXT", defaultValue = "",
+            description = "The folder, with its final slash.") String prefix,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> query = new HashMap<>(Map.of("asOf", moment.toString(), "prefix", prefix));
         long count = 0;
@@ -90,11 +94,13 @@ public final class HistoryCommand extends ConsoleCommand {
     }
 
     @Command(description = {"Destroys what was overwritten or deleted before a time.",
-            "The bucket can no longer be rolled back past it. Copies in targets go after tier.garbage-grace."}, footer = {
+            "The bucket can no longer be rolled back past it. Copies in targets go after tier.garbage-grace."},
+            footer = {
                     "%nExamples:", "  spillway bucket history purge photos --before 1d",
                     "  spillway bucket history purge photos --before 0s"})
     int purge(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
-            @Option(names = "--before", required = true, paramLabel = "TIME", converter = MomentConverter.class, description = "The time, "
+            @Option(names = "--before", required = true, paramLabel = "TIME", converter = MomentConverter.class,
+            description = "The time, "
                     + MomentConverter.FORMATS_HELP + ".") Instant before,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {

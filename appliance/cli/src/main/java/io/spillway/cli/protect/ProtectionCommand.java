@@ -40,7 +40,8 @@ public final class ProtectionCommand extends ConsoleCommand implements Callable<
                 ? answer.show(appliance, ProtectionCalls.show(bucket.get()), ProtectionCommand::details)
                 : answer.show(appliance, ProtectionCalls.list(), all -> all.length == 0
                         ? Paragraph.of(
-                                "No bucket is protected: losing this site would lose all that is not tiered or replicated."
+                                "No bucket is protected: losing this site would lose all that is not tiered or"
+                                        + " replicated."
                                         + " Add to a policy: protect: { target: NAME, history: 7d }")
                         : table(List.of(all)));
     }

@@ -35,19 +35,23 @@ final class RollbackText {
         }
         if (job.byVersions()) {
             text.append(Paragraph
-                    .of("No history reaches that far, so this uses the bucket's versions. It cannot see versions that were permanently deleted, or changes of tags; an even older version may then become current."));
+                    .of("No history reaches that far, so this uses the bucket's versions. It cannot see versions that"
+                            + " were permanently deleted, or changes of tags; an even older version may then"
+                            + " become current."));
         }
         return text.toString();
     }
 
     private static String unchanged(RollbackAnswer job) {
         if (job.deletedBucket()) {
-            return "It had no such objects at that time. To see when they were deleted:\n  spillway bucket history activity "
+            return "It had no such objects at that time. To see when they were deleted:\n  spillway bucket"
+                    + " history activity "
                     + job.bucket() + " --since 7d\n";
         }
         return job.prefix().isEmpty()
                 ? "No object differs from what it was then.\n"
-                : "No key matches, or none differs from what it was then. To see the keys:\n  spillway bucket history list "
+                : "No key matches, or none differs from what it was then. To see the keys:\n  spillway bucket"
+                        + " history list "
                         + job.bucket() + " --as-of " + job.to() + "\n";
     }
 

@@ -20,7 +20,8 @@ import static io.spillway.cluster.api.text.Plural.count;
 @Command(name = "create", description = {
         "Backs up all metadata to a target, for disaster recovery with \"spillway backup restore\".",
         "Of object data, a backup contains only inline objects that no rule holds. Unchanged buckets are skipped.",
-        "It also checks that the target has all that a restore needs, and repairs backups and copies of keys."}, footer = {
+        "It also checks that the target has all that a restore needs, and repairs backups and copies of keys."},
+        footer = {
                 "%nExamples:", "  spillway backup create --to archive"})
 public final class BackupCommand extends ClientCommand {
     /** The timeout is nominal, because the appliance ends every backup, even if the target is unreachable. */

@@ -64,7 +64,8 @@ public record BillReport(BillAnswer bill) {
         return bill.comparison().isEmpty()
                 ? ""
                 : "<h2>By provider</h2>\n<p>" + escapeHtml(comparisonCaption())
-                        + "</p>\n<table><tr><th>Target<th class=n>Place<th class=n>Once<th class=n>First year<th>Reads</tr>\n"
+                        + "</p>\n<table><tr><th>Target<th class=n>Place<th class=n>Once<th class=n>First"
+                        + " year<th>Reads</tr>\n"
                         + bill.comparison().stream().map(offer -> cells(row(offer))).collect(Collectors.joining("\n"))
                         + "</table>";
     }
@@ -94,7 +95,8 @@ public record BillReport(BillAnswer bill) {
 
         String html() {
             return "<p>" + escapeHtml(sentence) + "</p>" + caveats.stream()
-                    .map(caveat -> "<li>" + escapeHtml(caveat) + "</li>").collect(Collectors.joining("", "<ul>", "</ul>"));
+                    .map(caveat -> "<li>" + escapeHtml(caveat) + "</li>").collect(Collectors.joining("", "<ul>",
+                            "</ul>"));
         }
     }
 
@@ -215,22 +217,27 @@ public record BillReport(BillAnswer bill) {
                         .staying() == null ? "" : "%,.2f".formatted(sum(line.staying())),
                 formatBreakEven(line), formatAction(line))))
                 .collect(Collectors.joining("\n"));
-        String warnings = bill.warnings().stream().map(warning -> "<li>" + escapeHtml(warning) + "</li>").collect(Collectors
-                .joining("\n"));
+        String warnings = bill.warnings().stream().map(warning -> "<li>" + escapeHtml(warning) + "</li>")
+                .collect(Collectors
+                        .joining("\n"));
         return """
                 <!doctype html>
                 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
                 <title>What this policy costs</title>
                 <style>
-                body { font: 15px/1.5 system-ui, sans-serif; color: #1b1f24; max-width: 960px; margin: 40px auto; padding: 0 16px }
+                body { font: 15px/1.5 system-ui, sans-serif; color: #1b1f24; max-width: 960px; margin: 40px auto; \
+                padding: 0 16px }
                 h1 { font-size: 24px } h2 { font-size: 18px; margin-top: 40px }
-                table { border-collapse: collapse; width: 100%% } td, th { text-align: left; padding: 4px 16px 4px 0; border-bottom: 1px solid #d8dce1; font-weight: 400 }
-                th { color: #59636e } .n { text-align: right; font-variant-numeric: tabular-nums } i { display: block; height: 12px; background: #296fc6 }
+                table { border-collapse: collapse; width: 100%% } td, th { text-align: left; padding: 4px 16px 4px 0; \
+                border-bottom: 1px solid #d8dce1; font-weight: 400 }
+                th { color: #59636e } .n { text-align: right; font-variant-numeric: tabular-nums } i { display: block; \
+                height: 12px; background: #296fc6 }
                 </style>
                 <h1>What this policy costs</h1>
                 %s
                 <h2>By rule</h2>
-                <table><tr><th>Rule<th class=n>Objects<th class=n>Bytes<th class=n>Once<th class=n>First year<th class=n>Staying<th class=n>Pays<th>Action</tr>
+                <table><tr><th>Rule<th class=n>Objects<th class=n>Bytes<th class=n>Once<th class=n>First year<th \
+                class=n>Staying<th class=n>Pays<th>Action</tr>
                 %s
                 </table>
                 %s

@@ -32,7 +32,8 @@ public final class CacheCommand extends ClientCommand {
                             : new Money(reads.saved(), true).format(String.valueOf(reads.currency())));
         }
         return (cache.capacityBytes() == 0
-                ? "The read cache is off: tier.cache-size is 0B, or the data directory's disk has less than 1 GiB free.\n"
+                ? "The read cache is off: tier.cache-size is 0B, or the data directory's disk has less than 1"
+                        + " GiB free.\n"
                 : "The read cache holds " + new DataSize(cache.bytes()) + " of " + new DataSize(cache.capacityBytes())
                         + ".\n")
                 + unreachableNodesNotice(cache)
@@ -47,7 +48,8 @@ public final class CacheCommand extends ClientCommand {
                 : Plural.count(cache.silentNodes(), "node") + " did not answer; see: spillway cluster status\n";
     }
 
-    @Command(name = "clear", description = "Empties the read cache on all nodes, for all namespaces. The next reads pay egress again.", footer = {
+    @Command(name = "clear", description =
+            "Empties the read cache on all nodes, for all namespaces. The next reads pay egress again.", footer = {
             "%nExample:", "  spillway target cache clear"})
     int clear(@Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {

@@ -39,7 +39,8 @@ public final class DetachCommand extends ConsoleCommand implements Callable<Inte
                                     .map(Paragraph::of).collect(Collectors.joining()))
                     .collect(Collectors.joining())
                     + Paragraph.of("Tiered objects stay readable only while the original keeps them. Bring them back"
-                            + " with spillway object recall, add a new target, and name it in the policies. To undo this:"
+                            + " with spillway object recall, add a new target, and name it in the policies."
+                            + " To undo this:"
                             + " spillway target take-over NAME"));
         }
         return ExitCode.DONE;

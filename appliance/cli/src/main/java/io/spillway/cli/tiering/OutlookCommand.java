@@ -67,7 +67,8 @@ public final class OutlookCommand extends ClientCommand {
 
     private static String formatCapacityForecast(BillAnswer.@Nullable Room room) {
         if (room == null || (room.weekly() == 0 && room.moving() == null)) {
-            return "The last 28 days show no steady growth, so there is no capacity forecast. A bulk import does not count as growth.";
+            return "The last 28 days show no steady growth, so there is no capacity forecast. A bulk import does not"
+                    + " count as growth.";
         }
         return "Data grows by %s a week. Without moves the disks are full %s; with them %s.".formatted(
                 new DataSize(room.weekly()), day(room.staying(), "not within a year"),

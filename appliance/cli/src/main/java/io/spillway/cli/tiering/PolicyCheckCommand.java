@@ -30,13 +30,16 @@ public final class PolicyCheckCommand extends ClientCommand {
     @Parameters(paramLabel = "FILE", description = "The policy.")
     private Path file = Path.of("");
 
-    @Option(names = "--targets", paramLabel = "NAME,...", description = "The target names to check against, instead of asking an appliance.")
+    @Option(names = "--targets", paramLabel = "NAME,...",
+            description = "The target names to check against, instead of asking an appliance.")
     private Optional<String> targets = Optional.empty();
 
     @Override
     public Integer call() throws Exception {
         PolicyFile policy = PolicyFile.read(file);
-        String answered = targets.isPresent() ? checkOffline(policy, parseNames(targets.get())) : checkOnAppliance(policy);
+        String answered = targets.isPresent()
+                ? checkOffline(policy, parseNames(targets.get()))
+                : checkOnAppliance(policy);
         CheckAnswer found = AdminClient.read(answered, CheckAnswer.class);
         answer.print(answered, () -> formatResult(policy, found));
         return found.accepted() ? ExitCode.DONE : ExitCode.FAILED;

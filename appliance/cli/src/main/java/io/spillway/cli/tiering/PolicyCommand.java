@@ -45,7 +45,8 @@ import picocli.CommandLine.Parameters;
 public final class PolicyCommand extends ConsoleCommand {
     private static final String NAME_HELP = "The policy's name.";
     private static final String LIFECYCLES = "s3-lifecycle";
-    private static final String PAUSE_NAME_HELP = "The policy's name; s3-lifecycle for the lifecycle rules of all buckets,"
+    private static final String PAUSE_NAME_HELP =
+            "The policy's name; s3-lifecycle for the lifecycle rules of all buckets,"
             + " s3-lifecycle:BUCKET for those of one.";
     private static final String ACCOUNT_HELP = "With s3-lifecycle: only the buckets of this account.";
     private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm'Z'")
@@ -67,7 +68,8 @@ public final class PolicyCommand extends ConsoleCommand {
                                     .formatted(applied.policy(), applied.version())
                             : "policy %s, version %d, is in force; %s%nrun it now with: spillway policy run %s%n"
                                     .formatted(
-                                            applied.policy(), applied.version(), formatNextRun(applied), applied.policy()));
+                                            applied.policy(), applied.version(), formatNextRun(applied),
+                                            applied.policy()));
             return ExitCode.DONE;
         }
     }
@@ -103,7 +105,8 @@ public final class PolicyCommand extends ConsoleCommand {
     }
 
     @Command(description = {"Lists the buckets that have S3 lifecycle rules, and what the rules do.",
-            "They run daily at midnight UTC, in addition to the bucket's policy, under the name s3-lifecycle."}, footer = {
+            "They run daily at midnight UTC, in addition to the bucket's policy, under the name s3-lifecycle."},
+            footer = {
                     "%nExamples:", "  spillway policy lifecycles", "  spillway policy run s3-lifecycle",
                     "  spillway policy history s3-lifecycle", "  spillway policy pause s3-lifecycle:logs"})
     int lifecycles(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -133,7 +136,8 @@ public final class PolicyCommand extends ConsoleCommand {
         }
         TextTable table = new TextTable("POLICY", "VERSION", "STATE", "NEXT RUN", "LAST RUN");
         for (PolicyAnswer policy : policies) {
-            table.add(policy.policy(), policy.version(), policy.state(), formatToMinute(policy.next()), formatLastRun(policy.last()));
+            table.add(policy.policy(), policy.version(), policy.state(), formatToMinute(policy.next()),
+                    formatLastRun(policy.last()));
         }
         return table.toString();
     }
@@ -178,7 +182,8 @@ public final class PolicyCommand extends ConsoleCommand {
         TextTable table = new TextTable("FIGURE", "PROMISED", "ACTUAL", "IN 12 MONTHS");
         promise.rows().forEach(row -> table.add(row.name(), row.promised(), row.actual(), row.year()));
         return table + new BillReport.Figure(
-                "Promised from " + formatToMinute(promise.since()) + " to " + formatToMinute(promise.until()) + ".", promise.notes())
+                "Promised from " + formatToMinute(promise.since()) + " to " + formatToMinute(promise.until()) + ".",
+                promise.notes())
                 .text() + "\n";
     }
 
@@ -220,7 +225,8 @@ public final class PolicyCommand extends ConsoleCommand {
                 return now.still().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
             }
             answer.print(client, ofPolicy.apply(validName(name)),
-                    policy -> "policy " + policy.policy() + " is " + policy.state() + "; " + formatNextRun(policy) + "\n");
+                    policy -> "policy " + policy.policy() + " is " + policy.state() + "; " + formatNextRun(policy)
+                            + "\n");
             return ExitCode.DONE;
         }
     }
@@ -241,7 +247,8 @@ public final class PolicyCommand extends ConsoleCommand {
 
     @Command(description = "Lists a policy's recent runs and their results, newest first.", footer = {
             "%nExamples:", "  spillway policy history archive"})
-    int history(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name, @Mixin ApplianceOptions appliance,
+    int history(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
+            @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, PolicyCalls.runs(validName(name)), PolicyCommand::history);
     }

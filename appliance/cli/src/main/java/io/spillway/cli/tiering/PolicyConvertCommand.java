@@ -18,13 +18,16 @@ import picocli.CommandLine.Parameters;
                 "  spillway policy convert lifecycle.xml --buckets logs > logs.yaml",
                 "  spillway policy plan logs.yaml"})
 public final class PolicyConvertCommand extends ClientCommand {
-    @Parameters(paramLabel = "FILE", description = "The lifecycle configuration: XML, or JSON as the AWS CLI and mc print it.")
+    @Parameters(paramLabel = "FILE",
+            description = "The lifecycle configuration: XML, or JSON as the AWS CLI and mc print it.")
     private Path file = Path.of("");
 
-    @Option(names = "--name", paramLabel = "NAME", defaultValue = "lifecycle", description = "The policy's name (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--name", paramLabel = "NAME", defaultValue = "lifecycle",
+            description = "The policy's name (default: ${DEFAULT-VALUE}).")
     private String name = "";
 
-    @Option(names = "--buckets", paramLabel = "NAME", split = ",", defaultValue = "*", description = "The buckets that it applies to (default: all).")
+    @Option(names = "--buckets", paramLabel = "NAME", split = ",", defaultValue = "*",
+            description = "The buckets that it applies to (default: all).")
     private List<String> buckets = List.of();
 
     @Override

@@ -31,12 +31,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "plan", description = {"Shows what a policy would change, and changes nothing.",
-        "It names the buckets that the policy gains and loses, the holds and moves that end, and the objects that move now"
+        "It names the buckets that the policy gains and loses, the holds and moves that end, and the objects"
+                + " that move now"
                 + " and within 30 days.",
-        "Also shows where the brake will need an operator's approval, and what must first be restored from an archive class."}, footer = {
-                "%nExamples:", "  spillway policy plan archive.yaml",
-                "  spillway policy plan archive.yaml --objects",
-                "  spillway policy plan archive.yaml --at 2027-08-01T00:00:00Z"})
+        "Also shows where the brake will need an operator's approval, and what must first be restored from an"
+                + " archive class."}, footer = {
+                        "%nExamples:", "  spillway policy plan archive.yaml",
+                        "  spillway policy plan archive.yaml --objects",
+                        "  spillway policy plan archive.yaml --at 2027-08-01T00:00:00Z"})
 public final class PolicyPlanCommand extends ClientCommand {
     /** A plan looks at every object of its buckets. */
     private static final Duration TIMEOUT = Duration.ofHours(24);
@@ -48,7 +50,8 @@ public final class PolicyPlanCommand extends ClientCommand {
     @Option(names = "--objects", description = "List every affected object.")
     private boolean objects;
 
-    @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class, description = "Evaluate the rules as of this time: "
+    @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class,
+            description = "Evaluate the rules as of this time: "
             + InstantConverter.FORMATS_HELP + ".")
     private Optional<Instant> at = Optional.empty();
 
@@ -86,7 +89,8 @@ public final class PolicyPlanCommand extends ClientCommand {
         return plan;
     }
 
-    private void printAffectedObjects(AdminClient client, PlanAnswer plan) throws UnreachableException, RefusedException {
+    private void printAffectedObjects(AdminClient client, PlanAnswer plan) throws UnreachableException,
+            RefusedException {
         Map<String, String> from = new HashMap<>();
         ObjectsAnswer page;
         do {

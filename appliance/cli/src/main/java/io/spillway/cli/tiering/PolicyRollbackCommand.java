@@ -25,14 +25,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "rollback", description = {"Reactivates an earlier version of a policy.",
-        "It first shows the plan, and the price of bringing back what later versions have moved and that version would keep local."}, footer = {
-                "%nExamples:", "  spillway policy rollback archive --plan",
-                "  spillway policy rollback archive --to 3 --recall"})
+        "It first shows the plan, and the price of bringing back what later versions have moved and that version"
+                + " would keep local."}, footer = {
+                        "%nExamples:", "  spillway policy rollback archive --plan",
+                        "  spillway policy rollback archive --to 3 --recall"})
 public final class PolicyRollbackCommand extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The policy's name.")
     private String name = "";
 
-    @Option(names = "--to", paramLabel = "VERSION", description = "One of the last 50 versions (default: the one before the active one).")
+    @Option(names = "--to", paramLabel = "VERSION",
+            description = "One of the last 50 versions (default: the one before the active one).")
     private Optional<Long> to = Optional.empty();
 
     @Option(names = "--recall", description = "Also recall those objects.")
@@ -52,7 +54,8 @@ public final class PolicyRollbackCommand extends ClientCommand {
             RecallJobAnswer back = BulkRecall.countObjects(client, selection, err());
             client.execute(RecallCalls.cancel(back.recall()));
             PlanAnswer plan = PolicyPlanCommand.planAndWait(client, Map.of("text", earlier.text()), err());
-            String shown = PolicyPlanCommand.formatPlan(plan, plan.examples()) + "\n" + formatRecallPlan(back, earlier.version())
+            String shown = PolicyPlanCommand.formatPlan(plan, plan.examples()) + "\n" + formatRecallPlan(back,
+                    earlier.version())
                     + irreversibleEffectsNotice(client.call(PolicyCalls.runs(name)), earlier.version());
             if (planOnly) {
                 answer.print(AdminClient.write(new PolicyAnswer.RolledBack(earlier.version(), false, plan, back, null)),
@@ -71,7 +74,8 @@ public final class PolicyRollbackCommand extends ClientCommand {
                     ? "follow the recall with: spillway job wait " + job + "\n"
                     : left.objects() == 0
                             ? ""
-                            : "objects stay where they are; bring them back with:%n  spillway policy rollback %s --to %d --recall%n"
+                            : ("objects stay where they are; bring them back with:%n  spillway policy rollback %s --to"
+                                    + " %d --recall%n")
                                     .formatted(name, earlier.version());
             answer.print(AdminClient.write(new PolicyAnswer.RolledBack(earlier.version(), true, plan, left, job)),
                     () -> "policy %s, version %d, is in force, with the text of version %d%n%s".formatted(name,
@@ -110,7 +114,8 @@ public final class PolicyRollbackCommand extends ClientCommand {
                 .filter(rule -> rule.planned() > 0).toList();
         return (rules.stream().anyMatch(rule -> BillAnswer.deletes(rule.action()))
                 ? Paragraph.of(
-                        "Later versions have deleted objects, which this does not undo. For seven days, see: spillway object expired list BUCKET")
+                        "Later versions have deleted objects, which this does not undo. For seven days, see: spillway"
+                                + " object expired list BUCKET")
                 : "")
                 + (rules.stream().anyMatch(rule -> rule.action().startsWith("retain"))
                         ? Paragraph.of("The retention that later versions have set stays.")

@@ -40,14 +40,17 @@ public final class PolicyRunCommand extends ClientCommand {
     private static final List<String> OPEN_STATES = List.of("planned", "uploading", "uploaded", "verified", "fetching",
             "fetched");
 
-    @Parameters(paramLabel = "NAME", description = "The policy's name; or (deprecated) a policy file, whose path has a dot or a slash.")
+    @Parameters(paramLabel = "NAME",
+            description = "The policy's name; or (deprecated) a policy file, whose path has a dot or a slash.")
     private String name = "";
 
-    @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class, description = "Evaluate the rules as of this time: "
+    @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class,
+            description = "Evaluate the rules as of this time: "
             + InstantConverter.FORMATS_HELP + ". Also releases the local copies that are due by then.")
     private Optional<Instant> at = Optional.empty();
 
-    @Option(names = "--dry-run", description = "Deprecated: use \"policy plan\". With a file, show what would move and change nothing.")
+    @Option(names = "--dry-run",
+            description = "Deprecated: use \"policy plan\". With a file, show what would move and change nothing.")
     private boolean dryRun;
 
     @Mixin
@@ -86,7 +89,8 @@ public final class PolicyRunCommand extends ClientCommand {
                 now -> "scanned " + Plural.count(now.run().objects(), "object"), err);
         return waiting.isRequested() && !dryRun && over.run().state().equals("done")
                 ? Waiting.until(now -> Boolean.TRUE.equals(now.run().settled()), end, over,
-                        () -> RunResponse.of(client.json(PolicyCalls.settleOneOffRun(begun.run().run(), LONG_POLL_SECONDS))),
+                        () -> RunResponse.of(client.json(PolicyCalls.settleOneOffRun(begun.run().run(),
+                                LONG_POLL_SECONDS))),
                         now -> "open moves: %,d".formatted(count(now.run().numbered(), OPEN_STATES)),
                         watch(client, over.run().numbered()), err).json()
                 : over.json();
@@ -117,8 +121,10 @@ public final class PolicyRunCommand extends ClientCommand {
         return waiting.isRequested() && run.state().equals("done")
                 ? Waiting.until(now -> Boolean.TRUE.equals(now.settled()), end, run,
                         () -> client.call(
-                                PolicyCalls.settle(PolicyCommand.validName(name), asked.run().run(), LONG_POLL_SECONDS)),
-                        now -> "open moves: %,d%s".formatted(count(now, OPEN_STATES), waitsFor(now)), watch(client, run), err)
+                                PolicyCalls.settle(PolicyCommand.validName(name), asked.run().run(),
+                                        LONG_POLL_SECONDS)),
+                        now -> "open moves: %,d%s".formatted(count(now, OPEN_STATES), waitsFor(now)),
+                        watch(client, run), err)
                 : run;
     }
 
@@ -155,7 +161,8 @@ public final class PolicyRunCommand extends ClientCommand {
                         ? "%s in %s, %d stay"
                                 .formatted(Plural.count(run.objects(), "object"),
                                         Plural.count(run.containers(), "bucket"), run.staying())
-                        : ("scanned %d of %s in %s; the others have not changed or become due since the last run. Of those scanned, %d stay")
+                        : ("scanned %d of %s in %s; the others have not changed or become due since the last run. Of"
+                                + " those scanned, %d stay")
                                 .formatted(run.looked(), Plural.count(run.objects(), "object"),
                                         Plural.count(run.containers(), "bucket"), run.staying()))))
                 .append('\n');
@@ -164,7 +171,8 @@ public final class PolicyRunCommand extends ClientCommand {
         run.rules().forEach(rule -> text.append(Paragraph.of(formatRuleOutcome(rule))));
         if (countAbandoned(run) > 0) {
             text.append(
-                    "%d moves of this run were abandoned; spillway object explain shows why%n".formatted(countAbandoned(run)));
+                    "%d moves of this run were abandoned; spillway object explain shows why%n".formatted(countAbandoned(
+                            run)));
         }
         run.waitsFor().forEach(reason -> text.append("waits: ").append(reason).append('\n'));
         run.problems().forEach(problem -> text.append("problem: ").append(problem).append('\n'));

@@ -41,10 +41,12 @@ public final class PolicySuggestCommand extends ClientCommand {
     @Parameters(paramLabel = "BUCKET", description = "The bucket.")
     private String bucket = "";
 
-    @Option(names = "--target", paramLabel = "NAME", description = "The destination target (default: the first that is not an archive).")
+    @Option(names = "--target", paramLabel = "NAME",
+            description = "The destination target (default: the first that is not an archive).")
     private String target = "";
 
-    @Option(names = "--choose", paramLabel = "eager|balanced|cautious", description = "The alternative to write (default: balanced).")
+    @Option(names = "--choose", paramLabel = "eager|balanced|cautious",
+            description = "The alternative to write (default: balanced).")
     private String choice = "balanced";
 
     @Option(names = "--output", paramLabel = "FILE", description = "Write the policy to this new file.")

@@ -60,7 +60,8 @@ public final class TargetAuditCommand extends ClientCommand {
             return Paragraph.of("target %s is not audited yet: %s".formatted(audit.target(), audit.problem()));
         }
         StringBuilder text = new StringBuilder(Paragraph.of(
-                "Target %s has %s with %s in use; a pack counts as one object. Read whole: %,d. Read in part: %,d. Asked for their digest: %,d. The others were found in a listing."
+                ("Target %s has %s with %s in use; a pack counts as one object. Read whole: %,d. Read in part: %,d."
+                        + " Asked for their digest: %,d. The others were found in a listing.")
                         .formatted(audit.target(), Plural.count(audit.objects(), "object"), new DataSize(audit.bytes()),
                                 audit.whole(),
                                 audit.samples(), audit.digests())));

@@ -54,12 +54,18 @@ public final class TargetCommand extends ConsoleCommand {
                     "  spillway target add open --type b2 --bucket my-files --layout native \\",
                     "      --credentials b2-key",
                     "  spillway target add cold --type directory --path /mnt/archive --read-only"})
-    int add(@Parameters(paramLabel = "NAME", description = "The name that rules use: 1 to 63 of a-z 0-9 -.") String name,
+    int add(@Parameters(paramLabel = "NAME",
+            description = "The name that rules use: 1 to 63 of a-z 0-9 -.") String name,
             @Mixin TargetOptions target, @Mixin PaceOptions pace,
-            @Option(names = "--accounts", paramLabel = "NAMES", description = "Accounts whose S3 lifecycle rules may move objects there, separated by commas (default:"
+            @Option(names = "--accounts", paramLabel = "NAMES",
+            description = "Accounts whose S3 lifecycle rules may move objects there, separated by commas (default:"
                     + " default). '*' is all accounts.") Optional<String> accounts,
-            @Option(names = "--read-only", description = "Add the primary site's target to this secondary, read-only. Objects in it need no local space.") boolean readOnly,
-            @Option(names = "--detect", description = "Detect the capabilities of an existing target's S3-compatible service again, for example after its upgrade.") boolean detect,
+            @Option(names = "--read-only",
+            description = "Add the primary site's target to this secondary, read-only. Objects in it need no"
+                    + " local space.") boolean readOnly,
+            @Option(names = "--detect",
+            description = "Detect the capabilities of an existing target's S3-compatible service again, for example"
+                    + " after its upgrade.") boolean detect,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> more = pace.toSettings();
         if (detect) {
@@ -104,11 +110,13 @@ public final class TargetCommand extends ConsoleCommand {
         for (TargetAnswer target : targets) {
             text.append(
                     Paragraph.of("%s: %s, %s; readers see class %s; open to lifecycle rules of %s; %s; %s%s".formatted(
-                            target.name(), target.type(), target.where(), target.storageClass(), formatAllowedAccounts(target),
+                            target.name(), target.type(), target.where(), target.storageClass(),
+                            formatAllowedAccounts(target),
                             target.layout().equals("native")
                                     ? "layout native, encryption off"
                                     : "%s; encryption %s; compression %s%s".formatted(packs(target),
-                                            target.encryption(), target.compression(), formatCompressionSavings(target)),
+                                            target.encryption(), target.compression(),
+                                            formatCompressionSavings(target)),
                             target.state(), target.pace() == null ? "" : "; at most " + target.pace())));
             text.append(details(target));
             if (target.line() != null) {
@@ -116,7 +124,8 @@ public final class TargetCommand extends ConsoleCommand {
             }
             if (!target.budget().isEmpty()) {
                 text.append(
-                        Paragraph.of("%s: budget used: %s%s".formatted(target.name(), String.join(", ", target.budget()),
+                        Paragraph.of("%s: budget used: %s%s".formatted(target.name(), String.join(", ",
+                                target.budget()),
                                 target.restsUntil() == null ? "" : "; no move begins before " + target.restsUntil())));
             }
         }
@@ -171,11 +180,14 @@ public final class TargetCommand extends ConsoleCommand {
                     "  spillway target accounts cold --remove media",
                     "  spillway target accounts cold --add '*'"})
     int accounts(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
-            @Option(names = "--add", paramLabel = "NAMES", description = "Accounts to allow, separated by commas. '*' is all accounts.") Optional<String> add,
-            @Option(names = "--remove", paramLabel = "NAMES", description = "Accounts to disallow. Running moves finish.") Optional<String> remove,
+            @Option(names = "--add", paramLabel = "NAMES",
+            description = "Accounts to allow, separated by commas. '*' is all accounts.") Optional<String> add,
+            @Option(names = "--remove", paramLabel = "NAMES",
+            description = "Accounts to disallow. Running moves finish.") Optional<String> remove,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, TargetCalls.changeAccounts(name, names(add), names(remove)),
-                target -> "lifecycle rules of %s may move objects to target %s%n".formatted(formatAllowedAccounts(target),
+                target -> "lifecycle rules of %s may move objects to target %s%n".formatted(formatAllowedAccounts(
+                        target),
                         target.name()));
     }
 
@@ -200,7 +212,9 @@ public final class TargetCommand extends ConsoleCommand {
     int evacuate(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Option(names = "--to", paramLabel = "TARGET", description = "The destination target.") Optional<String> to,
             @Option(names = "--pause", hidden = true, description = "Pause until --to is given again.") boolean pause,
-            @Option(names = "--stop", hidden = true, description = "Cancel the evacuation. Moved objects stay at the destination, unless a rule still names this target.") boolean stop,
+            @Option(names = "--stop", hidden = true,
+            description = "Cancel the evacuation. Moved objects stay at the destination, unless a rule still names"
+                    + " this target.") boolean stop,
             @Mixin Confirmation confirmation, @Mixin Waiting waiting, @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
         if ((to.isPresent() ? 1 : 0) + (pause ? 1 : 0) + (stop ? 1 : 0) > 1) {
@@ -228,7 +242,8 @@ public final class TargetCommand extends ConsoleCommand {
             ActivityWatch watch = new ActivityWatch(client,
                     one -> one.kind().equals("evacuation") && one.name().equals(emptied));
             EvacuationAnswer end = waiting.isRequested()
-                    ? Waiting.until(then -> !then.state().equals("running") || then.needsOperator(), waiting.deadlineNanos(), now,
+                    ? Waiting.until(then -> !then.state().equals("running") || then.needsOperator(),
+                            waiting.deadlineNanos(), now,
                             () -> client.call(TargetCalls.evacuation(name)),
                             then -> "%,d objects are left, %s%s".formatted(then.objects(), new DataSize(then.bytes()),
                                     then.waits().isEmpty() ? "" : "; waiting: " + then.waits().getFirst()),
@@ -254,7 +269,8 @@ public final class TargetCommand extends ConsoleCommand {
                         now.decrypts()
                                 ? " Target " + now.to()
                                         + " is not encrypted: the objects will be stored there as plaintext, and"
-                                        + " \"account shred\" will not reach them. \"target add --encryption on\" prevents that."
+                                        + " \"account shred\" will not reach them. \"target add --encryption on\""
+                                        + " prevents that."
                                 : "",
                         affectedPoliciesNotice(now) + (now.time() == null ? "" : " It takes " + now.time() + "."));
     }
@@ -290,9 +306,11 @@ public final class TargetCommand extends ConsoleCommand {
     @Command(name = "take-over", description = {
             "Makes this appliance the target's only writer, and fences the previous owner.",
             "Use it after a site failover, a mistaken restore, or a revert to a snapshot. A full backup follows.",
-            "Backups that this appliance does not know are kept as a branch. Other diverged targets are taken over too."}, footer = {
-                    "%nExamples:", "  spillway target take-over archive"})
-    int takeOver(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name, @Mixin Confirmation confirmation,
+            "Backups that this appliance does not know are kept as a branch. Other diverged targets are"
+                    + " taken over too."}, footer = {
+                            "%nExamples:", "  spillway target take-over archive"})
+    int takeOver(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
+            @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             confirmation.require("Any other node that uses target " + name
@@ -314,7 +332,8 @@ public final class TargetCommand extends ConsoleCommand {
                     + " encryption keys are deleted, so encrypted backups become unreadable."}, footer = {
                             "%nExamples:", "  spillway target remove archive", "  spillway target remove burnt --lost"})
     int remove(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
-            @Option(names = "--lost", description = "The target is permanently lost: do not wait for pending deletions.") boolean lost,
+            @Option(names = "--lost",
+            description = "The target is permanently lost: do not wait for pending deletions.") boolean lost,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -327,7 +346,8 @@ public final class TargetCommand extends ConsoleCommand {
             }
             client.execute(TargetCalls.remove(name, lost));
             out().print(Paragraph.of("target " + name + " is removed. " + (lost
-                    ? "If it is still there, the current recovery key opens the keys in it, also after \"account shred\"."
+                    ? "If it is still there, the current recovery key opens the keys in it, also after"
+                            + " \"account shred\"."
                             + " To withdraw them, add it again and remove it without --lost."
                     : "Its backups are still there.")));
             out().flush();
@@ -337,16 +357,21 @@ public final class TargetCommand extends ConsoleCommand {
 
     /** The options for a target's rate limits and budgets. */
     static final class PaceOptions {
-        @Option(names = "--bandwidth", paramLabel = "RATE", description = "The limit for uploads and downloads combined, such as 20MiB/s, or none. Limits for time windows follow after commas.")
+        @Option(names = "--bandwidth", paramLabel = "RATE",
+                description = "The limit for uploads and downloads combined, such as 20MiB/s, or none. Limits for"
+                + " time windows follow after commas.")
         private Optional<String> bandwidth = Optional.empty();
 
-        @Option(names = "--zone", paramLabel = "ZONE", description = "The time zone for time windows and budgets (default: UTC).")
+        @Option(names = "--zone", paramLabel = "ZONE",
+                description = "The time zone for time windows and budgets (default: UTC).")
         private Optional<String> zone = Optional.empty();
 
         @Option(names = "--calls", paramLabel = "N", description = "Requests per second, or none.")
         private Optional<String> calls = Optional.empty();
 
-        @Option(names = "--budget", paramLabel = "LIMITS", description = "Daily or monthly budgets, such as 500GiB/day or 2000000 calls/month, separated by commas, or none."
+        @Option(names = "--budget", paramLabel = "LIMITS",
+                description = "Daily or monthly budgets, such as 500GiB/day or 2000000 calls/month, separated by"
+                + " commas, or none."
                 + " When one is used up, no move starts until the next period.")
         private Optional<String> budget = Optional.empty();
 
@@ -364,8 +389,10 @@ public final class TargetCommand extends ConsoleCommand {
     public static String recoveryKeyText(String key) {
         return "%n    %s%n%n".formatted(key)
                 + Paragraph.of(
-                        "This is the recovery key. It is shown only now. Write it down and keep it away from this node: if"
-                                + " the node is lost, its encrypted backups and objects cannot be read without it. Then check what you"
+                        "This is the recovery key. It is shown only now. Write it down and keep it away from"
+                                + " this node: if"
+                                + " the node is lost, its encrypted backups and objects cannot be read without it."
+                                + " Then check what you"
                                 + " wrote: spillway key recovery check");
     }
 }

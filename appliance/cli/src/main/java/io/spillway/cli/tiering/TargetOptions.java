@@ -26,57 +26,83 @@ public final class TargetOptions {
     @Option(names = "--type", required = true, paramLabel = "TYPE", description = "directory, s3, b2, or azure.")
     private String type = "";
 
-    @Option(names = "--path", paramLabel = "DIR", description = "The folder of a directory target; created if it does not exist.")
+    @Option(names = "--path", paramLabel = "DIR",
+            description = "The folder of a directory target; created if it does not exist.")
     private Optional<Path> path = Optional.empty();
 
-    @Option(names = "--bucket", paramLabel = "BUCKET", description = "The bucket or container of a cloud target, which must exist.")
+    @Option(names = "--bucket", paramLabel = "BUCKET",
+            description = "The bucket or container of a cloud target, which must exist.")
     private Optional<String> bucket = Optional.empty();
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Keeps everything under this prefix; each appliance needs its own.")
+    @Option(names = "--prefix", paramLabel = "PREFIX",
+            description = "Keeps everything under this prefix; each appliance needs its own.")
     private Optional<String> prefix = Optional.empty();
 
-    @Option(names = "--endpoint", paramLabel = "URL", description = "The address of the service, if the type and the credentials do not imply it, such as http://127.0.0.1:4566.")
+    @Option(names = "--endpoint", paramLabel = "URL",
+            description = "The address of the service, if the type and the credentials do not imply it, such as"
+            + " http://127.0.0.1:4566.")
     private Optional<String> endpoint = Optional.empty();
 
-    @Option(names = "--region", paramLabel = "REGION", description = "The region of an s3 bucket (default: the one that the service names, else us-east-1). For other types it selects the list prices.")
+    @Option(names = "--region", paramLabel = "REGION",
+            description = "The region of an s3 bucket (default: the one that the service names, else us-east-1). For"
+            + " other types it selects the list prices.")
     private Optional<String> region = Optional.empty();
 
-    @Option(names = "--credentials", paramLabel = "FILE", description = "A file with the credentials of a cloud target: INI, CSV, JSON or a connection string. FILE#NAME selects a profile. It is read once and stored encrypted.")
+    @Option(names = "--credentials", paramLabel = "FILE",
+            description = "A file with the credentials of a cloud target: INI, CSV, JSON or a connection string."
+            + " FILE#NAME selects a profile. It is read once and stored encrypted.")
     private Optional<Path> credentials = Optional.empty();
 
-    @Option(names = "--aws-profile", paramLabel = "NAME", description = "Take credentials from this profile in the AWS files of the appliance's user, and renew them: a role, SSO, aws login or a credential process.")
+    @Option(names = "--aws-profile", paramLabel = "NAME",
+            description = "Take credentials from this profile in the AWS files of the appliance's user, and renew"
+            + " them: a role, SSO, aws login or a credential process.")
     private Optional<String> awsProfile = Optional.empty();
 
-    @Option(names = "--aws-chain", description = "Take credentials where the AWS SDK finds them in the appliance's process, and renew them: environment, web identity, default profile, container, instance profile.")
+    @Option(names = "--aws-chain",
+            description = "Take credentials where the AWS SDK finds them in the appliance's process, and renew them:"
+            + " environment, web identity, default profile, container, instance profile.")
     private boolean awsChain;
 
-    @Option(names = "--proxy", paramLabel = "URL|none|environment", description = "The HTTP proxy for a cloud target (default: environment, which is HTTPS_PROXY and NO_PROXY of the appliance).")
+    @Option(names = "--proxy", paramLabel = "URL|none|environment",
+            description = "The HTTP proxy for a cloud target (default: environment, which is HTTPS_PROXY and NO_PROXY"
+            + " of the appliance).")
     private Optional<String> proxy = Optional.empty();
 
-    @Option(names = "--ca", paramLabel = "FILE|none", description = "PEM certificates of a private CA to trust for a cloud target. They are read once and kept.")
+    @Option(names = "--ca", paramLabel = "FILE|none",
+            description = "PEM certificates of a private CA to trust for a cloud target. They are read once and kept.")
     private Optional<String> ca = Optional.empty();
 
-    @Option(names = "--class", paramLabel = "NAME", description = "The storage class that clients see for objects stored only there (default: the target's name)."
+    @Option(names = "--class", paramLabel = "NAME",
+            description = "The storage class that clients see for objects stored only there (default: the"
+            + " target's name)."
             + " A class of the cloud, such as GLACIER or Cool, is also used for the uploads.")
     private Optional<String> shownClass = Optional.empty();
 
-    @Option(names = "--encryption", paramLabel = "on|off", description = "Whether new data is encrypted (default: on for a cloud, off for directory).")
+    @Option(names = "--encryption", paramLabel = "on|off",
+            description = "Whether new data is encrypted (default: on for a cloud, off for directory).")
     private Optional<String> encryption = Optional.empty();
 
-    @Option(names = "--compression", paramLabel = "on|off", description = "Whether new data is compressed, where that makes it smaller (default: on).")
+    @Option(names = "--compression", paramLabel = "on|off",
+            description = "Whether new data is compressed, where that makes it smaller (default: on).")
     private Optional<String> compression = Optional.empty();
 
-    @Option(names = "--pack-size", paramLabel = "SIZE", description = "Small objects are combined into packs of up to this size: 1MiB to 64MiB (default: 16MiB).")
+    @Option(names = "--pack-size", paramLabel = "SIZE",
+            description = "Small objects are combined into packs of up to this size: 1MiB to 64MiB (default: 16MiB).")
     private Optional<String> packSize = Optional.empty();
 
-    @Option(names = "--pack-objects", paramLabel = "N", description = "The maximum number of objects per pack (default: 4096). 1 disables packing.")
+    @Option(names = "--pack-objects", paramLabel = "N",
+            description = "The maximum number of objects per pack (default: 4096). 1 disables packing.")
     private Optional<String> packObjects = Optional.empty();
 
-    @Option(names = "--layout", paramLabel = "packs|native", description = "The layout of new objects (default: packs). native stores each object unchanged under its own name,"
+    @Option(names = "--layout", paramLabel = "packs|native",
+            description = "The layout of new objects (default: packs). native stores each object unchanged under"
+            + " its own name,"
             + " readable by any S3 client; it needs a versioned bucket and is never encrypted.")
     private Optional<String> layout = Optional.empty();
 
-    /** Hides the options for new data. They are still accepted, so that the words of {@code target add} can be pasted. */
+    /**
+     * Hides the options for new data. They are still accepted, so that the words of {@code target add} can be pasted.
+     */
     public static final class ForReading implements IModelTransformer {
         @Override
         public CommandSpec transform(CommandSpec command) {

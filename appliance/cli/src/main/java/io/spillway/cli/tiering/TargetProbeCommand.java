@@ -28,7 +28,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "probe", description = {
         "Writes, inspects, reads, lists and deletes a test object in a target, and reports the target's capabilities.",
-        "Nothing else in the target is touched. A target that does not answer for 30 seconds ends the probe."}, footer = {
+        "Nothing else in the target is touched. A target that does not answer for 30 seconds ends the probe."},
+        footer = {
                 "%nExamples:", "  spillway target probe archive", "  spillway target probe archive --json",
                 "  spillway target probe archive --line",
                 "  spillway target probe archive --full --report archive-report.txt"})
@@ -39,15 +40,19 @@ public final class TargetProbeCommand extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The target.")
     private String name = "";
 
-    @Option(names = "--full", description = "Test every kind of request that Spillway uses, and write a report: multipart uploads, conditions,"
+    @Option(names = "--full",
+            description = "Test every kind of request that Spillway uses, and write a report: multipart uploads,"
+            + " conditions,"
             + " restores and object lock too. It sends and fetches about 32 MiB, for a few cents at most.")
     private boolean full;
 
-    @Option(names = "--line", description = "Measure the round trip and the upload and download rates, which plans then use. "
+    @Option(names = "--line",
+            description = "Measure the round trip and the upload and download rates, which plans then use. "
             + LineAnswer.COST)
     private boolean line;
 
-    @Option(names = "--report", paramLabel = "FILE", description = "Where the report goes (default with --full: spillway-probe-NAME.txt). It holds no secrets.")
+    @Option(names = "--report", paramLabel = "FILE",
+            description = "Where the report goes (default with --full: spillway-probe-NAME.txt). It holds no secrets.")
     private Optional<Path> report = Optional.empty();
 
     @Override

@@ -91,7 +91,8 @@ public class FolderController {
     /**
      * Lists one page under a prefix.
      *
-     * @param view {@code folder} or {@code versions} for one level; {@code name}, {@code largest}, {@code smallest}, {@code newest} or {@code oldest} for all levels in that order
+     * @param view {@code folder} or {@code versions} for one level; {@code name}, {@code largest}, {@code smallest},
+     *     {@code newest} or {@code oldest} for all levels in that order
      * @param search text that the keys must contain, or {@code tag:KEY[=VALUE]}, in the views of all levels
      * @param sizes of folders: {@code quick} counts 20,000 objects, and {@code full} counts for up to 100 seconds
      */
@@ -166,12 +167,17 @@ public class FolderController {
         }
     }
 
-    /** Objects and folders by their full names. They all begin with {@code prefix}, which the archive's names leave out. */
+    /**
+     * Objects and folders by their full names. They all begin with {@code prefix}, which the archive's names leave out.
+     */
     @Serdeable
     public record ArchiveRequest(@Nullable String bucket, @Nullable String prefix, @Nullable List<String> keys,
             @Nullable List<String> folders) {}
 
-    /** Streams up to 20,000 current objects as a ZIP file. If one cannot be read, the connection breaks and the file has no directory. */
+    /**
+     * Streams up to 20,000 current objects as a ZIP file. If one cannot be read, the connection breaks and the file has
+     * no directory.
+     */
     @Post(value = "/endpoint/archives", produces = {"application/zip", MediaType.APPLICATION_JSON})
     @Needs(Role.OPERATOR)
     HttpResponse<InputStream> archive(HttpRequest<?> caller, @Body ArchiveRequest wanted)
@@ -256,7 +262,10 @@ public class FolderController {
         }
     }
 
-    /** Deletes the next 250 objects under a prefix. If only some are deleted, the status is 207 and {@code error} names the first refusal. */
+    /**
+     * Deletes the next 250 objects under a prefix. If only some are deleted, the status is 207 and {@code error} names
+     * the first refusal.
+     */
     @Post("/deletions")
     @Needs(Role.OPERATOR)
     HttpResponse<S3Answer.DeletedBatch> delete(HttpRequest<?> caller, @Body PrefixDeletion wanted)

@@ -70,7 +70,8 @@ final class S3Relay implements AutoCloseable {
     AccessKey keyOf(AccountName account, Action action, Resource resource) {
         return keys.list().stream()
                 .filter(entry -> entry.account().equals(account) && entry.rights().allow(action, resource))
-                .sorted(Comparator.comparing((AccessKeyRegister.KeyEntry entry) -> entry.validUntil().orElse(Instant.MAX))
+                .sorted(Comparator.comparing((AccessKeyRegister.KeyEntry entry) -> entry.validUntil()
+                        .orElse(Instant.MAX))
                         .thenComparing(entry -> entry.rights().access()).reversed())
                 .flatMap(entry -> keys.find(entry.id()).stream()).findFirst()
                 .orElseThrow(() -> new HttpStatusException(HttpStatus.CONFLICT, "account " + account
@@ -80,7 +81,8 @@ final class S3Relay implements AutoCloseable {
 
     /** The earlier of a time and the expiry of the key. */
     Instant limit(AccessKey key, Instant wanted) {
-        return keys.list().stream().filter(entry -> entry.id().equals(key.id())).flatMap(entry -> entry.validUntil().stream())
+        return keys.list().stream().filter(entry -> entry.id().equals(key.id())).flatMap(entry -> entry.validUntil()
+                .stream())
                 .filter(wanted::isAfter).findFirst().orElse(wanted);
     }
 

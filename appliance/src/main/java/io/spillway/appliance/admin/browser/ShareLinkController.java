@@ -66,7 +66,10 @@ public class ShareLinkController {
         this.clock = clock;
     }
 
-    /** An object to share, for an hour unless {@code seconds} is given, and the {@code host} by which clients reach this node. */
+    /**
+     * An object to share, for an hour unless {@code seconds} is given, and the {@code host} by which clients reach this
+     * node.
+     */
     @Serdeable
     public record NewShareLink(@Nullable String bucket, @Nullable String key, @Nullable String version,
             @Nullable Integer seconds, @Nullable String host) {}

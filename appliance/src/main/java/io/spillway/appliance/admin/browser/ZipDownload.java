@@ -21,8 +21,8 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.spillway.line.BulkInput;
 
 /**
- * A ZIP file that is made as it is read. An entry ends only after the next object has been opened, so a failure always leaves a cut
- * entry, which even tools that ignore the directory report.
+ * A ZIP file that is made as it is read. An entry ends only after the next object has been opened, so a failure always
+ * leaves a cut entry, which even tools that ignore the directory report.
  */
 final class ZipDownload extends BulkInput {
     private final ByteArrayOutputStream made = new ByteArrayOutputStream();

@@ -17,7 +17,10 @@ import io.micronaut.web.router.UriRouteInfo;
 import io.spillway.admin.ErrorAnswer;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses a request with a mistake in its fields before a controller sees it, and names ignored fields in a Warning header. */
+/**
+ * Refuses a request with a mistake in its fields before a controller sees it, and names ignored fields in a Warning
+ * header.
+ */
 @ServerFilter("/v1/**")
 final class FieldFilter implements Ordered {
     private static final String WARNING = "spillway.warning";

@@ -13,7 +13,10 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a body into maps, lists, strings, BigDecimals and booleans. Unlike Micronaut, it refuses repeated fields and trailing text. */
+/**
+ * Reads a body into maps, lists, strings, BigDecimals and booleans. Unlike Micronaut, it refuses repeated fields and
+ * trailing text.
+ */
 final class JsonBody {
     /** Far deeper than any route's body, and safe for the stack. */
     private static final int MAX_DEPTH = 64;

@@ -88,7 +88,8 @@ final class RouteFields {
                 FieldTypes.check(name, field.getValue(), type);
             } else if (rules.selectsAll(fields)) {
                 // Beside a value, null is how generated clients leave a field out.
-                throw new BadRequestException(name, "is null, which would select everything; give it a value, or leave it out");
+                throw new BadRequestException(name,
+                        "is null, which would select everything; give it a value, or leave it out");
             }
         }
     }
@@ -100,7 +101,8 @@ final class RouteFields {
         }
     }
 
-    private String unknown(String name, Set<String> known, Set<String> elsewhere, String place) throws BadRequestException {
+    private String unknown(String name, Set<String> known, Set<String> elsewhere, String place)
+            throws BadRequestException {
         String problem = "unknown field \"" + BadRequestException.printable(name) + "\"; ";
         Optional<String> meant = elsewhere.contains(name) ? Optional.empty() : nearMiss(name, known);
         if (meant.isPresent()) {
@@ -117,7 +119,10 @@ final class RouteFields {
         return BadRequestException.printable(name);
     }
 
-    /** Two edits make another word of a short one, so most letters must be there too: "nmae" is near "name", and "note" is not. */
+    /**
+     * Two edits make another word of a short one, so most letters must be there too: "nmae" is near "name", and "note"
+     * is not.
+     */
     private static Optional<String> nearMiss(String name, Set<String> known) {
         String plain = BadRequestException.printable(name).toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
         return Suggestion.nearest(plain, known).filter(near -> near.toLowerCase(Locale.ROOT).chars()

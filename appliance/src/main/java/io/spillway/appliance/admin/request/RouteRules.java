@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * How strictly a route reads its fields. A route that changes something counts as one that deletes or grants unless it is listed here,
- * so a new route is strict.
+ * How strictly a route reads its fields. A route that changes something counts as one that deletes or grants unless it
+ * is listed here, so a new route is strict.
  *
  * @param path below {@code /v1/}, with {@code *} for each variable
  */

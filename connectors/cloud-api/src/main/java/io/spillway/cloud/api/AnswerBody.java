@@ -49,7 +49,8 @@ public final class AnswerBody {
         int wanted = (int) Math.min(target.remaining(), remaining);
         int read = target.hasArray() ? readInto(target, wanted) : readViaBuffer(target, wanted);
         if (read <= 0) {
-            throw new CloudException.Corrupt(operation + ": the answer ended " + remaining + " bytes before its length");
+            throw new CloudException.Corrupt(operation + ": the answer ended " + remaining
+                    + " bytes before its length");
         }
         remaining -= read;
         return read;

@@ -46,6 +46,9 @@ public interface CloudArchive {
         // It can be read already.
     }
 
-    /** Removes the copies whose days are over, if the target does not do that by itself. The engine calls it a few times a day. */
+    /**
+     * Removes the copies whose days are over, if the target does not do that by itself. The engine calls it a few times
+     * a day.
+     */
     default void expireRestores() throws CloudException {}
 }

@@ -7,9 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A key that every kind of target holds exactly: 1 to 800 bytes of UTF-8 (S3 and B2 take 1024, the rest is left for
- * the target's prefix), of segments between slashes with 1 to 250 bytes each (B2's limit), none of them "." or ".."
- * (HTTP clients fold those), no control characters nor U+FFFE and U+FFFF (XML 1.0 cannot name them, and S3 lists and removes
+ * A key that every kind of target holds exactly: 1 to 800 bytes of UTF-8 (S3 and B2 take 1024, the rest is left for the
+ * target's prefix), of segments between slashes with 1 to 250 bytes each (B2's limit), none of them "." or ".." (HTTP
+ * clients fold those), no control characters nor U+FFFE and U+FFFF (XML 1.0 cannot name them, and S3 lists and removes
  * objects in XML), no backslashes (B2 takes none). Ordered by its UTF-8 bytes.
  */
 public record CloudKey(String value) implements Comparable<CloudKey> {

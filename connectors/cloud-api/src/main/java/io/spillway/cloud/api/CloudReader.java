@@ -84,8 +84,8 @@ public interface CloudReader {
         long length();
 
         /**
-         * Reads at least one byte into the buffer, which has room, or answers -1 once {@link #length} bytes have come and
-         * not before. There is no retry behind it: a caller opens again at the offset that it has reached.
+         * Reads at least one byte into the buffer, which has room, or answers -1 once {@link #length} bytes have come
+         * and not before. There is no retry behind it: a caller opens again at the offset that it has reached.
          *
          * @throws CloudException.Unavailable if the bytes stopped before the end
          * @throws CloudException.Corrupt if the target has fewer bytes than it announced
@@ -125,7 +125,9 @@ public interface CloudReader {
         /** The whole object, which is the only valid range of an empty object. */
         record Whole() implements ReadRange {}
 
-        /** {@code length} bytes (at least 1) from {@code offset} (0 is the first); all of them must be in the object. */
+        /**
+         * {@code length} bytes (at least 1) from {@code offset} (0 is the first); all of them must be in the object.
+         */
         record Part(long offset, long length) implements ReadRange {
             public Part {
                 if (offset < 0 || length < 1 || offset + length < 0) {

@@ -29,8 +29,8 @@ public interface CloudRetention {
     }
 
     /**
-     * Makes sure that the object is under compliance retention until this instant at least. A longer one stays as it is. This cannot be
-     * undone.
+     * Makes sure that the object is under compliance retention until this instant at least. A longer one stays as it
+     * is. This cannot be undone.
      *
      * @param until in the future by the target's clock
      * @return false if the object was locked for that long already

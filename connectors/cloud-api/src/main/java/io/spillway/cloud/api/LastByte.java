@@ -5,7 +5,10 @@ import java.nio.ByteBuffer;
 import io.spillway.cloud.api.CloudReader.CloudContent;
 import io.spillway.cloud.api.CloudReader.ReadRange;
 
-/** Detects truncated objects. A service may lose the bytes of a multipart upload that is completed twice, and still report their checksum. */
+/**
+ * Detects truncated objects. A service may lose the bytes of a multipart upload that is completed twice, and still
+ * report their checksum.
+ */
 public final class LastByte {
     private static final int ATTEMPTS = 3;
 

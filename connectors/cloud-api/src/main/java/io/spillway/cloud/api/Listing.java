@@ -34,7 +34,8 @@ public record Listing(List<Item> items, Optional<ListCursor> next) {
     /**
      * An object, or on a target with versions one version of it. A listing carries no evidence.
      *
-     * @param archived whether it is in a class from which it has to be restored before it is read, as far as the listing tells
+     * @param archived whether it is in a class from which it has to be restored before it is read, as far as the
+     *     listing tells
      */
     public record Stored(ExactRef ref, long length, Instant modified, boolean archived) implements Item {
         /** Creates an item that is not known to be archived. */

@@ -54,7 +54,10 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
         return next;
     }
 
-    /** Shares these counts, but omits the failures that a probe provokes: missing keys, unmet conditions and broken sources. */
+    /**
+     * Shares these counts, but omits the failures that a probe provokes: missing keys, unmet conditions and broken
+     * sources.
+     */
     public CloudStore forProbe() {
         MeteredCloudStore view = new MeteredCloudStore(unmetered, /* probing= */ true, parts);
         view.meters.putAll(meters);

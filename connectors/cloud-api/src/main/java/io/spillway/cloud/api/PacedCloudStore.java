@@ -93,7 +93,8 @@ public final class PacedCloudStore extends ForwardingCloudStore {
 
         synchronized void begin() {
             // An interrupted call stops waiting, so that it can end promptly.
-            while (active >= Math.max(1, pace.get().bytes() / LARGE_UPLOAD_BYTES) && !Thread.currentThread().isInterrupted()) {
+            while (active >= Math.max(1, pace.get().bytes() / LARGE_UPLOAD_BYTES) && !Thread.currentThread()
+                    .isInterrupted()) {
                 try (var _ = Work.waitFor(Wait.QUEUE)) {
                     wait(POLL_MILLIS);
                 } catch (InterruptedException _) {

@@ -64,7 +64,8 @@ public final class ProgressCloudStore extends ForwardingCloudStore {
 
                 @Override
                 public InputStream openToSend(long offset) throws IOException {
-                    return reportingDiskReads(super.openToSend(offset), read -> Work.recordBytes(Work.Point.UPLOAD, read));
+                    return reportingDiskReads(super.openToSend(offset), read -> Work.recordBytes(Work.Point.UPLOAD,
+                            read));
                 }
             }, condition, journal);
         }

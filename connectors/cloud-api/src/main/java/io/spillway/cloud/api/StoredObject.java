@@ -14,7 +14,8 @@ import io.spillway.cloud.api.CloudRef.ExactRef;
  * @param evidence the digest that the target vouches for; present on every object that the port has put
  * @param modified when the target took it in, by the target's clock and at its precision
  * @param mark that its writer has put on it ({@link CloudLabel#mark}), as far as the target keeps such
- * @param lockedUntil before which the target refuses to remove it, as far as it tells; {@link Instant#MAX} for a legal hold
+ * @param lockedUntil before which the target refuses to remove it, as far as it tells; {@link Instant#MAX} for a legal
+ *     hold
  */
 public record StoredObject(CloudKey key, Optional<String> version, String etag, long length,
         Optional<Checksum> evidence, Instant modified, Optional<String> mark, Optional<Instant> lockedUntil) {

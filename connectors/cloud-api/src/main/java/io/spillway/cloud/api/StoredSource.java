@@ -9,8 +9,8 @@ import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.line.BulkInput;
 import io.spillway.line.Download;
 import io.spillway.line.ParallelRead;
-import io.spillway.line.TransferMemory;
 import io.spillway.line.ReadAheadWindow;
+import io.spillway.line.TransferMemory;
 
 /**
  * Reads a stored object as a source, to copy or checksum it. A {@link CloudException} is wrapped in an
@@ -40,9 +40,10 @@ public record StoredSource(CloudReader target, CloudRef object, long length, Str
                 throw new IOException(e.getMessage(), e);
             }
         };
-        return length > ReadAheadWindow.MAX_RANGE && target.line().isPresent() && object.generation() instanceof Generation.Exact
-                ? new ParallelRead(target.line().get().downloads(), TransferMemory.NODE, ranges, offset, length)
-                : ranges.open(offset, length);
+        return length > ReadAheadWindow.MAX_RANGE && target.line().isPresent()
+                && object.generation() instanceof Generation.Exact
+                        ? new ParallelRead(target.line().get().downloads(), TransferMemory.NODE, ranges, offset, length)
+                        : ranges.open(offset, length);
     }
 
     /** Adapts a download to a stream, wrapping target errors in {@link IOException}. */

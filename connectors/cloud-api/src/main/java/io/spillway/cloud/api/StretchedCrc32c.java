@@ -88,8 +88,8 @@ public final class StretchedCrc32c {
     }
 
     /**
-     * The CRC-32C of two byte strings, one behind the other, from that of each: the first is moved by the length of the second,
-     * which is a multiplication of polynomials, as in zlib's {@code crc32_combine}.
+     * The CRC-32C of two byte strings, one behind the other, from that of each: the first is moved by the length of the
+     * second, which is a multiplication of polynomials, as in zlib's {@code crc32_combine}.
      */
     public static int join(int first, int second, long lengthOfSecond) {
         return multiply(first, powerOfX(8 * lengthOfSecond)) ^ second;

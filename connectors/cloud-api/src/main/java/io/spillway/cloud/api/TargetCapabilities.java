@@ -30,7 +30,10 @@ public record TargetCapabilities(Versions versions, Set<PutCondition.Kind> condi
         STORED,
         /** The bytes were read again now, and a difference is {@link CloudException.Corrupt}; costs a full read. */
         READ_AGAIN,
-        /** The target keeps no digest of some objects. A stat reads those back, unless the open store has done so lately. */
+        /**
+         * The target keeps no digest of some objects. A stat reads those back, unless the open store has done so
+         * lately.
+         */
         READ_BACK
     }
 
@@ -79,7 +82,10 @@ public record TargetCapabilities(Versions versions, Set<PutCondition.Kind> condi
         NONE,
         /** A removal is {@link CloudException.AccessDenied} until the lock ends. */
         REMOVED_LATER,
-        /** As {@link #REMOVED_LATER}. Though keys have no versions, an object that is locked, or that another program has overwritten, may stay listed and readable. */
+        /**
+         * As {@link #REMOVED_LATER}. Though keys have no versions, an object that is locked, or that another program
+         * has overwritten, may stay listed and readable.
+         */
         OUTLIVE_THEIR_KEY
     }
 

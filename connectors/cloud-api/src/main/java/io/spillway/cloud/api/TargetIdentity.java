@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 
 /**
  * What a target is, apart from how it is reached and paid for: credentials, classes and time-outs may change, and so
- * may the endpoint, if the fingerprint is pinned. Pointers and garbage notes carry the fingerprint, and are never used on a target with another.
+ * may the endpoint, if the fingerprint is pinned. Pointers and garbage notes carry the fingerprint, and are never used
+ * on a target with another.
  *
  * @param kind of target, as in {@code target add --type}
  * @param endpoint where the service is; empty for the kind's own (AWS), or for a folder

@@ -116,12 +116,14 @@ final class AzureCloudStore implements CloudStore {
                 .filter(found -> !locksVersions(found) && (found.hasImmutabilityPolicy() || found.hasLegalHold()))
                 .isPresent()) {
             findings.add(new TargetFinding(TargetFinding.Severity.DANGER,
-                    "the container has a container-level immutability policy or legal hold, so a restore could not take the target over",
+                    "the container has a container-level immutability policy or legal hold, so a restore could not"
+                            + " take the target over",
                     "use a container with version-level immutability and no default policy"));
         }
         findings.add(new TargetFinding(TargetFinding.Severity.NOTE,
                 "the blob service does not show the account's lifecycle rules",
-                "make sure that no rule deletes or archives the target's blobs; soft delete delays erasure and shredding"));
+                "make sure that no rule deletes or archives the target's blobs; soft delete delays erasure"
+                        + " and shredding"));
         return findings;
     }
 
@@ -226,7 +228,8 @@ final class AzureCloudStore implements CloudStore {
 
     @Override
     public void cancel(UploadId upload) {
-        // Azure deletes uncommitted blocks after a week. Only a commit does so sooner, and that could replace a finished blob.
+        // Azure deletes uncommitted blocks after a week. Only a commit does so sooner, and that could replace a
+        // finished blob.
     }
 
     @Override

@@ -75,7 +75,10 @@ final class AzureContainer {
         return verb + " \"" + prefix() + key + "\" in container " + target.container();
     }
 
-    /** Sends a request through the SDK's pipeline. Its own methods would buffer object data, or poll until a copy has ended. */
+    /**
+     * Sends a request through the SDK's pipeline. Its own methods would buffer object data, or poll until a copy has
+     * ended.
+     */
     HttpResponse send(HttpMethod method, String url, Map<String, String> headers, Context context) {
         var request = new HttpRequest(method, url).setHeaders(
                 new HttpHeaders(headers).set(HttpHeaderName.fromString("x-ms-version"), VERSION.getVersion()));

@@ -90,8 +90,11 @@ final class AzureCredentials {
         }
         return method.orElseThrow(() -> new InvalidTargetException(given.find(CONNECTION).isPresent()
                 ? "the connection string has neither AccountKey nor SharedAccessSignature; copy all of it"
-                : "a target of type azure needs --credentials FILE with a connection_string, an account_key, a sas_token,"
-                        + " a service principal's tenant_id, client_id and client_secret, or managed_identity = system").forOption("credentials"));
+                : "a target of type azure needs --credentials FILE with a connection_string, an account_key,"
+                        + " a sas_token,"
+                        + " a service principal's tenant_id, client_id and client_secret, or"
+                        + " managed_identity = system")
+                .forOption("credentials"));
     }
 
     AzureLogin login(AzureAddress address) throws InvalidTargetException {
@@ -99,7 +102,8 @@ final class AzureCredentials {
         String secret = find(method).orElseThrow();
         if (List.of(SECRET, IDENTITY).contains(method) && !address.endpoint().getScheme().equals("https")) {
             throw new InvalidTargetException(
-                    "Microsoft Entra tokens are sent only over TLS; write --endpoint with https://").forOption("endpoint");
+                    "Microsoft Entra tokens are sent only over TLS; write --endpoint with https://")
+                    .forOption("endpoint");
         }
         return switch (method) {
             case KEY -> key(address, secret);
@@ -134,7 +138,8 @@ final class AzureCredentials {
             // The receiver could use the token on every account that the node may access.
             throw new InvalidTargetException(
                     "a managed identity's token is sent only to Azure's own domains; write --endpoint"
-                            + " https://ACCOUNT.blob.core.windows.net, also for a private endpoint").forOption("endpoint");
+                            + " https://ACCOUNT.blob.core.windows.net, also for a private endpoint")
+                    .forOption("endpoint");
         }
         return new AzureLogin.ManagedIdentity(
                 find(IDENTITY, SYSTEM + "|" + GUID, "system, or the client ID of a user-assigned identity")

@@ -60,7 +60,8 @@ final class AzureExceptions {
                 return transientFailure(operation + ": " + cause, unsent ? Effect.NONE : effect);
             }
         }
-        return transientFailure(operation + ": the answer cannot be read (" + causes.getLast().getClass().getSimpleName()
+        return transientFailure(operation + ": the answer cannot be read (" + causes.getLast().getClass()
+                .getSimpleName()
                 + "); check that --endpoint names a blob service", effect);
     }
 
@@ -91,12 +92,14 @@ final class AzureExceptions {
             case "BlobAccessTierNotSupportedForAccountType" -> new CloudException.Refused(message,
                     "use a general-purpose v2 account; Archive needs LRS, GRS or RA-GRS");
             case "AuthorizationPermissionMismatch" -> new CloudException.AccessDenied(message
-                    + "; grant the role Storage Blob Data Contributor (Owner for versions and locks), or a SAS with read, write, delete, delete version and list");
+                    + "; grant the role Storage Blob Data Contributor (Owner for versions and locks), or a SAS with"
+                    + " read, write, delete, delete version and list");
             default -> switch (status) {
                 case 401, 403 -> new CloudException.AccessDenied(message
                         + "; check the credentials, their expiry, this node's clock and the account's firewall");
                 case 407 -> new CloudException.AccessDenied(
-                        operation + ": the proxy wants a login; check proxy_user and proxy_password in the credentials");
+                        operation + ": the proxy wants a login; check proxy_user and proxy_password in the"
+                                + " credentials");
                 case 416 -> new CloudException.Corrupt(operation + ": the blob ends before the range");
                 // Throttling too: an earlier attempt may have been carried out.
                 default -> status >= 500 || status == 408 || status == 429 || status < 300

@@ -50,8 +50,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 /**
- * The SDK's transport. It sends and receives object data on the caller's thread and without a buffer, so that lanes, rate limits and
- * timeouts work as they do for the other clouds.
+ * The SDK's transport. It sends and receives object data on the caller's thread and without a buffer, so that lanes,
+ * rate limits and timeouts work as they do for the other clouds.
  */
 final class AzureHttp implements HttpClient, AutoCloseable {
     /** This request context key holds the {@link SourceStretch} that is the request body. */
@@ -101,7 +101,8 @@ final class AzureHttp implements HttpClient, AutoCloseable {
         sent.removeHeaders("Content-Length");
         Optional<SourceStretch> upload = context.getData(UPLOAD).map(SourceStretch.class::cast);
         BinaryData body = request.getBodyAsBinaryData();
-        try (var watch = new StallWatch(sent::cancel, IDLE_TIMEOUT, Lane.currentSlot().filter(_ -> upload.isPresent()))) {
+        try (var watch = new StallWatch(sent::cancel, IDLE_TIMEOUT,
+                Lane.currentSlot().filter(_ -> upload.isPresent()))) {
             if (upload.isPresent()) {
                 // The source has failed in an earlier attempt.
                 upload.get().rethrow();

@@ -30,7 +30,8 @@ record AzureListings(AzureContainer container) {
 
     Listing list(String prefix, ListCursor after, int limit) throws CloudException {
         Listing.requireLimit(limit);
-        return AzureExceptions.call(container.describeOperation("listing", prefix), Effect.NONE, () -> page(prefix, after, limit));
+        return AzureExceptions.call(container.describeOperation("listing", prefix), Effect.NONE, () -> page(prefix,
+                after, limit));
     }
 
     private Listing page(String prefix, ListCursor after, int limit) {
@@ -53,17 +54,20 @@ record AzureListings(AzureContainer container) {
             }
         }
         found.sort(
-                Comparator.comparing(BlobItem::getName).thenComparing(AzureListings::versionSortKey, Comparator.reverseOrder()));
+                Comparator.comparing(BlobItem::getName).thenComparing(AzureListings::versionSortKey,
+                        Comparator.reverseOrder()));
         List<BlobItem> page = found.subList(0, Math.min(limit, found.size()));
         return new Listing(page.stream().map(this::toListingItem).toList(), found.size() > limit
-                ? Optional.of(new ListCursor.AfterItem(new CloudKey(name(page.getLast())), versionSortKey(page.getLast())))
+                ? Optional.of(new ListCursor.AfterItem(new CloudKey(name(page.getLast())),
+                        versionSortKey(page.getLast())))
                 : Optional.empty());
     }
 
     /** Lists a blob's previous versions, which exist only if the account has or had versioning. */
     List<BlobItem> previousVersions(CloudKey key) throws CloudException {
         return AzureExceptions.call(container.describeOperation("listing the versions of", key), Effect.NONE,
-                () -> items(key.value(), "", VERSION_PAGE_SIZE).stream().takeWhile(item -> name(item).equals(key.value()))
+                () -> items(key.value(), "", VERSION_PAGE_SIZE).stream().takeWhile(item -> name(item)
+                        .equals(key.value()))
                         .filter(item -> !isCurrent(item)).toList());
     }
 
@@ -71,22 +75,24 @@ record AzureListings(AzureContainer container) {
     Optional<Instant> softDeletedUntil(CloudKey key) throws CloudException {
         var options = new ListBlobsOptions().setPrefix(container.prefix() + key).setMaxResultsPerPage(VERSION_PAGE_SIZE)
                 .setDetails(new BlobListDetails().setRetrieveVersions(true).setRetrieveDeletedBlobs(true));
-        return AzureExceptions.call(container.describeOperation("listing the deleted versions of", key), Effect.NONE, () -> {
-            for (var page : container.client().listBlobs(options, null).iterableByPage()) {
-                for (BlobItem item : page.getValue()) {
-                    if (!name(item).equals(key.value())) {
-                        return Optional.empty();
+        return AzureExceptions.call(container.describeOperation("listing the deleted versions of", key), Effect.NONE,
+                () -> {
+                    for (var page : container.client().listBlobs(options, null).iterableByPage()) {
+                        for (BlobItem item : page.getValue()) {
+                            if (!name(item).equals(key.value())) {
+                                return Optional.empty();
+                            }
+                            if (item.isDeleted()) {
+                                Instant now = DateTimeFormatter.RFC_1123_DATE_TIME
+                                        .parse(page.getHeaders().getValue(HttpHeaderName.DATE), Instant::from);
+                                return Optional.of(now.plus(Duration.ofDays(
+                                        Objects.requireNonNullElse(item.getProperties().getRemainingRetentionDays(),
+                                                0))));
+                            }
+                        }
                     }
-                    if (item.isDeleted()) {
-                        Instant now = DateTimeFormatter.RFC_1123_DATE_TIME
-                                .parse(page.getHeaders().getValue(HttpHeaderName.DATE), Instant::from);
-                        return Optional.of(now.plus(Duration.ofDays(
-                                Objects.requireNonNullElse(item.getProperties().getRemainingRetentionDays(), 0))));
-                    }
-                }
-            }
-            return Optional.empty();
-        });
+                    return Optional.empty();
+                });
     }
 
     private PagedIterable<BlobItem> items(String prefix, String from, int pageSize) {

@@ -39,7 +39,10 @@ import io.spillway.cloud.azure.AzureExceptions.Effect;
 import io.spillway.line.Lane;
 import io.spillway.line.Parts;
 
-/** Stores blobs: small ones whole, large ones in concurrent blocks. The MD5 goes ahead of the bytes, so they are read twice. */
+/**
+ * Stores blobs: small ones whole, large ones in concurrent blocks. The MD5 goes ahead of the bytes, so they are read
+ * twice.
+ */
 record AzurePuts(AzureContainer container, AzureReads reads, AzureRemovals removals, Lane lane) {
     /** Azure's limit. */
     static final int MAX_BLOCKS = 50_000;
@@ -131,7 +134,8 @@ record AzurePuts(AzureContainer container, AzureReads reads, AzureRemovals remov
         CorruptSourceException.requireCrc32c(key, source, HexFormat.of().toHexDigits(digest.crc32c()));
         Map<String, String> headers = new HashMap<>(Map.of("x-ms-blob-type", "BlockBlob", "x-ms-access-tier",
                 tier.toString(),
-                "x-ms-meta-" + PUT_ID_METADATA, id, "x-ms-meta-" + AzureReads.WHOLE_BLOB_METADATA, digest.name(), "Content-MD5", digest.md5()));
+                "x-ms-meta-" + PUT_ID_METADATA, id, "x-ms-meta-" + AzureReads.WHOLE_BLOB_METADATA, digest.name(),
+                "Content-MD5", digest.md5()));
         Optional.ofNullable(conditions.getIfMatch()).ifPresent(etag -> headers.put("If-Match", etag));
         Optional.ofNullable(conditions.getIfNoneMatch()).ifPresent(any -> headers.put("If-None-Match", any));
         try (Lane.Slot slot = lane.takeIfLarge(source.length())) {

@@ -43,7 +43,8 @@ record AzureRemovals(AzureContainer container, AzureReads reads) {
                             .orElse("under a legal hold"));
         }
         if (blob.client().getVersionId() == null) {
-            sendDelete(blob.key(), blob.client(), new BlobRequestConditions().setIfMatch(AzureContainer.quoted(blob.etag())));
+            sendDelete(blob.key(), blob.client(), new BlobRequestConditions()
+                    .setIfMatch(AzureContainer.quoted(blob.etag())));
         }
         if (blob.properties().getVersionId() != null) {
             deleteVersion(blob.key(), blob.properties().getVersionId());
@@ -93,16 +94,19 @@ record AzureRemovals(AzureContainer container, AzureReads reads) {
     static <T> List<Optional<CloudException>> forEachConcurrently(List<T> items, Step<T> step) {
         var outage = new AtomicReference<Optional<CloudException>>(Optional.empty());
         return items.stream()
-                .gather(Gatherers.<T, Optional<CloudException>>mapConcurrent(MAX_CONCURRENT_REQUESTS, item -> outage.get().or(() -> {
-                    try {
-                        step.process(item);
-                        return Optional.empty();
-                    } catch (CloudException e) {
-                        if (e instanceof CloudException.Unavailable || e instanceof CloudException.OutcomeUnknown) {
-                            outage.set(Optional.of(e));
-                        }
-                        return Optional.of(e);
-                    }
-                }))).toList();
+                .gather(Gatherers.<T, Optional<CloudException>>mapConcurrent(MAX_CONCURRENT_REQUESTS,
+                        item -> outage.get().or(() -> {
+                            try {
+                                step.process(item);
+                                return Optional.empty();
+                            } catch (CloudException e) {
+                                if (e instanceof CloudException.Unavailable
+                                        || e instanceof CloudException.OutcomeUnknown) {
+                                    outage.set(Optional.of(e));
+                                }
+                                return Optional.of(e);
+                            }
+                        })))
+                .toList();
     }
 }

@@ -36,8 +36,9 @@ import io.spillway.cloud.api.RunningChecksum;
 import io.spillway.cloud.azure.AzureExceptions.Effect;
 
 /**
- * Rehydrates an archived blob into a temporary Hot copy. Changing the blob's own tier would be billed as an early deletion, and would
- * start its 180 days again. The copy's metadata holds its days, so any node, or a restored one, can expire it.
+ * Rehydrates an archived blob into a temporary Hot copy. Changing the blob's own tier would be billed as an early
+ * deletion, and would start its 180 days again. The copy's metadata holds its days, so any node, or a restored one, can
+ * expire it.
  */
 record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals removals) {
     static final String FOLDER = ".rehydrated/";
@@ -93,7 +94,8 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
                 .of(properties.getLastModified(), properties.getAccessTierChangeTime(),
                         properties.getCopyCompletionTime())
                 .filter(Objects::nonNull).map(OffsetDateTime::toInstant).max(Comparator.naturalOrder()).orElseThrow()
-                .plus(Duration.ofDays(1 + copy.metadata(RESTORE_DAYS_METADATA).filter(days -> days.matches("[0-9]{1,10}"))
+                .plus(Duration.ofDays(1 + copy.metadata(RESTORE_DAYS_METADATA)
+                        .filter(days -> days.matches("[0-9]{1,10}"))
                         .map(Long::parseLong).orElse(0L)));
         return isUsable(copy) && end.isAfter(copy.serverTime()) ? new Readable.Until(end) : new Readable.Archived();
     }
@@ -138,7 +140,8 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
     private void extend(String doing, AzureBlob copy, int days) throws CloudException {
         if (copy.lockedUntil().isEmpty()) {
             var _ = AzureExceptions.call(doing, Effect.NONE, () -> copy.client()
-                    .setMetadataWithResponse(Map.of(RESTORE_DAYS_METADATA, Integer.toString(days)), null, null, Context.NONE));
+                    .setMetadataWithResponse(Map.of(RESTORE_DAYS_METADATA, Integer.toString(days)), null, null,
+                            Context.NONE));
             removals.deleteReplaced(reads.find(CloudRef.newest(copy.key())));
         } else if (!(state(copy) instanceof Readable.Until(Instant end)
                 && end.isAfter(copy.serverTime().plus(Duration.ofDays(days))))) {
@@ -152,7 +155,8 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
         Map<String, String> headers = new HashMap<>(more);
         headers.putAll(Map.of("x-ms-copy-source", source.client().getBlobUrl(), "x-ms-source-if-match",
                 AzureContainer.quoted(source.etag()),
-                "x-ms-access-tier", AzureTier.HOT.toString(), "x-ms-meta-" + RESTORE_DAYS_METADATA, Integer.toString(days)));
+                "x-ms-access-tier", AzureTier.HOT.toString(), "x-ms-meta-" + RESTORE_DAYS_METADATA,
+                Integer.toString(days)));
         AzureExceptions
                 .call(doing, Effect.NONE, () -> container.send(HttpMethod.PUT, to.getBlobUrl(), headers, Context.NONE))
                 .close();

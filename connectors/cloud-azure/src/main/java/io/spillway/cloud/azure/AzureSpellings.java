@@ -38,7 +38,8 @@ final class AzureSpellings {
     /** The patterns of values that are recognised without a name. */
     private static final Map<String, String> UNNAMED_VALUE_PATTERNS = Map.of(
             CONNECTION,
-            "(?i)(DefaultEndpointsProtocol|Account(Name|Key)|(Blob|File|Queue|Table)Endpoint|EndpointSuffix|SharedAccessSignature)=.*;.*=.*",
+            "(?i)(DefaultEndpointsProtocol|Account(Name|Key)|(Blob|File|Queue|Table)Endpoint|EndpointSuffix"
+                    + "|SharedAccessSignature)=.*;.*=.*",
             SAS, "(https?://[^?]*\\?|\\??s[a-z]{1,4}=).*&.*",
             KEY, "[A-Za-z0-9+/]{86}==");
 
@@ -64,7 +65,8 @@ final class AzureSpellings {
             }
             copy(fields, Map.of(ACCOUNT, "account", KEY, "key", ENDPOINT, "endpoint"), found);
             if ("true".equals(fields.get("usemsi"))) {
-                // An identity that is named in another way must not become the system's. Validation asks for its client ID.
+                // An identity that is named in another way must not become the system's. Validation asks for its client
+                // ID.
                 boolean otherwise = fields.containsKey("msiobjectid") || fields.containsKey("msimiresid");
                 found.put(IDENTITY, fields.getOrDefault("msiclientid", otherwise ? "unknown" : SYSTEM));
             }

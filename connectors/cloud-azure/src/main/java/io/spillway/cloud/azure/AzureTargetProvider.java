@@ -99,7 +99,8 @@ public final class AzureTargetProvider implements TargetProvider {
         String sku = found.getOrDefault(TargetOptions.REDUNDANCY, UNKNOWN_SKU);
         if (sku.endsWith("ZRS") && tier(settings) == AzureTier.ARCHIVE) {
             throw new InvalidTargetException("the account is " + sku
-                    + ", which has no Archive tier; choose --class Cold, or an account with LRS, GRS or RA-GRS").forOption("class");
+                    + ", which has no Archive tier; choose --class Cold, or an account with LRS, GRS or RA-GRS")
+                    .forOption("class");
         }
         found.computeIfAbsent(TargetOptions.REDUNDANCY,
                 _ -> known.isPresent() ? known.get().get(TargetOptions.REDUNDANCY) : UNKNOWN_SKU);
@@ -121,7 +122,8 @@ public final class AzureTargetProvider implements TargetProvider {
         Optional<String> endpoint = request.setting(TargetOptions.ENDPOINT);
         if (endpoint.isEmpty()) {
             return ofCredentials.orElseThrow(() -> new InvalidTargetException(
-                    "the credentials name no storage account; add --endpoint https://ACCOUNT.blob.core.windows.net").forOption("endpoint"));
+                    "the credentials name no storage account; add --endpoint https://ACCOUNT.blob.core.windows.net")
+                    .forOption("endpoint"));
         }
         AzureAddress given = AzureAddress.parse(endpoint.get(), "--endpoint");
         Optional<String> account = ofCredentials.flatMap(AzureAddress::account);
@@ -138,17 +140,22 @@ public final class AzureTargetProvider implements TargetProvider {
         String container = request.setting(TargetOptions.BUCKET).or(address::container).orElse("");
         if (!container.matches("(?=.{3,63}$)[a-z0-9]+(-[a-z0-9]+)*")) {
             throw new InvalidTargetException(
-                    "a target of type azure needs --bucket with the name of a container: 3 to 63 of a-z, 0-9 and single hyphens").forOption("bucket");
+                    "a target of type azure needs --bucket with the name of a container: 3 to 63 of a-z, 0-9 and"
+                            + " single hyphens")
+                    .forOption("bucket");
         }
         if (!address.container().orElse(container).equals(container)) {
             throw new InvalidTargetException(
                     "the URL names the container " + address.container().orElseThrow() + ", and --bucket names "
-                            + container + "; correct one of the two").forOption("bucket");
+                            + container + "; correct one of the two")
+                    .forOption("bucket");
         }
         return container;
     }
 
-    /** A tier is stored as the S3 class that behaves like it, which clients, lifecycle rules and the engine understand. */
+    /**
+     * A tier is stored as the S3 class that behaves like it, which clients, lifecycle rules and the engine understand.
+     */
     private static String storageClass(String given) throws InvalidTargetException {
         return switch (given.toUpperCase(Locale.ROOT)) {
             case "HOT", "STANDARD" -> "STANDARD";
@@ -156,7 +163,8 @@ public final class AzureTargetProvider implements TargetProvider {
             case "COLD", "GLACIER_IR" -> "GLACIER_IR";
             case "ARCHIVE", "GLACIER" -> "GLACIER";
             default -> throw new InvalidTargetException(
-                    "--class " + given + " is not an Azure access tier; write Hot, Cool, Cold or Archive").forOption("class");
+                    "--class " + given + " is not an Azure access tier; write Hot, Cool, Cold or Archive")
+                    .forOption("class");
         };
     }
 
@@ -182,7 +190,10 @@ public final class AzureTargetProvider implements TargetProvider {
                 AzureAuthentication.of(login(settings, credentials.get()), InstantSource.system()));
     }
 
-    /** Identity endpoints have no TLS and answer only the machine itself. A proxy would get its own token, or see the node's. */
+    /**
+     * Identity endpoints have no TLS and answer only the machine itself. A proxy would get its own token, or see the
+     * node's.
+     */
     static Network network(Map<String, String> settings, TargetCredentials credentials, URI service) {
         Network network = NetworkSettings.network(settings, credentials, service);
         return service.getScheme().equals("http") && endpoint(settings).getScheme().equals("https")

@@ -9,8 +9,8 @@ import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.RunningChecksum;
 import io.spillway.cloud.api.SourceStretch;
 /**
- * The name of a block. Azure stores a block only if it has this MD5, and the CRC-32C is of the same pass over the bytes. A committed list
- * of such names therefore proves what the blob was made of.
+ * The name of a block. Azure stores a block only if it has this MD5, and the CRC-32C is of the same pass over the
+ * bytes. A committed list of such names therefore proves what the blob was made of.
  */
 record BlockId(int index, String md5, int crc32c) {
     private static final int MD5_BYTES = 16;

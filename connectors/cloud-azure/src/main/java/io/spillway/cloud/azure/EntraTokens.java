@@ -25,7 +25,10 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.network.Network;
 import reactor.core.publisher.Mono;
 
-/** Tokens of Microsoft Entra ID, which the SDK caches and renews. Tells a refusal, which pauses the target, from an outage. */
+/**
+ * Tokens of Microsoft Entra ID, which the SDK caches and renews. Tells a refusal, which pauses the target, from an
+ * outage.
+ */
 final class EntraTokens implements TokenCredential {
     /** The token scope is the same in all of Azure's clouds. */
     private static final String SCOPE = "https://storage.azure.com/.default";
@@ -51,7 +54,8 @@ final class EntraTokens implements TokenCredential {
         // Instance discovery would ask the public cloud about the authority that the operator has named.
         TokenCredential source = new ClientSecretCredentialBuilder().authorityHost(principal.authority().toString())
                 .disableInstanceDiscovery().tenantId(principal.tenant()).clientId(principal.client())
-                .clientSecret(principal.secret()).executorService(THREADS).pipeline(statusRecorder.buildPipeline(http)).build();
+                .clientSecret(principal.secret()).executorService(THREADS).pipeline(statusRecorder.buildPipeline(http))
+                .build();
         return new BearerTokenAuthenticationPolicy(new EntraTokens(principal,
                 "check its tenant, that its secret has not expired, and that the node reaches " + principal.authority(),
                 statusRecorder, source), SCOPE);
@@ -59,7 +63,8 @@ final class EntraTokens implements TokenCredential {
 
     static HttpPipelinePolicy policy(AzureLogin.ManagedIdentity identity, HttpClient http) {
         var statusRecorder = new StatusRecorder();
-        var source = new ManagedIdentityCredentialBuilder().executorService(THREADS).pipeline(statusRecorder.buildPipeline(http));
+        var source = new ManagedIdentityCredentialBuilder().executorService(THREADS)
+                .pipeline(statusRecorder.buildPipeline(http));
         identity.client().ifPresent(source::clientId);
         return new BearerTokenAuthenticationPolicy(new EntraTokens(identity,
                 "check that every node runs in Azure and has this identity", statusRecorder, source.build()), SCOPE);

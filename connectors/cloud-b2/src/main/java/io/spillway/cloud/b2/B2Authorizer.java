@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Gets a token by API v4 whenever the SDK needs one. The SDK itself speaks v2, which refuses every key that has a list of buckets, and
- * the {@code b2} tool makes only such keys. A token of v4 is valid for the calls of v2. The key of the moment is used, as long as it
- * belongs to the same account.
+ * Gets a token by API v4 whenever the SDK needs one. The SDK itself speaks v2, which refuses every key that has a list
+ * of buckets, and the {@code b2} tool makes only such keys. A token of v4 is valid for the calls of v2. The key of the
+ * moment is used, as long as it belongs to the same account.
  */
 @SuppressWarnings("UnusedMethod") // B2Json calls the constructors by reflection.
 final class B2Authorizer implements B2AccountAuthorizer {
@@ -71,7 +71,8 @@ final class B2Authorizer implements B2AccountAuthorizer {
         String basic = Base64.getEncoder()
                 .encodeToString((key.applicationKeyId() + ":" + key.applicationKey()).getBytes(UTF_8));
         ByteArrayOutputStream json = new ByteArrayOutputStream();
-        http.getContent(target.endpoint().map(URI::toString).orElse(DEFAULT_ENDPOINT) + "/b2api/v4/b2_authorize_account",
+        http.getContent(target.endpoint().map(URI::toString).orElse(DEFAULT_ENDPOINT)
+                + "/b2api/v4/b2_authorize_account",
                 B2HeadersImpl.builder().set(B2Headers.AUTHORIZATION, "Basic " + basic)
                         .set(B2Headers.USER_AGENT, B2Clients.USER_AGENT).build(),
                 (_, body) -> json.write(body.readNBytes(MAX_RESPONSE_BYTES)));
@@ -155,7 +156,9 @@ final class B2Authorizer implements B2AccountAuthorizer {
             this.namePrefix = namePrefix;
         }
 
-        /** The SDK's class has room for one bucket: ours, or else the names of all the others, for the error message. */
+        /**
+         * The SDK's class has room for one bucket: ours, or else the names of all the others, for the error message.
+         */
         B2Allowed forBucket(String wanted) {
             if (buckets == null || buckets.isEmpty()) {
                 return new B2Allowed(capabilities, null, null, namePrefix);

@@ -33,8 +33,8 @@ import io.spillway.cloud.api.network.Network;
 import io.spillway.line.Line;
 
 /**
- * A bucket of Backblaze B2 as a target. Every write to a name is a version of its own, named by its file id; there are no
- * conditions. Calls are tried again by the SDK, as often as {@link B2Settings.Limits} says.
+ * A bucket of Backblaze B2 as a target. Every write to a name is a version of its own, named by its file id; there are
+ * no conditions. Calls are tried again by the SDK, as often as {@link B2Settings.Limits} says.
  */
 public final class B2CloudStore implements CloudStore {
     /** B2's limit, 10 TB. */
@@ -58,7 +58,8 @@ public final class B2CloudStore implements CloudStore {
 
     /** Opens with a proxy or additional certificate authorities. */
     public B2CloudStore(B2Target target, B2Settings settings, Network network, Supplier<B2Credentials> credentials) {
-        this.context = new B2BucketContext(B2Clients.open(target, settings.limits(), network, credentials), target, settings);
+        this.context = new B2BucketContext(B2Clients.open(target, settings.limits(), network, credentials), target,
+                settings);
         this.retention = new B2Retention(context);
         this.reads = new B2Reads(context);
         this.puts = new B2Puts(context);

@@ -58,7 +58,8 @@ final class B2Exceptions {
     private static CloudException badRequest(String operation, B2Exception e) {
         return switch (e.getCode()) {
             case "bad_bucket_id" -> new CloudException.Refused(operation, "the bucket does not exist", e);
-            case FILE_NOT_PRESENT_CODE, "no_such_file" -> new CloudException.NotFound(operation + ": there is no such file or version", e);
+            case FILE_NOT_PRESENT_CODE, "no_such_file" -> new CloudException.NotFound(operation
+                    + ": there is no such file or version", e);
             case "part_sha1_mismatch" -> checksumMismatch(operation, e);
             // A retry uploads missing parts again and gets a new token.
             case "missing_part", "auth_token_limit" -> unavailable(operation, e);

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** Looks at a bucket's settings, and at what the key may do, for what would remove, hide or strand our objects. */
 final class B2Inspection {
     /** A target needs these capabilities to store, read and delete objects, and to see lifecycle rules. */
-    private static final List<String> REQUIRED_CAPABILITIES = List.of(B2Capabilities.DELETE_FILES, B2Capabilities.LIST_BUCKETS,
+    private static final List<String> REQUIRED_CAPABILITIES = List.of(B2Capabilities.DELETE_FILES,
+            B2Capabilities.LIST_BUCKETS,
             B2Capabilities.LIST_FILES, B2Capabilities.READ_FILES, B2Capabilities.WRITE_FILES);
 
     private final B2BucketContext context;
@@ -75,7 +76,8 @@ final class B2Inspection {
 
     private void inspect(B2LifecycleRule rule, List<TargetFinding> findings) {
         String name = "the lifecycle rule of bucket " + context.bucket() + " for \"" + rule.getFileNamePrefix() + "\" ";
-        String remedy = "take our prefix out of the rule, or keep all versions; Spillway removes what is garbage itself";
+        String remedy = "take our prefix out of the rule, or keep all versions; Spillway removes what is"
+                + " garbage itself";
         if (rule.getDaysFromUploadingToHiding() != null) {
             findings.add(new TargetFinding(Severity.DANGER,
                     name + "hides files " + days(rule.getDaysFromUploadingToHiding()) + " after they were uploaded",
@@ -104,7 +106,8 @@ final class B2Inspection {
             if (lock != null && lock.getDefaultRetentionMode() != null) {
                 findings.add(new TargetFinding(Severity.NOTE,
                         "bucket " + context.bucket() + " locks new files (" + lock.getDefaultRetentionMode() + ")",
-                        "nothing, if it is meant: what Spillway no longer needs is refused and paid for until the lock ends"));
+                        "nothing, if it is meant: what Spillway no longer needs is refused and paid for until"
+                                + " the lock ends"));
             }
         } catch (B2ForbiddenException _) {
             // The key may not read the lock configuration. Locks only delay deletes, which are retried.

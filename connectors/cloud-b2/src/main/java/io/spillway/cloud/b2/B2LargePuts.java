@@ -64,7 +64,8 @@ final class B2LargePuts {
     /** The file that an earlier attempt has begun, or finished by a call whose answer was lost. */
     private record EarlierUpload(B2FileVersion file, boolean finished) {}
 
-    private Optional<EarlierUpload> findEarlierUpload(CloudKey key, UploadJournal journal) throws CloudException, IOException {
+    private Optional<EarlierUpload> findEarlierUpload(CloudKey key, UploadJournal journal) throws CloudException,
+            IOException {
         Optional<UploadId> recorded = journal.find().filter(upload -> upload.key().equals(key));
         if (recorded.isEmpty()) {
             return Optional.empty();
@@ -91,7 +92,8 @@ final class B2LargePuts {
                     .filter(stored -> stored.evidence().equals(Optional.of(digests.compositeChecksum())));
         }
         UploadId upload = new UploadId(key, begun.file.getFileId());
-        if (StoredFile.fileInfo(context.fileName(key), source.label(), digests.fileInfo()).equals(begun.file.getFileInfo())) {
+        if (StoredFile.fileInfo(context.fileName(key), source.label(), digests.fileInfo())
+                .equals(begun.file.getFileInfo())) {
             return Optional.of(finish(upload, source, digests, listParts(upload)));
         }
         // The upload was started for different content, and its file info is immutable.
@@ -142,10 +144,11 @@ final class B2LargePuts {
 
     void cancel(UploadId upload) throws CloudException {
         try {
-            context.call(context.describeOperation("cancelling the upload of", upload.key()), B2Exceptions.Effect.NONE, () -> {
-                context.client().cancelLargeFile(upload.id());
-                return upload;
-            });
+            context.call(context.describeOperation("cancelling the upload of", upload.key()), B2Exceptions.Effect.NONE,
+                    () -> {
+                        context.client().cancelLargeFile(upload.id());
+                        return upload;
+                    });
         } catch (CloudException e) {
             if (!uploads.isNoLongerOpen(upload, e)) {
                 throw e;
@@ -154,7 +157,8 @@ final class B2LargePuts {
     }
 
     /** The service compares our digests of the parts with its own once more. */
-    private StoredObject finish(UploadId upload, CloudSource source, PartDigests digests, Map<Integer, B2Part> uploadedParts)
+    private StoredObject finish(UploadId upload, CloudSource source, PartDigests digests,
+            Map<Integer, B2Part> uploadedParts)
             throws CloudException, IOException {
         parts.send(upload, source, digests, uploadedParts);
         String doing = context.describeOperation("storing", upload.key());
@@ -183,7 +187,8 @@ final class B2LargePuts {
     /** The file that an upload has become; empty if it has not, or is gone. */
     private Optional<B2FileVersion> findFinishedFile(UploadId upload) throws CloudException {
         try {
-            return Optional.of(context.call(context.describeOperation("asking for", upload.key()), B2Exceptions.Effect.NONE,
+            return Optional.of(context.call(context.describeOperation("asking for", upload.key()),
+                    B2Exceptions.Effect.NONE,
                     () -> context.client().getFileInfo(upload.id()))).filter(B2Listings::isContent);
         } catch (CloudException e) {
             if (e instanceof CloudException.NotFound || B2Exceptions.isBadRequest(e)) {

@@ -78,7 +78,8 @@ final class B2Listings {
                 .setPrefix(context.target().prefix() + prefix).setMaxFileCount(maxItems + EXTRA_ITEMS);
         start.accept(request);
         return page(context.call("listing the versions of bucket " + context.bucket(), B2Exceptions.Effect.NONE,
-                () -> collectItems(context.client().fileVersions(request.build()).iterator(), passed, maxItems + 1)), maxItems);
+                () -> collectItems(context.client().fileVersions(request.build()).iterator(), passed, maxItems + 1)),
+                maxItems);
     }
 
     private List<Listing.Item> collectItems(Iterator<B2FileVersion> files, ListCursor after, int maxItems) {

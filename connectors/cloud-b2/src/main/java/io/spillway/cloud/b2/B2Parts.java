@@ -20,7 +20,9 @@ import io.spillway.cloud.api.SourceStretch;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the parts of an upload that the service does not have yet, some at once, each over an upload URL of its own. */
+/**
+ * Sends the parts of an upload that the service does not have yet, some at once, each over an upload URL of its own.
+ */
 final class B2Parts {
     private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
 
@@ -52,7 +54,8 @@ final class B2Parts {
                     && sha1.equals(earlier.getContentSha1())) {
                 storers.add(new B2AlreadyStoredPartStorer(earlier));
             } else {
-                FailFastPartStorer part = new FailFastPartStorer(number, new B2UploadBody(stretch, sha1), context.line().uploads(), failure);
+                FailFastPartStorer part = new FailFastPartStorer(number, new B2UploadBody(stretch, sha1),
+                        context.line().uploads(), failure);
                 storers.add(part);
                 sent.add(part);
             }
@@ -62,7 +65,8 @@ final class B2Parts {
         } catch (CloudException e) {
             if (uploads.isNoLongerOpen(upload, e)) {
                 throw new CloudException.Unavailable(
-                        context.describeOperation("storing", upload.key()) + ": its upload was removed; it restarts", RESTART_DELAY,
+                        context.describeOperation("storing", upload.key()) + ": its upload was removed; it restarts",
+                        RESTART_DELAY,
                         e);
             }
             for (FailFastPartStorer part : sent) {

@@ -20,8 +20,8 @@ import io.spillway.cloud.api.UploadJournal.UploadId;
 import io.spillway.line.Lane;
 
 /**
- * Storing objects: small ones in one request, with the SHA-1 that B2 compares and keeps. The SDK owns the upload URLs, each
- * of them used by one upload at a time and thrown away at its first failure.
+ * Storing objects: small ones in one request, with the SHA-1 that B2 compares and keeps. The SDK owns the upload URLs,
+ * each of them used by one upload at a time and thrown away at its first failure.
  */
 final class B2Puts {
     private final B2BucketContext context;
@@ -35,7 +35,8 @@ final class B2Puts {
     StoredObject put(CloudKey key, CloudSource source, PutCondition condition, UploadJournal journal)
             throws CloudException, IOException {
         if (!(condition instanceof PutCondition.Always)) {
-            throw new CloudException.Refused(context.describeOperation("storing", key), "B2 does not support conditional writes");
+            throw new CloudException.Refused(context.describeOperation("storing", key),
+                    "B2 does not support conditional writes");
         }
         if (source.length() > B2CloudStore.MAX_OBJECT_BYTES) {
             throw new CloudException.Refused(context.describeOperation("storing", key),
@@ -72,7 +73,8 @@ final class B2Puts {
         try {
             return context.client().uploadSmallFile(upload);
         } catch (B2Exception e) {
-            throw context.translate(doing, sent.wasOpened() ? B2Exceptions.Effect.VISIBLE : B2Exceptions.Effect.NONE, e);
+            throw context.translate(doing, sent.wasOpened() ? B2Exceptions.Effect.VISIBLE : B2Exceptions.Effect.NONE,
+                    e);
         }
     }
 

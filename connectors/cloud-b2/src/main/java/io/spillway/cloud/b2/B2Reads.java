@@ -44,7 +44,8 @@ final class B2Reads {
         if (!id.equals(content.headers().getValueOrNull(B2Headers.FILE_ID))
                 || !context.fileName(key).equals(content.headers().getFileNameOrNull())) {
             content.close();
-            throw new CloudException.NotFound(context.describeOperation("reading", key) + ": version " + id + " is of another file");
+            throw new CloudException.NotFound(context.describeOperation("reading", key) + ": version " + id
+                    + " is of another file");
         }
         return content;
     }

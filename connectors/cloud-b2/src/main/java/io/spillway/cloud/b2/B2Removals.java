@@ -67,7 +67,8 @@ final class B2Removals {
             return switch (ref.generation()) {
                 case Generation.Version version -> delete(ref, version.id());
                 case Generation.Tagged _ -> new Removal.Failed(ref, new CloudException.Refused(
-                        context.describeOperation("removing", ref.key()), "the bucket keeps versions; name one by its file id"));
+                        context.describeOperation("removing", ref.key()),
+                        "the bucket keeps versions; name one by its file id"));
             };
         }
 

@@ -19,7 +19,8 @@ public record B2Settings(int maxConcurrentParts, Limits limits) {
      * @param maxRetryDelay the longest delay between attempts; if the service asks for more, the call fails
      * @param connections the size of the connection pool
      */
-    public record Limits(Duration connectTimeout, Duration idleTimeout, int attempts, Duration maxRetryDelay, int connections) {
+    public record Limits(Duration connectTimeout, Duration idleTimeout, int attempts, Duration maxRetryDelay,
+            int connections) {
         /** Four attempts: one may find an old upload URL, and the next one an old account token. */
         public static final Limits DEFAULT = new Limits(Duration.ofSeconds(5), Duration.ofSeconds(30), 4,
                 Duration.ofSeconds(10), Line.CONNECTIONS);

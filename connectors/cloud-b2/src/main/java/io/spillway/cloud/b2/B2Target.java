@@ -21,7 +21,8 @@ public record B2Target(String bucket, Optional<URI> endpoint, String prefix) {
         if (!bucket.matches("[A-Za-z0-9-]{6,63}") || bucket.startsWith("b2-")) {
             throw new IllegalArgumentException(
                     "bucket: \"" + bucket
-                            + "\" is not a valid bucket name of B2: 6 to 63 letters, digits and hyphens, not beginning with b2-");
+                            + "\" is not a valid bucket name of B2: 6 to 63 letters, digits and hyphens, not"
+                            + " beginning with b2-");
         }
         endpoint.ifPresent(B2Target::requireHttp);
         if (!prefix.isEmpty() && (!prefix.endsWith("/") || prefix.startsWith("/") || prefix.contains("//"))) {

@@ -101,13 +101,15 @@ public final class B2TargetProvider implements TargetProvider {
     private static void requireKey(TargetCredentials credentials) throws InvalidTargetException {
         String wanted = "a file with the lines " + KEY_ID + " = ... and " + KEY + " = ... of an application key";
         if (credentials.isEmpty()) {
-            throw new InvalidTargetException("a target of type b2 needs --credentials FILE, " + wanted).forOption("credentials");
+            throw new InvalidTargetException("a target of type b2 needs --credentials FILE, " + wanted)
+                    .forOption("credentials");
         }
         for (String name : List.of(KEY_ID, KEY)) {
             if (credentials.find(name).filter(value -> !value.isBlank()).isEmpty()) {
                 throw new InvalidTargetException(
                         "the credentials of a target of type b2 have no " + name + "; --credentials takes "
-                                + wanted).forOption("credentials");
+                                + wanted)
+                        .forOption("credentials");
             }
         }
     }

@@ -21,14 +21,15 @@ final class B2Uploads {
     Optional<B2FileVersion> find(UploadId upload) throws CloudException {
         B2ListUnfinishedLargeFilesRequest ask = B2ListUnfinishedLargeFilesRequest.builder(context.bucketId())
                 .setNamePrefix(context.fileName(upload.key())).setMaxFileCount(PAGE_SIZE).build();
-        return context.call(context.describeOperation("looking for the upload of", upload.key()), B2Exceptions.Effect.NONE, () -> {
-            for (B2FileVersion file : context.client().unfinishedLargeFiles(ask)) {
-                if (upload.id().equals(file.getFileId())) {
-                    return Optional.of(file);
-                }
-            }
-            return Optional.empty();
-        });
+        return context.call(context.describeOperation("looking for the upload of", upload.key()),
+                B2Exceptions.Effect.NONE, () -> {
+                    for (B2FileVersion file : context.client().unfinishedLargeFiles(ask)) {
+                        if (upload.id().equals(file.getFileId())) {
+                            return Optional.of(file);
+                        }
+                    }
+                    return Optional.empty();
+                });
     }
 
     /** Whether a call failed because its upload was finished or cancelled. */

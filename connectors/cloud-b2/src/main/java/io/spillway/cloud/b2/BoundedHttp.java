@@ -114,7 +114,8 @@ final class BoundedHttp implements HttpClientFactory {
             this.idleTimeout = limits.idleTimeout();
             // Paths must not be normalised, since they may contain double slashes, and bodies must arrive as stored.
             this.limits = RequestConfig.custom().setConnectTimeout(millis(limits.connectTimeout()))
-                    .setConnectionRequestTimeout(millis(limits.idleTimeout())).setSocketTimeout(millis(limits.idleTimeout()))
+                    .setConnectionRequestTimeout(millis(limits.idleTimeout()))
+                    .setSocketTimeout(millis(limits.idleTimeout()))
                     .setNormalizeUri(false).setContentCompressionEnabled(false).build();
         }
 

@@ -40,7 +40,8 @@ final class BoundedRetry implements B2RetryPolicy {
         if (attemptsSoFar > 1 || !operation.startsWith("b2_upload") || !(e instanceof B2ServiceUnavailableException)) {
             Lane.answered(e.getStatus());
         }
-        boolean again = attemptsSoFar < attempts && !TransferAbortedException.isCauseOf(e) && !isThrottledHead(operation, e)
+        boolean again = attemptsSoFar < attempts && !TransferAbortedException.isCauseOf(e)
+                && !isThrottledHead(operation, e)
                 && !(FILE_CREATING_OPERATIONS.contains(operation) && mayHaveBeenCarriedOut(e));
         int seconds = e.getRetryAfterSecondsOrNull() == null
                 ? 1 << (attemptsSoFar - 1)

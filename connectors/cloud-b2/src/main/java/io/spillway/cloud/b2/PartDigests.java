@@ -65,7 +65,8 @@ record PartDigests(long partBytes, List<String> parts, String whole) {
 
     /** Returns the file info with which the upload is started. */
     Map<String, String> fileInfo() {
-        return Map.of(B2Headers.LARGE_FILE_SHA1_INFO_NAME, whole, FILE_INFO_NAME, partBytes + "-" + compositeChecksum().hex());
+        return Map.of(B2Headers.LARGE_FILE_SHA1_INFO_NAME, whole, FILE_INFO_NAME, partBytes + "-" + compositeChecksum()
+                .hex());
     }
 
     /** Parses the composite checksum from file info; empty if Spillway did not write the file. */

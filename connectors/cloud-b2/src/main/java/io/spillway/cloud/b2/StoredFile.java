@@ -87,7 +87,8 @@ final class StoredFile {
     }
 
     static String contentType(CloudLabel label) {
-        return label.within(CONTENT_TYPE_ONLY).headers().getOrDefault(CloudLabel.CONTENT_TYPE, "application/octet-stream");
+        return label.within(CONTENT_TYPE_ONLY).headers().getOrDefault(CloudLabel.CONTENT_TYPE,
+                "application/octet-stream");
     }
 
     /** Converts the file's metadata, and throws unless its length and checksum match the upload. */
@@ -105,7 +106,9 @@ final class StoredFile {
     /** Returns a small file's SHA-1, or the composite checksum of a large file that Spillway uploaded. */
     private static Optional<Checksum> checksumOf(B2FileVersion file) {
         return parseSha1(file.getContentSha1())
-                .or(() -> file.getFileInfo() == null ? Optional.empty() : PartDigests.parseChecksum(file.getFileInfo()));
+                .or(() -> file.getFileInfo() == null
+                        ? Optional.empty()
+                        : PartDigests.parseChecksum(file.getFileInfo()));
     }
 
     /** B2 writes "none" for a file of parts, and "unverified:" before a digest that nobody has compared. */

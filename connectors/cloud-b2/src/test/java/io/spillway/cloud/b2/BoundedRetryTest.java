@@ -79,7 +79,8 @@ final class BoundedRetryTest {
 
     @Test
     void whatEndedOnOurSideIsNotRepeated() {
-        B2Exception ended = new B2NetworkException("io", null, "ended", new IOException(new TransferAbortedException("here")));
+        B2Exception ended = new B2NetworkException("io", null, "ended",
+                new IOException(new TransferAbortedException("here")));
         assertThat(retry.gotRetryableAfterDelay("b2_download_file_by_id", 1, 0, ended)).isNull();
     }
 

@@ -25,7 +25,8 @@ final class PartDigestsTest {
         CloudSource source = new PatternSource(250, 1);
         PartDigests digests = PartDigests.of(KEY, source, 100);
         assertThat(digests.parts()).hasSize(3);
-        assertThat(digests.compositeChecksum()).isEqualTo(ChecksumCalculation.like(digests.compositeChecksum(), source));
+        assertThat(digests.compositeChecksum())
+                .isEqualTo(ChecksumCalculation.like(digests.compositeChecksum(), source));
         Checksum whole = new Checksum(Checksum.Algorithm.SHA1, Checksum.Coverage.WHOLE, digests.whole());
         assertThat(whole).isEqualTo(ChecksumCalculation.like(whole, source));
     }

@@ -135,7 +135,8 @@ public final class DirectoryCloudStore implements CloudStore {
             String behind = FolderListing.startAfter(target.prefix(), after);
             List<Listing.Item> items = new ArrayList<>();
             boolean truncated = true;
-            // A page whose files have all vanished, or have no valid keys, gives no cursor and must not end the listing.
+            // A page whose files have all vanished, or have no valid keys, gives no cursor and must not end the
+            // listing.
             while (truncated && items.isEmpty()) {
                 List<FolderListing.ListedFile> found = new FolderListing(target.prefix() + prefix, behind, limit + 1)
                         .scan(folder.root());

@@ -55,9 +55,10 @@ public final class DirectoryTargetProvider implements TargetProvider {
     public Mount mount(Map<String, String> settings) {
         DirectoryTarget target = target(settings);
         try {
-            return callWithTimeout(target.root(), () -> DirectoryCloudStore.idOf(target.root())).equals(Optional.of(target.id()))
-                    ? Mount.USABLE
-                    : Mount.MISSING;
+            return callWithTimeout(target.root(), () -> DirectoryCloudStore.idOf(target.root()))
+                    .equals(Optional.of(target.id()))
+                            ? Mount.USABLE
+                            : Mount.MISSING;
         } catch (AccessDeniedException _) {
             return Mount.ACCESS_DENIED;
         } catch (IOException _) {
@@ -85,12 +86,14 @@ public final class DirectoryTargetProvider implements TargetProvider {
 
     private Map<String, String> settings(TargetOptions request, IdResolver marking) throws InvalidTargetException {
         if (!request.credentials().isEmpty()) {
-            throw new InvalidTargetException("a target of type directory takes no --credentials; leave them out").forOption("credentials");
+            throw new InvalidTargetException("a target of type directory takes no --credentials; leave them out")
+                    .forOption("credentials");
         }
         if (request.setting(TargetOptions.LAYOUT).equals(Optional.of("native"))) {
             throw new InvalidTargetException(
                     "--layout native needs a target that keeps versions, and a folder keeps none; leave it"
-                            + " out, or take a bucket of S3 or B2").forOption("layout");
+                            + " out, or take a bucket of S3 or B2")
+                    .forOption("layout");
         }
         Path path = path(request);
         try {
@@ -107,7 +110,8 @@ public final class DirectoryTargetProvider implements TargetProvider {
                             : e.getMessage()),
                     e);
         } catch (IllegalArgumentException e) {
-            throw new InvalidTargetException("--prefix " + request.prefix() + ": " + e.getMessage(), e).forOption("prefix");
+            throw new InvalidTargetException("--prefix " + request.prefix() + ": " + e.getMessage(),
+                    e).forOption("prefix");
         }
     }
 
@@ -119,7 +123,8 @@ public final class DirectoryTargetProvider implements TargetProvider {
             Path theirs = Path.of(setting(other.getValue(), TargetOptions.PATH));
             if (!isApart(path, theirs)) {
                 throw new InvalidTargetException("--path " + path + " and the folder of target " + other.getKey() + ", "
-                        + theirs + ", are nested; use a folder beside it, or the same one with a --prefix").forOption("path");
+                        + theirs + ", are nested; use a folder beside it, or the same one with a --prefix")
+                        .forOption("path");
             }
         }
     }
@@ -148,15 +153,18 @@ public final class DirectoryTargetProvider implements TargetProvider {
                 if (real.startsWith(ours) || ours.startsWith(real)) {
                     throw new InvalidTargetException(
                             "--path " + path + (real.equals(path) ? "" : ", which is " + real + ",")
-                                    + " shares its folder with the appliance's own " + folder + "; take another").forOption("path");
+                                    + " shares its folder with the appliance's own " + folder + "; take another")
+                            .forOption("path");
                 }
             }
             return path;
         } catch (IOException e) {
             throw new InvalidTargetException("--path " + given + " cannot be resolved: "
-                    + (e instanceof FileSystemException ? e : e.getMessage()) + "; use another path", e).forOption("path");
+                    + (e instanceof FileSystemException ? e : e.getMessage()) + "; use another path",
+                    e).forOption("path");
         } catch (InvalidPathException e) {
-            throw new InvalidTargetException("--path " + given + " is not a valid path: " + e.getReason(), e).forOption("path");
+            throw new InvalidTargetException("--path " + given + " is not a valid path: " + e.getReason(),
+                    e).forOption("path");
         }
     }
 
@@ -168,7 +176,9 @@ public final class DirectoryTargetProvider implements TargetProvider {
         }
     }
 
-    /** A hung target must not keep an operator from adding its replacement, which cannot be inside it since it answers. */
+    /**
+     * A hung target must not keep an operator from adding its replacement, which cannot be inside it since it answers.
+     */
     private static Path realUnlessHung(Path folder) throws IOException {
         try {
             return TargetFolder.watch(folder).shortTimeout().call(() -> resolveLinks(folder), IOException.class);

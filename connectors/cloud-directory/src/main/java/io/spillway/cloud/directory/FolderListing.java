@@ -58,9 +58,11 @@ final class FolderListing {
             for (Path entry : entries) {
                 String name = entry.getFileName().toString();
                 if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
-                    KeyPath.decodeFolderName(folder.keyPrefix(), name).ifPresent(keyPrefix -> folders.add(new Folder(keyPrefix, entry)));
+                    KeyPath.decodeFolderName(folder.keyPrefix(),
+                            name).ifPresent(keyPrefix -> folders.add(new Folder(keyPrefix, entry)));
                 } else {
-                    KeyPath.decodeFileName(folder.keyPrefix(), name).ifPresent(key -> addIfInPage(new ListedFile(key, entry)));
+                    KeyPath.decodeFileName(folder.keyPrefix(), name).ifPresent(key -> addIfInPage(new ListedFile(key,
+                            entry)));
                 }
             }
         } catch (NoSuchFileException _) {

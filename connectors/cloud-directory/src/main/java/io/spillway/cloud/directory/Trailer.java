@@ -12,7 +12,8 @@ import io.spillway.cloud.api.Checksum;
 /**
  * The last {@value #BYTES} bytes of an object's file, behind the object's own: how long it is, its checksum, and the id
  * of the write that made it, which is the entity tag and so differs for equal bytes. It tells a whole file from one
- * that was cut, and goes with the file wherever it is copied. The first release wrote 72 bytes under the same magic, with a SHA-256.
+ * that was cut, and goes with the file wherever it is copied. The first release wrote 72 bytes under the same magic,
+ * with a SHA-256.
  */
 record Trailer(long length, String writeId, Checksum checksum) {
     static final int BYTES = 40;

@@ -28,7 +28,10 @@ final class WatchedFolderStore extends TimeLimitedCloudStore {
         return folder.capabilities();
     }
 
-    /** An operator's probe has its own timeout and so reaches the folder during a hang. If it succeeds, the hang is over. */
+    /**
+     * An operator's probe has its own timeout and so reaches the folder during a hang. If it succeeds, the hang is
+     * over.
+     */
     @Override
     public List<TargetFinding> inspect() throws CloudException {
         List<TargetFinding> findings = super.inspect();
@@ -36,7 +39,10 @@ final class WatchedFolderStore extends TimeLimitedCloudStore {
         return findings;
     }
 
-    /** A move has a platform thread and waits: if it gave up, its next attempt would share the staged file with this one. */
+    /**
+     * A move has a platform thread and waits: if it gave up, its next attempt would share the staged file with this
+     * one.
+     */
     @Override
     public StoredObject put(CloudKey key, CloudSource source, PutCondition condition, UploadJournal journal)
             throws CloudException, IOException {

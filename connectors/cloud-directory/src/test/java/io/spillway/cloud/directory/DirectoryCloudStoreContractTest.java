@@ -14,7 +14,8 @@ final class DirectoryCloudStoreContractTest implements CloudStoreContract {
     @BeforeEach
     void markTheFolder(@TempDir Path root) throws IOException {
         store = new WatchedFolderStore(
-                new DirectoryCloudStore(new DirectoryTarget(root, DirectoryCloudStore.initializeTarget(root), "some/prefix/"),
+                new DirectoryCloudStore(
+                        new DirectoryTarget(root, DirectoryCloudStore.initializeTarget(root), "some/prefix/"),
                         1 << 20),
                 TargetFolder.watch(root));
     }

@@ -64,7 +64,8 @@ final class DirectoryCloudStoreTest {
 
     @Test
     void markingAgainAnswersTheSameId() throws IOException {
-        assertThat(DirectoryCloudStore.initializeTarget(root)).isEqualTo(DirectoryCloudStore.initializeTarget(root)).hasSize(36);
+        assertThat(DirectoryCloudStore.initializeTarget(root)).isEqualTo(DirectoryCloudStore.initializeTarget(root))
+                .hasSize(36);
     }
 
     @Test
@@ -292,6 +293,7 @@ final class DirectoryCloudStoreTest {
         Files.createFile(root.resolve("1%FF.object"));
         Files.createFile(root.resolve("1%fe.object"));
 
-        assertThat(store.list("", Listing.ListCursor.START, 1).items()).extracting(Listing.Item::key).containsExactly(KEY);
+        assertThat(store.list("", Listing.ListCursor.START, 1).items()).extracting(Listing.Item::key)
+                .containsExactly(KEY);
     }
 }

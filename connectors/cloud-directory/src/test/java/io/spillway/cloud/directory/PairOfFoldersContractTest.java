@@ -22,7 +22,8 @@ final class PairOfFoldersContractTest implements CloudStoreContract {
 
     private static CloudStore folder(Path folder, String prefix) throws IOException {
         Files.createDirectory(folder);
-        return new DirectoryCloudStore(new DirectoryTarget(folder, DirectoryCloudStore.initializeTarget(folder), prefix), 1 << 20);
+        return new DirectoryCloudStore(
+                new DirectoryTarget(folder, DirectoryCloudStore.initializeTarget(folder), prefix), 1 << 20);
     }
 
     @Override

@@ -16,10 +16,12 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 /** Calls to AWS: what their failures mean, and how EC2's eventual consistency is waited out. */
 final class Ec2Calls {
     static final Duration RETRY_AFTER = Duration.ofSeconds(30);
-    private static final Set<String> ACCESS_DENIED_CODES = Set.of("UnauthorizedOperation", "AuthFailure", "AccessDenied",
+    private static final Set<String> ACCESS_DENIED_CODES = Set.of("UnauthorizedOperation", "AuthFailure",
+            "AccessDenied",
             "InvalidClientTokenId", "ExpiredToken", "RequestExpired", "SignatureDoesNotMatch");
     /** What EC2 answers until a change has reached all its servers (EC2 Developer Guide, "Eventual consistency"). */
-    private static final Set<String> EVENTUAL_CONSISTENCY_CODES = Set.of("InvalidGroup.NotFound", "InvalidGroup.Duplicate",
+    private static final Set<String> EVENTUAL_CONSISTENCY_CODES = Set.of("InvalidGroup.NotFound",
+            "InvalidGroup.Duplicate",
             "InvalidInstanceID.NotFound", "DependencyViolation");
     /** The waits double, and add up to about two minutes. */
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(64));

@@ -41,8 +41,8 @@ import static io.spillway.cloud.ec2.Ec2Calls.callUntilConsistent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Machines of one appliance in a region of EC2. Each site has an instance, a security group, and for the time of its installation a
- * package in a bucket. All carry the site's name and the appliance's id.
+ * Machines of one appliance in a region of EC2. Each site has an instance, a security group, and for the time of its
+ * installation a package in a bucket. All carry the site's name and the appliance's id.
  */
 final class Ec2Machines implements RentedMachines {
     private static final String SITE_TAG = "spillway:site";
@@ -75,7 +75,8 @@ final class Ec2Machines implements RentedMachines {
             builder.proxy(ProxySelector.of(InetSocketAddress.createUnresolved(proxy.host(), proxy.port())));
         }
         try (HttpClient client = builder.build()) {
-            HttpResponse<String> answer = client.send(HttpRequest.newBuilder(CHECK_IP_URL).timeout(CHECK_IP_TIMEOUT).build(),
+            HttpResponse<String> answer = client.send(HttpRequest.newBuilder(CHECK_IP_URL).timeout(CHECK_IP_TIMEOUT)
+                    .build(),
                     HttpResponse.BodyHandlers.ofString());
             String address = answer.body().strip();
             if (answer.statusCode() == 200 && address.matches("[0-9]{1,3}(\\.[0-9]{1,3}){3}")) {
@@ -106,7 +107,8 @@ final class Ec2Machines implements RentedMachines {
     private List<Instance> instances(String site) throws CloudException {
         return call("looking for the machine of site " + site,
                 () -> ec2
-                        .describeInstancesPaginator(request -> request.filters(tagFilter(SITE_TAG, site), tagFilter(OWNER_TAG, owner),
+                        .describeInstancesPaginator(request -> request.filters(tagFilter(SITE_TAG, site),
+                                tagFilter(OWNER_TAG, owner),
                                 filter("instance-state-name", "pending", "running", "stopping", "stopped")))
                         .reservations().stream().flatMap(reservation -> reservation.instances().stream()).toList());
     }
@@ -157,18 +159,22 @@ final class Ec2Machines implements RentedMachines {
                 %s%s""".formatted(address, contents.sha256(), contents.invitation(), contents.namespace(),
                 contents.region(), contents.port(), restore,
                 Ec2Prices.resource("first-boot.sh"));
-        Instance started = callUntilConsistent("starting a " + size.type(), () -> ec2.runInstances(request -> request.minCount(1)
-                .maxCount(1).imageId(image.imageId()).instanceType(size.type()).securityGroupIds(group.groupId())
-                .userData(Base64.getEncoder().encodeToString(data.getBytes(UTF_8)))
-                .creditSpecification(credits(size.type()))
-                // IMDSv2 with a hop limit of 1 protects the user data from server-side request forgery.
-                .metadataOptions(metadata -> metadata.httpTokens("required").httpPutResponseHopLimit(1))
-                .blockDeviceMappings(BlockDeviceMapping.builder().deviceName(image.rootDeviceName())
-                        .ebs(volume -> volume.volumeSize(size.gigabytes()).volumeType(VolumeType.GP3).encrypted(true)
-                                .deleteOnTermination(true))
-                        .build())
-                .tagSpecifications(tags(ResourceType.INSTANCE, site), tags(ResourceType.VOLUME, site))).instances()
-                .getFirst());
+        Instance started = callUntilConsistent("starting a " + size.type(),
+                () -> ec2.runInstances(request -> request.minCount(1)
+                        .maxCount(1).imageId(image.imageId()).instanceType(size.type())
+                        .securityGroupIds(group.groupId())
+                        .userData(Base64.getEncoder().encodeToString(data.getBytes(UTF_8)))
+                        .creditSpecification(credits(size.type()))
+                        // IMDSv2 with a hop limit of 1 protects the user data from server-side request forgery.
+                        .metadataOptions(metadata -> metadata.httpTokens("required").httpPutResponseHopLimit(1))
+                        .blockDeviceMappings(BlockDeviceMapping.builder().deviceName(image.rootDeviceName())
+                                .ebs(volume -> volume.volumeSize(size.gigabytes()).volumeType(VolumeType.GP3)
+                                        .encrypted(true)
+                                        .deleteOnTermination(true))
+                                .build())
+                        .tagSpecifications(tags(ResourceType.INSTANCE, site), tags(ResourceType.VOLUME, site)))
+                        .instances()
+                        .getFirst());
         return machine(started, contents.invitation());
     }
 

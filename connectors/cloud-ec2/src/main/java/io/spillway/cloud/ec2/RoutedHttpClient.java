@@ -11,7 +11,10 @@ import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 
-/** Chooses the environment's proxy for each request, since only the SDK knows the endpoints. By itself it ignores HTTPS_PROXY. */
+/**
+ * Chooses the environment's proxy for each request, since only the SDK knows the endpoints. By itself it ignores
+ * HTTPS_PROXY.
+ */
 final class RoutedHttpClient implements SdkHttpClient {
     /** Caches at most three clients: a direct one, and one each for the HTTP and HTTPS proxies. */
     private final Map<Route, SdkHttpClient> clients = new ConcurrentHashMap<>();

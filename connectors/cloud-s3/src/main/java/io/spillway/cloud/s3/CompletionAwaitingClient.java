@@ -10,8 +10,9 @@ import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.SdkHttpMethod;
 
 /**
- * Gives CompleteMultipartUpload a longer read timeout. Unlike AWS, some services are silent while they assemble an object, and a retry
- * that overlaps the first request can destroy it. The SDK sets that timeout per client, so completions get a second one.
+ * Gives CompleteMultipartUpload a longer read timeout. Unlike AWS, some services are silent while they assemble an
+ * object, and a retry that overlaps the first request can destroy it. The SDK sets that timeout per client, so
+ * completions get a second one.
  */
 final class CompletionAwaitingClient implements SdkHttpClient {
     private static final int TIMEOUT_FACTOR = 20;

@@ -11,14 +11,17 @@ public record S3Access(CredentialSource credentials, Network network) {
         return new S3Access(new CredentialSource.Keys(keys), Network.DEFAULT);
     }
 
-    /** Where credentials come from. Only {@link Keys} never looks at the machine, so the others are an operator's explicit choice. */
+    /**
+     * Where credentials come from. Only {@link Keys} never looks at the machine, so the others are an operator's
+     * explicit choice.
+     */
     public sealed interface CredentialSource {
         /** Access keys, which are fetched for each request so that they can be rotated. */
         record Keys(Supplier<S3CloudStore.S3Credentials> current) implements CredentialSource {}
 
         /**
-         * The SDK's default chain: system properties, environment, web identity, the profile files, the container's endpoint, the
-         * instance profile. The SDK renews what expires.
+         * The SDK's default chain: system properties, environment, web identity, the profile files, the container's
+         * endpoint, the instance profile. The SDK renews what expires.
          */
         record Chain() implements CredentialSource {}
 

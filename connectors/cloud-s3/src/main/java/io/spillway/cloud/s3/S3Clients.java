@@ -87,8 +87,8 @@ final class S3Clients {
     }
 
     /**
-     * Sends small bodies without "Expect: 100-continue". It would cost a round trip, and MinIO, when it refuses such a request, drops the
-     * connection without saying so, which leaves the outcome of the next put unknown.
+     * Sends small bodies without "Expect: 100-continue". It would cost a round trip, and MinIO, when it refuses such a
+     * request, drops the connection without saying so, which leaves the outcome of the next put unknown.
      */
     private static final class SkipExpectContinue implements ExecutionInterceptor {
         private static final long SMALL_BYTES = 128 << 10;

@@ -31,13 +31,15 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Finds out where a bucket is and what its service can do. A feature counts only if the service is seen to enforce it: many accept a
- * header and ignore it. An outage is an error and never a missing feature. The trial objects stand under {@code spillway-probe/}, and are
- * removed as far as the bucket allows.
+ * Finds out where a bucket is and what its service can do. A feature counts only if the service is seen to enforce it:
+ * many accept a header and ignore it. An outage is an error and never a missing feature. The trial objects stand under
+ * {@code spillway-probe/}, and are removed as far as the bucket allows.
  */
 public final class S3Detection {
     private static final int SMALL_BYTES = 4096;
-    /** Garage sorts each page by random upload ids. A page of all but one is in order by chance once in 40,320 times. */
+    /**
+     * Garage sorts each page by random upload ids. A page of all but one is in order by chance once in 40,320 times.
+     */
     private static final int TEST_UPLOAD_COUNT = 9;
     private static final int PAGE_SIZE = 100;
     /** The CRC-32C of empty input, which is wrong for the test's body. */
@@ -118,7 +120,8 @@ public final class S3Detection {
         Versions versions = new S3Inspection(bucket).versions();
         CloudKey key = nextKey();
         String md5 = S3Bucket.base64(RunningChecksum.md5().digest());
-        boolean answersIds = bucket.version(S3Exceptions.call(bucket.describeOperation("storing", key), S3Exceptions.Effect.VISIBLE,
+        boolean answersIds = bucket.version(S3Exceptions.call(bucket.describeOperation("storing", key),
+                S3Exceptions.Effect.VISIBLE,
                 () -> plain.putObject(put -> put.bucket(bucket.name()).key(bucket.key(key)).contentMD5(md5),
                         RequestBody.empty()))
                 .versionId()).isPresent();
@@ -288,7 +291,8 @@ public final class S3Detection {
         }
         return new S3Bucket(both.has(Deviation.NO_TRAILERS) ? plain : chunked, target, new S3Settings(
                 S3StorageClass.STANDARD, _ -> false, both,
-                new S3Settings.Parts(S3Settings.Parts.MIN_PART_BYTES, S3Settings.Parts.MIN_PART_BYTES), S3Settings.Limits.DEFAULT));
+                new S3Settings.Parts(S3Settings.Parts.MIN_PART_BYTES, S3Settings.Parts.MIN_PART_BYTES),
+                S3Settings.Limits.DEFAULT));
     }
 
     /** Leaves the temporary store open, because it shares clients that the caller closes. */

@@ -35,7 +35,8 @@ final class S3Exceptions {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(30);
     private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
     private static final Duration CONFLICT_RETRY_AFTER = Duration.ofSeconds(1);
-    private static final Set<String> CREDENTIAL_ERROR_CODES = Set.of("ExpiredToken", "InvalidAccessKeyId", "InvalidToken",
+    private static final Set<String> CREDENTIAL_ERROR_CODES = Set.of("ExpiredToken", "InvalidAccessKeyId",
+            "InvalidToken",
             "TokenRefreshRequired", "SignatureDoesNotMatch", "RequestTimeTooSkewed");
     private static final Set<String> CHECKSUM_ERROR_CODES = Set.of("BadDigest", "InvalidDigest", "IncompleteBody",
             "XAmzContentSHA256Mismatch", "XAmzContentChecksumMismatch");
@@ -105,7 +106,8 @@ final class S3Exceptions {
 
     /** The region that a failure names as the bucket's, if the request was for another one. */
     static Optional<String> rightRegion(CloudException e) {
-        return e.getCause() instanceof S3Exception s3Error && (s3Error.statusCode() == 301 || s3Error.statusCode() == 307
+        return e.getCause() instanceof S3Exception s3Error && (s3Error.statusCode() == 301
+                || s3Error.statusCode() == 307
                 || WRONG_REGION.contains(code(s3Error))) ? region(s3Error) : Optional.empty();
     }
 
@@ -126,7 +128,8 @@ final class S3Exceptions {
         return switch (code(e)) {
             case "NoSuchBucket" -> new CloudException.Refused(operation, "the bucket does not exist", e);
             case "NoSuchUpload" -> effect == Effect.VISIBLE
-                    ? new CloudException.OutcomeUnknown(operation + ": the upload is gone, perhaps by an earlier try", e)
+                    ? new CloudException.OutcomeUnknown(operation + ": the upload is gone, perhaps by an earlier try",
+                            e)
                     : new CloudException.NotFound(operation + ": there is no such upload", e);
             default -> new CloudException.NotFound(operation + ": there is no such object or version", e);
         };
@@ -145,7 +148,8 @@ final class S3Exceptions {
             return new CloudException.Archived(operation, e);
         }
         if (code(e).equals("ExpiredToken")) {
-            return new CloudException.AccessDenied(operation + ": " + describe(e) + "; the session token has expired: give"
+            return new CloudException.AccessDenied(operation + ": " + describe(e)
+                    + "; the session token has expired: give"
                     + " the target new credentials, or --aws-profile or --aws-chain, which renew themselves", e);
         }
         return new CloudException.AccessDenied(operation + ": " + describe(e)

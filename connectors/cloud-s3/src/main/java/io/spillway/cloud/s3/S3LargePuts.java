@@ -69,7 +69,8 @@ final class S3LargePuts {
         Map<Integer, Part> uploadedParts = new HashMap<>();
         Optional<UploadId> earlier = journal.find().filter(upload -> upload.key().equals(key));
         boolean resumed = earlier.isPresent() && listParts(earlier.get(), uploadedParts);
-        if (resumed && completesOnce(key) && uploadedParts.values().stream().mapToLong(Part::size).sum() >= source.length()) {
+        if (resumed && completesOnce(key) && uploadedParts.values().stream().mapToLong(Part::size)
+                .sum() >= source.length()) {
             throw new CloudException.Corrupt(bucket.describeOperation("storing", key)
                     + ": the service may still be completing the upload, and a second request could empty the object");
         }
@@ -94,7 +95,8 @@ final class S3LargePuts {
             if (!resumed || verification == Verification.CRC32C) {
                 throw e;
             }
-            // The upload was begun with the metadata of other bytes, or in another dialect, and no call tells that beforehand.
+            // The upload was begun with the metadata of other bytes, or in another dialect, and no call tells that
+            // beforehand.
             cancel(upload);
             journal.clear();
             return put(key, source, condition, journal);
@@ -139,7 +141,8 @@ final class S3LargePuts {
             create.checksumAlgorithm(ChecksumAlgorithm.CRC32_C)
                     .checksumType(verification == Verification.CRC32C ? ChecksumType.FULL_OBJECT : null);
         }
-        S3Puts.applyHeaders(label, Map.of(CloudLabel.CONTENT_TYPE, create::contentType, "cache-control", create::cacheControl,
+        S3Puts.applyHeaders(label, Map.of(CloudLabel.CONTENT_TYPE, create::contentType, "cache-control",
+                create::cacheControl,
                 "content-disposition", create::contentDisposition, "content-encoding", create::contentEncoding,
                 "content-language", create::contentLanguage));
         String id = S3Exceptions.call(bucket.describeOperation("beginning to store", key), S3Exceptions.Effect.NONE,
@@ -164,7 +167,8 @@ final class S3LargePuts {
 
     void cancel(UploadId upload) throws CloudException {
         try {
-            S3Exceptions.call(bucket.describeOperation("cancelling the upload of", upload.key()), S3Exceptions.Effect.NONE,
+            S3Exceptions.call(bucket.describeOperation("cancelling the upload of", upload.key()),
+                    S3Exceptions.Effect.NONE,
                     () -> bucket.client().abortMultipartUpload(abort -> abort.bucket(bucket.name())
                             .key(bucket.key(upload.key())).uploadId(upload.id())));
         } catch (CloudException.NotFound _) {
@@ -190,7 +194,8 @@ final class S3LargePuts {
         private final Map<Integer, Part> uploadedParts;
         private final Map<Integer, SentPart> parts = new ConcurrentSkipListMap<>();
 
-        private UploadAttempt(UploadId upload, CloudSource source, PutCondition condition, Map<Integer, Part> uploadedParts) {
+        private UploadAttempt(UploadId upload, CloudSource source, PutCondition condition,
+                Map<Integer, Part> uploadedParts) {
             this.upload = upload;
             this.source = source;
             this.condition = condition;
@@ -202,7 +207,8 @@ final class S3LargePuts {
             try (var sending = new Parts<>(bucket.line().uploads(), CloudException.class)) {
                 long at = 0;
                 for (int next = 1; at < source.length(); next++) {
-                    // R2 refuses a last part that is larger than the others, and a composite checksum needs parts of one size.
+                    // R2 refuses a last part that is larger than the others, and a composite checksum needs parts of
+                    // one size.
                     long length = verification == Verification.CRC32C
                             ? nextPartSize(source.length() - at, partBytes)
                             : Math.min(source.length() - at, partBytes);
@@ -227,7 +233,8 @@ final class S3LargePuts {
 
         private void sendPart(Lane.Slot slot, int number, long from, long length) throws CloudException, IOException {
             SourceStretch bytes = new SourceStretch(upload.key(), source, from, length);
-            Optional<Part> earlier = Optional.ofNullable(uploadedParts.get(number)).filter(part -> part.size() == length);
+            Optional<Part> earlier = Optional.ofNullable(uploadedParts.get(number))
+                    .filter(part -> part.size() == length);
             UploadPartRequest.Builder request = UploadPartRequest.builder().bucket(bucket.name())
                     .key(bucket.key(upload.key())).uploadId(upload.id()).partNumber(number)
                     .overrideConfiguration(bucket.uploadOverrides(source, condition));
@@ -300,7 +307,8 @@ final class S3LargePuts {
                         () -> bucket.client().uploadPart(request.build(), S3UploadBody.body(bytes))));
             } catch (CloudException.NotFound e) {
                 throw new CloudException.Unavailable(
-                        bucket.describeOperation("storing", upload.key()) + ": its upload was removed; it restarts", RESTART_DELAY,
+                        bucket.describeOperation("storing", upload.key()) + ": its upload was removed; it restarts",
+                        RESTART_DELAY,
                         e);
             } catch (CloudException e) {
                 bytes.rethrow();
@@ -313,7 +321,8 @@ final class S3LargePuts {
                     .bucket(bucket.name()).key(bucket.key(upload.key())).uploadId(upload.id())
                     .multipartUpload(list -> list.parts(parts.values().stream().map(SentPart::part).toList()))
                     .overrideConfiguration(
-                            request -> request.apiCallAttemptTimeout(COMPLETION_TIMEOUT).apiCallTimeout(COMPLETION_TIMEOUT)
+                            request -> request.apiCallAttemptTimeout(COMPLETION_TIMEOUT)
+                                    .apiCallTimeout(COMPLETION_TIMEOUT)
                                     .plugins(completesOnce(upload.key()) ? List.of(NO_RETRIES) : List.of()));
             if (verification == Verification.CRC32C) {
                 complete.checksumCRC32C(S3Bucket.base64(sent.bytes())).checksumType(ChecksumType.FULL_OBJECT)
@@ -325,7 +334,8 @@ final class S3LargePuts {
                 case PutCondition.IfAbsent _ -> complete.ifNoneMatch("*");
                 case PutCondition.IfVersion version -> complete.ifMatch(S3Bucket.quoted(version.expected().etag()));
             }
-            var answer = S3Exceptions.call(bucket.describeOperation("completing", upload.key()), S3Exceptions.Effect.VISIBLE,
+            var answer = S3Exceptions.call(bucket.describeOperation("completing", upload.key()),
+                    S3Exceptions.Effect.VISIBLE,
                     () -> bucket.client().completeMultipartUpload(complete.build()));
             // The completion's response does not show what the service stored.
             return reads.confirmUpload(upload.key(), answer.versionId(), answer.eTag(), source.length(), sent,

@@ -109,7 +109,8 @@ final class S3Listings {
         }
         while (true) {
             ListObjectVersionsResponse answer = fetchPage("listing the versions of bucket " + bucket.name(),
-                    () -> bucket.client().listObjectVersions(request.build()), () -> request.encodingType(EncodingType.URL));
+                    () -> bucket.client().listObjectVersions(request.build()),
+                    () -> request.encodingType(EncodingType.URL));
             List<ListedVersion> seen = mergeVersionsAndMarkers(answer);
             if (!Boolean.TRUE.equals(answer.isTruncated())) {
                 return new Listing(seen.stream().map(ListedVersion::item).toList(), Optional.empty());
@@ -137,7 +138,8 @@ final class S3Listings {
         }));
         if (!answer.deleteMarkers().isEmpty()) {
             // The two lists are each in order; the sort is stable, so only markers find their place by the time.
-            seen.sort(Comparator.comparing(ListedVersion::key).thenComparing(ListedVersion::latest, Comparator.reverseOrder())
+            seen.sort(Comparator.comparing(ListedVersion::key).thenComparing(ListedVersion::latest,
+                    Comparator.reverseOrder())
                     .thenComparing(ListedVersion::modified, Comparator.reverseOrder()));
         }
         return seen;
@@ -169,7 +171,8 @@ final class S3Listings {
         }
         while (true) {
             ListMultipartUploadsResponse answer = fetchPage("listing the uploads of bucket " + bucket.name(),
-                    () -> bucket.client().listMultipartUploads(request.build()), () -> request.encodingType(EncodingType.URL));
+                    () -> bucket.client().listMultipartUploads(request.build()),
+                    () -> request.encodingType(EncodingType.URL));
             List<UploadListing.Open> open = new ArrayList<>();
             answer.uploads().forEach(upload -> bucket.key(upload.key()).ifPresent(key -> open
                     .add(new UploadListing.Open(new UploadId(key, upload.uploadId()), upload.initiated()))));
@@ -184,12 +187,16 @@ final class S3Listings {
         }
     }
 
-    /** MinIO lists the uploads of one whole key, or else those of the whole bucket. It, SeaweedFS and Garage keep no order. */
+    /**
+     * MinIO lists the uploads of one whole key, or else those of the whole bucket. It, SeaweedFS and Garage keep no
+     * order.
+     */
     private UploadListing pageUploadsLocally(String prefix, ListCursor after, int limit) throws CloudException {
         ListMultipartUploadsRequest.Builder request = ListMultipartUploadsRequest.builder().bucket(bucket.name());
         Comparator<UploadId> order = Comparator.comparing(UploadId::key).thenComparing(UploadId::id);
         List<UploadListing.Open> open = fetchPage("listing the uploads of bucket " + bucket.name(),
-                () -> bucket.client().listMultipartUploads(request.build()), () -> request.encodingType(EncodingType.URL))
+                () -> bucket.client().listMultipartUploads(request.build()),
+                () -> request.encodingType(EncodingType.URL))
                 .uploads().stream().filter(upload -> upload.key().startsWith(bucket.target().prefix() + prefix))
                 .flatMap(upload -> bucket.key(upload.key())
                         .map(key -> new UploadListing.Open(new UploadId(key, upload.uploadId()), upload.initiated()))

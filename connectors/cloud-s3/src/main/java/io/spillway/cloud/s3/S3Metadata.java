@@ -22,7 +22,9 @@ final class S3Metadata {
     static final String CRC32C = "spillway-crc32c";
     /** The size of the parts of an object with a composite checksum. S3 tells only their number. */
     static final String PART_BYTES = "spillway-part-bytes";
-    /** On the owner's marker: the service's {@link S3Dialect}, for a site or a restore that may not write to detect it. */
+    /**
+     * On the owner's marker: the service's {@link S3Dialect}, for a site or a restore that may not write to detect it.
+     */
     static final String DIALECT = "spillway-dialect";
 
     /** The header budget for the object's name and label. */

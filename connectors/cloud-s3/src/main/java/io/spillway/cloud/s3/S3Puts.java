@@ -107,7 +107,8 @@ final class S3Puts {
         }
         PutObjectResponse answer;
         try (Lane.Slot slot = bucket.line().uploads().takeIfLarge(source.length())) {
-            answer = slot.send(() -> S3Exceptions.call(bucket.describeOperation("storing", key), S3Exceptions.Effect.VISIBLE,
+            answer = slot.send(() -> S3Exceptions.call(bucket.describeOperation("storing", key),
+                    S3Exceptions.Effect.VISIBLE,
                     () -> bucket.client().putObject(put.build(), S3UploadBody.body(sent))));
         } catch (CloudException e) {
             sent.rethrow();
@@ -119,7 +120,9 @@ final class S3Puts {
                 : verifyResponse(key, source, answer);
     }
 
-    /** A checksum before the bytes would have a pack encrypted twice. Trailers are known to work where parts use them. */
+    /**
+     * A checksum before the bytes would have a pack encrypted twice. Trailers are known to work where parts use them.
+     */
     private boolean usesTrailingChecksum(CloudSource source) {
         return source.length() >= MIN_BYTES_FOR_TRAILER && source.isAuthentic()
                 && source.knownCrc32c(0, source.length()).isEmpty()
@@ -141,8 +144,8 @@ final class S3Puts {
     }
 
     /**
-     * Reads the source once before it is sent, unless it knows its checksum by its own bytes. S3 would find a wrong digest too, but not who is at fault, and
-     * LocalStack finds it only after it has overwritten what stood there.
+     * Reads the source once before it is sent, unless it knows its checksum by its own bytes. S3 would find a wrong
+     * digest too, but not who is at fault, and LocalStack finds it only after it has overwritten what stood there.
      */
     private static void requireDigest(CloudKey key, CloudSource source, SourceStretch bytes) throws IOException {
         String _ = source.crc32c();
@@ -159,7 +162,8 @@ final class S3Puts {
         Checksum sent = Checksum.crc32c(source.crc32c());
         Optional<Checksum> evidence = S3Metadata.hex(answer.checksumCRC32C()).map(Checksum::crc32c);
         if (!evidence.equals(Optional.of(sent))) {
-            throw new CloudException.Corrupt(bucket.describeOperation("storing", key) + ": the service answered CRC-32C "
+            throw new CloudException.Corrupt(bucket.describeOperation("storing", key)
+                    + ": the service answered CRC-32C "
                     + evidence.map(Checksum::hex).orElse("nothing") + " and not " + sent.hex()
                     + "; " + DETECT_REMEDY);
         }

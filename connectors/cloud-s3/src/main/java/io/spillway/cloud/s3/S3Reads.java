@@ -93,7 +93,10 @@ final class S3Reads {
         return toStoredObject(ref, head(ref));
     }
 
-    /** Describes an object, and reads it back if its checksum is only declared and this store has not verified it lately. */
+    /**
+     * Describes an object, and reads it back if its checksum is only declared and this store has not verified it
+     * lately.
+     */
     StoredObject stat(CloudRef ref) throws CloudException {
         HeadObjectResponse head = head(ref);
         StoredObject stored = toStoredObject(ref, head);
@@ -136,13 +139,15 @@ final class S3Reads {
      *
      * @param lastByte whether to apply {@link LastByte} too
      */
-    StoredObject confirmUpload(CloudKey key, @Nullable String version, @Nullable String etag, long length, Checksum sent,
+    StoredObject confirmUpload(CloudKey key, @Nullable String version, @Nullable String etag, long length,
+            Checksum sent,
             boolean lastByte)
             throws CloudException {
         StoredObject stored;
         try {
             if (etag == null) {
-                throw new CloudException.Corrupt(bucket.describeOperation("storing", key) + ": the service answered no entity tag");
+                throw new CloudException.Corrupt(bucket.describeOperation("storing", key)
+                        + ": the service answered no entity tag");
             }
             ExactRef ref = new ExactRef(key, Generation.Exact.of(bucket.version(version), S3Bucket.unquoted(etag)));
             // In an unversioned bucket, an earlier write of the same bytes had the same ETag.
@@ -158,7 +163,8 @@ final class S3Reads {
                     bucket.describeOperation("storing", key) + ": stored, but not confirmed: " + e.getMessage(), e);
         }
         if (stored.length() != length || !stored.evidence().equals(Optional.of(sent))) {
-            throw new CloudException.Corrupt(bucket.describeOperation("storing", key) + ": the service keeps " + stored.length()
+            throw new CloudException.Corrupt(bucket.describeOperation("storing", key) + ": the service keeps "
+                    + stored.length()
                     + " bytes of " + stored.evidence().map(Checksum::toString).orElse("no checksum") + ", not " + length
                     + " of " + sent + "; " + S3Puts.DETECT_REMEDY);
         }

@@ -144,6 +144,7 @@ final class S3Removals {
     }
 
     private Removal wrongKind(ExactRef ref, String reason) {
-        return new Removal.Failed(ref, new CloudException.Refused(bucket.describeOperation("removing", ref.key()), reason));
+        return new Removal.Failed(ref, new CloudException.Refused(bucket.describeOperation("removing", ref.key()),
+                reason));
     }
 }

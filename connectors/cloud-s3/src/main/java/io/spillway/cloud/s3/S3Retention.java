@@ -24,7 +24,8 @@ record S3Retention(S3Bucket bucket, S3Reads reads) {
                     ? ObjectLockSupport.AVAILABLE
                     : ObjectLockSupport.NOT_ENABLED;
         } catch (CloudException.NotFound | CloudException.Refused _) {
-            // The bucket has no such configuration, or the service no such call; unless the bucket itself is in trouble.
+            // The bucket has no such configuration, or the service no such call; unless the bucket itself is in
+            // trouble.
             bucket.requireBucketExists();
             return ObjectLockSupport.NOT_ENABLED;
         } catch (CloudException.AccessDenied _) {

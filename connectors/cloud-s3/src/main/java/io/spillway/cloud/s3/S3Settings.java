@@ -59,14 +59,15 @@ public record S3Settings(String storageClass, Predicate<CloudKey> holdsObjectDat
     /**
      * Timeouts and retry limits.
      *
-     * @param idleTimeout the longest wait without progress in either direction; {@link CompletionAwaitingClient} extends it
-     *     for multipart completions
+     * @param idleTimeout the longest wait without progress in either direction; {@link CompletionAwaitingClient}
+     *     extends it for multipart completions
      * @param attemptTimeout the limit of one attempt until its response starts; it does not apply to uploads
      * @param callTimeout the limit of all attempts together
      * @param attempts the maximum, including the first
      * @param connections the pool size; multipart completions have a second pool
      */
-    public record Limits(Duration connectTimeout, Duration idleTimeout, Duration attemptTimeout, Duration callTimeout, int attempts,
+    public record Limits(Duration connectTimeout, Duration idleTimeout, Duration attemptTimeout, Duration callTimeout,
+            int attempts,
             int connections) {
         public static final Limits DEFAULT = new Limits(Duration.ofSeconds(5), Duration.ofSeconds(30),
                 Duration.ofMinutes(2), Duration.ofMinutes(5), 3, Line.CONNECTIONS);

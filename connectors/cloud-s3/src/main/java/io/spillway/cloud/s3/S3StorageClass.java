@@ -29,7 +29,8 @@ public final class S3StorageClass {
         }
         String folded = normalize(shown);
         if (all().anyMatch(known -> folded.equals(normalize(known)))) {
-            throw new IllegalArgumentException("S3 spells its storage classes as follows: " + new TreeSet<>(all().toList()));
+            throw new IllegalArgumentException("S3 spells its storage classes as follows: "
+                    + new TreeSet<>(all().toList()));
         }
         return STANDARD;
     }

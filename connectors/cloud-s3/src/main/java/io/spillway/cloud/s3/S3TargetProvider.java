@@ -95,7 +95,10 @@ public final class S3TargetProvider implements TargetProvider {
         }
     }
 
-    /** The machine's own credentials are never a default: a forgotten option would send them to whatever endpoint is named. */
+    /**
+     * The machine's own credentials are never a default: a forgotten option would send them to whatever endpoint is
+     * named.
+     */
     private static void requireOneSourceOfCredentials(TargetOptions request) throws InvalidTargetException {
         boolean keys = request.credentials().find(ACCESS_KEY).isPresent()
                 && request.credentials().find(SECRET_KEY).isPresent();
@@ -107,11 +110,13 @@ public final class S3TargetProvider implements TargetProvider {
                 .filter(given -> given).count();
         if (sources == 0) {
             throw new InvalidTargetException("a target of type s3 needs --credentials FILE, a file in AWS's form with "
-                    + ACCESS_KEY + " and " + SECRET_KEY + " under [default]; or --aws-profile NAME, or --aws-chain").forOption("credentials");
+                    + ACCESS_KEY + " and " + SECRET_KEY + " under [default]; or --aws-profile NAME, or --aws-chain")
+                    .forOption("credentials");
         }
         if (sources > 1) {
             throw new InvalidTargetException(
-                    "give one of --credentials with access keys, --aws-profile and --aws-chain").forOption("credentials");
+                    "give one of --credentials with access keys, --aws-profile and --aws-chain")
+                    .forOption("credentials");
         }
     }
 
@@ -152,7 +157,8 @@ public final class S3TargetProvider implements TargetProvider {
     private static Map<String, String> withRecordedDialect(TargetOptions request, Map<String, String> located)
             throws InvalidTargetException, CloudException {
         return located.containsKey(TargetOptions.ENDPOINT)
-                ? withDialect(located, S3Detection.readRecordedDialect(target(located), access(located, request::credentials)))
+                ? withDialect(located, S3Detection.readRecordedDialect(target(located), access(located,
+                        request::credentials)))
                 : located;
     }
 
@@ -175,7 +181,8 @@ public final class S3TargetProvider implements TargetProvider {
                 && S3StorageClass.isArchive(new TargetSettings(settings).get(STORED_CLASS))) {
             throw new InvalidTargetException(
                     "this service's uploads are verified by reading them back, which an archive class"
-                            + " does not allow; choose another --class").forOption("class");
+                            + " does not allow; choose another --class")
+                    .forOption("class");
         }
         Map<String, String> all = new HashMap<>(settings);
         if (!dialect.equals(S3Dialect.AWS)) {

@@ -12,7 +12,10 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.profiles.ProfileFileSupplier;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 
-/** The SDK's provider for a {@link CredentialSource}. Its failures are marked, so that they are not taken for those of the bucket. */
+/**
+ * The SDK's provider for a {@link CredentialSource}. Its failures are marked, so that they are not taken for those of
+ * the bucket.
+ */
 final class SourcedCredentials implements AwsCredentialsProvider, SdkAutoCloseable {
     private final CredentialSource source;
     private @Nullable AwsCredentialsProvider provider;
@@ -39,7 +42,9 @@ final class SourcedCredentials implements AwsCredentialsProvider, SdkAutoCloseab
         }
     }
 
-    /** Made at the first request, since it reads files that may be wrong. Those files are read again when they change. */
+    /**
+     * Made at the first request, since it reads files that may be wrong. Those files are read again when they change.
+     */
     private synchronized AwsCredentialsProvider provider() {
         if (provider == null) {
             provider = switch (source) {

@@ -19,10 +19,9 @@ import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.utils.AttributeMap;
 
 /**
- * Aborts a request whose body the service stops taking, or that straggles; the SDK then repeats it.
- * A socket's timeout bounds reads only, and a timeout for the whole request would
- * cut off a slow line that makes progress. The HTTP client reads the body in small pieces, so the time between two reads is the time that
- * one write took.
+ * Aborts a request whose body the service stops taking, or that straggles; the SDK then repeats it. A socket's timeout
+ * bounds reads only, and a timeout for the whole request would cut off a slow line that makes progress. The HTTP client
+ * reads the body in small pieces, so the time between two reads is the time that one write took.
  */
 record StallWatchingClient(SdkHttpClient client, Duration idleTimeout) implements SdkHttpClient {
     private static final int POLLS_PER_TIMEOUT = 60;

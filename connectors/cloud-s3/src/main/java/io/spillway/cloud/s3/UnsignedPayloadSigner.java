@@ -65,19 +65,24 @@ final class UnsignedPayloadSigner implements AwsV4AuthScheme, AwsV4HttpSigner {
                 : scheme.signer().sign(request);
     }
 
-    /** The SDK insists on a CRC-32 for some operations. A service without checksums may refuse its header, and has Content-MD5. */
+    /**
+     * The SDK insists on a CRC-32 for some operations. A service without checksums may refuse its header, and has
+     * Content-MD5.
+     */
     private <T extends AwsCredentialsIdentity> SignedRequest signWithoutChecksum(SignRequest<T> request) {
         return scheme.signer().sign(request.toBuilder().putProperty(CHECKSUM_ALGORITHM, null)
                 .request(request.request().toBuilder().removeHeader("x-amz-sdk-checksum-algorithm").build()).build());
     }
 
-    private <T extends AwsCredentialsIdentity> SignedRequest signWithoutPayload(SignRequest<T> request, SdkHttpRequest sent,
+    private <T extends AwsCredentialsIdentity> SignedRequest signWithoutPayload(SignRequest<T> request,
+            SdkHttpRequest sent,
             ContentStreamProvider body) {
         // The signed Host header includes the port unless it is the protocol's default.
         int port = sent.protocol().equals("http") && sent.port() == HTTP_PORT ? HTTPS_PORT : sent.port();
         SignedRequest signed = scheme.signer().sign(request.toBuilder().payload(InputStream::nullInputStream)
                 .request(sent.toBuilder().protocol("https").port(port).removeHeader(HEADER).build()).build());
-        boolean trailed = signed.request().firstMatchingHeader(HEADER).filter(TrailingChecksumBody.PAYLOAD_TYPE::equals).isPresent();
+        boolean trailed = signed.request().firstMatchingHeader(HEADER).filter(TrailingChecksumBody.PAYLOAD_TYPE::equals)
+                .isPresent();
         return SignedRequest.builder()
                 .request(signed.request().toBuilder().protocol(sent.protocol()).port(sent.port()).build())
                 .payload(trailed ? () -> new TrailingChecksumBody(body.newStream()) : body).build();

@@ -12,8 +12,8 @@ import java.util.BitSet;
 import io.spillway.mount.s3.Errno;
 import io.spillway.mount.s3.ErrnoException;
 /**
- * The write cache: a fixed number of slots in one unlinked file, so a killed mount leaves nothing behind. The lowest free slot is used
- * first, which keeps the working set small enough for the page cache.
+ * The write cache: a fixed number of slots in one unlinked file, so a killed mount leaves nothing behind. The lowest
+ * free slot is used first, which keeps the working set small enough for the page cache.
  */
 public final class BlockCache {
     static final int BLOCK = 1 << 20;

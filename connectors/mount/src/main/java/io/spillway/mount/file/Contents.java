@@ -17,8 +17,8 @@ import io.spillway.mount.s3.RangeReader.Source;
 import static io.spillway.mount.file.BlockCache.BLOCK;
 
 /**
- * The bytes of an open file: cached blocks, over the stored object (the base), over zeros. The file's lock guards all changes. Uploads
- * read without it, from ranges that do not change meanwhile.
+ * The bytes of an open file: cached blocks, over the stored object (the base), over zeros. The file's lock guards all
+ * changes. Uploads read without it, from ranges that do not change meanwhile.
  */
 final class Contents {
     private static final ThreadLocal<byte[]> BUFFER = ThreadLocal.withInitial(() -> new byte[128 << 10]);

@@ -24,8 +24,8 @@ import io.spillway.transfer.folder.FileMetadata;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 /**
- * The open files of a mount, by descriptor and by key. libfuse runs no operation on a path while that path or a parent is being renamed
- * or removed. This object's lock guards only the tables, and is never held during a request.
+ * The open files of a mount, by descriptor and by key. libfuse runs no operation on a path while that path or a parent
+ * is being renamed or removed. This object's lock guards only the tables, and is never held during a request.
  */
 public final class OpenFiles {
     private static final Logger LOG = LoggerFactory.getLogger(OpenFiles.class);

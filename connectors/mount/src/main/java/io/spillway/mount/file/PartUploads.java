@@ -17,14 +17,17 @@ import java.util.stream.LongStream;
 import io.spillway.mount.s3.MultipartUpload;
 import io.spillway.mount.s3.RangeReader;
 /**
- * Uploads a large file in parallel parts, and has the server copy those that did not change. A part that has been sent ahead of the
- * commit leaves the cache, so it can be neither read nor changed until the upload is complete. The file's lock guards this object.
+ * Uploads a large file in parallel parts, and has the server copy those that did not change. A part that has been sent
+ * ahead of the commit leaves the cache, so it can be neither read nor changed until the upload is complete. The file's
+ * lock guards this object.
  */
 final class PartUploads {
     static final long MIN_PART = 8L * BlockCache.BLOCK;
     /** S3's limit. */
     static final long MAX_FILE = 5L << 40;
-    /** The final size is unknown, so parts grow with their offset, just fast enough for 10,000 to hold the largest file. */
+    /**
+     * The final size is unknown, so parts grow with their offset, just fast enough for 10,000 to hold the largest file.
+     */
     private static final long[] STARTS = LongStream.iterate(0,
             start -> start + Math.max(MIN_PART, start / 1200 / BlockCache.BLOCK * BlockCache.BLOCK)).limit(10_001)
             .toArray();

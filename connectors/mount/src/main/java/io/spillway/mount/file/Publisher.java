@@ -39,7 +39,9 @@ final class Publisher {
     private String writeId = "";
     /** The checksum of the last single PUT. */
     private String sentChecksum = "";
-    /** The last write failed with an unknown outcome. It must be repeated, with its id, before the file changes again. */
+    /**
+     * The last write failed with an unknown outcome. It must be repeated, with its id, before the file changes again.
+     */
     private boolean unconfirmed;
     /** A function checks uploads to the key, and has refused a multipart upload. */
     private boolean singlePut;
@@ -209,7 +211,8 @@ final class Publisher {
             contents.rebase(copy, Bucket.ABSENT, 0);
             return store(inode);
         }
-        // Parts that have left the cache can be completed only under the contested key, so its object steps aside meanwhile.
+        // Parts that have left the cache can be completed only under the contested key, so its object steps aside
+        // meanwhile.
         PartUploads upload = parts;
         contents.rebase(base.key(), base.etag(), 0);
         List<String> etags;

@@ -89,7 +89,9 @@ public final class Bucket {
         return endpoints.send(request.header(Receipt.CHECKSUM, request.body.crc32c()));
     }
 
-    /** A server that ignores unknown parameters would take a rename or a metadata update for the PUT of an empty object. */
+    /**
+     * A server that ignores unknown parameters would take a rename or a metadata update for the PUT of an empty object.
+     */
     public void requireSpillway() throws IOException {
         try {
             if (!endpoints.document(request("GET", "").parameter("capacity", "")).name().equals("BucketCapacity")) {

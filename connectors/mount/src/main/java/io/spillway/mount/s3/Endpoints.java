@@ -14,8 +14,8 @@ import javax.net.ssl.SSLContext;
 import io.spillway.line.pace.Backoff;
 
 /**
- * The nodes of a store. Requests go to one node until it fails, then to the next. This is where requests are retried, so a request may
- * take effect although its final response reports a failed condition.
+ * The nodes of a store. Requests go to one node until it fails, then to the next. This is where requests are retried,
+ * so a request may take effect although its final response reports a failed condition.
  */
 public final class Endpoints {
     private static final int MAX_IDLE = 16;

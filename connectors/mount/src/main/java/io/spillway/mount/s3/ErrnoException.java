@@ -3,7 +3,9 @@ package io.spillway.mount.s3;
 import java.io.IOException;
 
 import org.jspecify.annotations.Nullable;
-/** A failure with the error number that the calling program gets. It has a message only if the operator should see it. */
+/**
+ * A failure with the error number that the calling program gets. It has a message only if the operator should see it.
+ */
 public final class ErrnoException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -7,8 +7,8 @@ import java.util.concurrent.Semaphore;
 
 import org.jspecify.annotations.Nullable;
 /**
- * Reads an object with read-ahead. While reads are sequential, each GET asks for a longer range, which the server streams ahead of the
- * reader into the socket's buffer. A random read fetches only its own bytes.
+ * Reads an object with read-ahead. While reads are sequential, each GET asks for a longer range, which the server
+ * streams ahead of the reader into the socket's buffer. A random read fetches only its own bytes.
  */
 public final class RangeReader implements AutoCloseable {
     private static final long MAX_RANGE = 256 << 20;
@@ -37,7 +37,10 @@ public final class RangeReader implements AutoCloseable {
     /** The first {@code length} bytes of the object with this ETag. */
     public record Source(String key, String etag, long length) {}
 
-    /** Fills the buffer, which must not reach beyond the source. Fails with ESTALE if the object was replaced or deleted. */
+    /**
+     * Fills the buffer, which must not reach beyond the source. Fails with ESTALE if the object was replaced or
+     * deleted.
+     */
     public synchronized void read(Source source, long offset, ByteBuffer into) throws IOException {
         if (!etag.equals(source.etag) || offset < position || offset > Math.min(end, position + MAX_SKIP)) {
             close();

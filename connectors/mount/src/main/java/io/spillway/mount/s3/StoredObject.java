@@ -17,7 +17,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * An object as HEAD or a listing describes it.
  *
  * @param etag {@link Bucket#ABSENT} for a common prefix that has no marker
- * @param headers content and encryption headers, which a rewrite sends again; a listing gives only the type of an empty object
+ * @param headers content and encryption headers, which a rewrite sends again; a listing gives only the type of an empty
+ *     object
  * @param place local, both or remote; only a listing gives it
  */
 public record StoredObject(String key, long size, String etag, Instant modified, Map<String, String> metadata,

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A change of attributes.
  *
- * @param entries the user metadata that it affects. Only those are sent, so another client's change of the rest survives
+ * @param entries the user metadata that it affects. Only those are sent, so another client's change of the rest
+ *     survives
  */
 public record AttributeChange(Set<String> entries, UnaryOperator<Inode> edit) {
     public static AttributeChange mode(int mode) {

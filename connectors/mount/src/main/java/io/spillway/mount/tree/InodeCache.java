@@ -6,7 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
-/** Recently seen attributes. Each entry carries the time of its request, so a slow listing cannot undo a later local change. */
+/**
+ * Recently seen attributes. Each entry carries the time of its request, so a slow listing cannot undo a later local
+ * change.
+ */
 final class InodeCache {
     static final Duration LIFETIME = Duration.ofSeconds(1);
     /** Programs such as find read a whole folder before they examine its entries. */

@@ -14,8 +14,8 @@ import io.spillway.transfer.folder.ForeignEntry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Finds the object behind a name. Where several share it, a file with content comes first, then a folder, then an empty file, and last
- * a {@link ForeignEntry} whose key has a suffix.
+ * Finds the object behind a name. Where several share it, a file with content comes first, then a folder, then an empty
+ * file, and last a {@link ForeignEntry} whose key has a suffix.
  */
 record Lookup(Bucket bucket) {
     /** One listing finds a file or a folder, unless names such as KEY.txt sort between the two. */

@@ -11,8 +11,8 @@ import io.spillway.mount.s3.Bucket;
 import io.spillway.transfer.folder.ForeignEntry;
 
 /**
- * Saves the lookup that precedes each create. While a program fills a folder, one listing tells which names are free. In other folders
- * the store is asked about every unknown name, so another client's new file is found at once.
+ * Saves the lookup that precedes each create. While a program fills a folder, one listing tells which names are free.
+ * In other folders the store is asked about every unknown name, so another client's new file is found at once.
  */
 final class NegativeLookups {
     private static final long LIFETIME = TimeUnit.SECONDS.toNanos(5);

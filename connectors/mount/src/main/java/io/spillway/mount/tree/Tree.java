@@ -25,11 +25,13 @@ import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.ForeignEntry;
 
 /**
- * The stored files and folders under a prefix. Keys here have no final slash, though a folder's marker object does. {@link Lookup} decides
- * between objects that share a name.
+ * The stored files and folders under a prefix. Keys here have no final slash, though a folder's marker object does.
+ * {@link Lookup} decides between objects that share a name.
  */
 public final class Tree {
-    /** A hidden folder at the top for journals. Its marker holds the attributes of a bucket's root, which has no key. */
+    /**
+     * A hidden folder at the top for journals. Its marker holds the attributes of a bucket's root, which has no key.
+     */
     static final String RESERVED = ".spillway-mount";
     public static final int MAX_NAME_BYTES = 255;
     public static final int MAX_KEY_BYTES = 1024;

@@ -13,18 +13,18 @@ import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
 import io.spillway.notifications.WebhookClient;
 import io.spillway.notifications.alert.DeliveryLog.Delivery;
-import io.spillway.cluster.api.alarm.AlarmNotice;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends each channel the difference between the current alarms and those it has been sent. There is no queue: a failed message
- * is composed again a minute later.
+ * Sends each channel the difference between the current alarms and those it has been sent. There is no queue: a failed
+ * message is composed again a minute later.
  */
 public final class Alerts {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);

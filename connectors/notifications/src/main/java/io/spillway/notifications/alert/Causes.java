@@ -36,7 +36,8 @@ final class Causes {
         now = time;
         started = started.isAfter(now) ? now : started;
         for (AlarmNotice alarm : alarms) {
-            seen.merge(of(alarm), new ObservedAlarm(alarm, now, now), (old, _) -> new ObservedAlarm(alarm, old.first(), now));
+            seen.merge(of(alarm), new ObservedAlarm(alarm, now, now), (old, _) -> new ObservedAlarm(alarm, old.first(),
+                    now));
         }
         ended.addAll(seen.keySet());
         seen.values().removeIf(cause -> !now.isBefore(cause.last().plus(RESOLVE_AFTER)));

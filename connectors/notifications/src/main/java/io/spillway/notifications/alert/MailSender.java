@@ -43,7 +43,9 @@ final class MailSender {
         }
     }
 
-    /** Returns the server's error if it refused only some recipients. A retry would repeat the message for the others. */
+    /**
+     * Returns the server's error if it refused only some recipients. A retry would repeat the message for the others.
+     */
     static Optional<String> send(AlertChannel channel, AlertMessage alert) throws IOException {
         URI server = channel.uri();
         InetAddress checked = new CheckingResolver(channel.inside()).resolve(server.getHost())[0];

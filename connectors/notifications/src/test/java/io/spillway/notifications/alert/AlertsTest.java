@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
 import io.spillway.cluster.account.SealedStateStore;
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeySource;
-import io.spillway.cluster.api.alarm.Alarm;
-import io.spillway.cluster.api.alarm.AlarmNotice;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

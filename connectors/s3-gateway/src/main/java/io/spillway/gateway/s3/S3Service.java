@@ -249,7 +249,8 @@ final class S3Service implements GatewayServer.Operations {
     }
 
     private void check(S3Call call) throws S3Exception, ObjectStoreException {
-        call.operation().actsAs().requireSupportedParameters(call.request().head(), call.request().principal().isAnonymous());
+        call.operation().actsAs().requireSupportedParameters(call.request().head(), call.request().principal()
+                .isAnonymous());
         EarlyChecks.require(call, store);
 
         if (!call.operation().readsBody()) {

@@ -15,8 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
 import io.spillway.cluster.api.name.NamespaceName;
-import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.http.PeerSiteHandler;
+import io.spillway.gateway.s3.http.RequestObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -26,6 +26,7 @@ import io.spillway.cloud.directory.DirectoryCloudStore;
 import io.spillway.cloud.directory.DirectoryTarget;
 import io.spillway.cluster.ClusterConfiguration;
 import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NodeId;
@@ -60,7 +61,6 @@ import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.store.AccountAuthoriser;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.read.CloudRemoteChunks;
@@ -93,7 +93,8 @@ final class TieredNode implements AutoCloseable {
         DirectoryChunkVolume.initialise(volume,
                 new VolumeIdentity(owner.cluster(), NODE, new VolumeId(new UUID(0x564f, 1))));
         Path bucket = folder.resolve("target");
-        target = new DirectoryCloudStore(new DirectoryTarget(bucket, DirectoryCloudStore.initializeTarget(bucket), PREFIX));
+        target = new DirectoryCloudStore(
+                new DirectoryTarget(bucket, DirectoryCloudStore.initializeTarget(bucket), PREFIX));
         reads = target;
         ClusterConfiguration.Storage storage = new ClusterConfiguration.Storage(StoragePolicies.single(), METACHUNK,
                 8 << 10, Duration.ofDays(7), Duration.ofDays(7), Duration.ofDays(2), 1 << 20, 1000,

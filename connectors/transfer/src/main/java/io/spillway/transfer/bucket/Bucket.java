@@ -137,7 +137,8 @@ public final class Bucket {
     /** The newest versions and delete markers of one key, about {@code limit} at most, oldest first. */
     public List<VersionListing.Entry> versions(ObjectKey key, int limit) throws ObjectStoreException {
         List<VersionListing.Entry> versions = new ArrayList<>();
-        VersionListRequest page = new VersionListRequest(key.value(), "", "", Optional.empty(), FIRST_VERSION_PAGE_SIZE);
+        VersionListRequest page = new VersionListRequest(key.value(), "", "", Optional.empty(),
+                FIRST_VERSION_PAGE_SIZE);
         try {
             while (true) {
                 VersionListing listing = store.listVersions(CONTEXT, name, page);
@@ -180,7 +181,8 @@ public final class Bucket {
     }
 
     /** The facts of a current version once an imported one has replaced it; empty if the bucket keeps no versions. */
-    public Optional<Facts> factsWhenNoncurrent(ObjectStat current, Instant imported, Instant now) throws ObjectStoreException {
+    public Optional<Facts> factsWhenNoncurrent(ObjectStat current, Instant imported, Instant now)
+            throws ObjectStoreException {
         if (versioning() == Versioning.OFF) {
             return Optional.empty();
         }

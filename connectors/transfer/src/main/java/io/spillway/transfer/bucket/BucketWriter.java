@@ -34,9 +34,13 @@ import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest;
 
-/** Writes an import's objects on behalf of the bucket's account, so that its quotas, events and site replication apply. */
+/**
+ * Writes an import's objects on behalf of the bucket's account, so that its quotas, events and site replication apply.
+ */
 public final class BucketWriter {
-    /** Bytes that pass the throttle before a write begins, so that small objects never sleep while they hold a buffer. */
+    /**
+     * Bytes that pass the throttle before a write begins, so that small objects never sleep while they hold a buffer.
+     */
     private static final long PREPAID_BYTES = 1 << 20;
     private static final long LARGE_OBJECT_BYTES = 8 << 20;
     /** Each stream can keep a core busy with MD5. More streams make a disk seek, and lose more work in a crash. */

@@ -94,7 +94,8 @@ public record DirectImport(TransferRequest request, Forecast forecast, BucketWri
         Instant now = forecast.clock().instant();
         Map<Tally.Effect, List<Source>> due = new HashMap<>();
         for (Source file : files) {
-            forecast.effectOf(file.facts()).ifPresent(move -> due.computeIfAbsent(move, _ -> new ArrayList<>()).add(file));
+            forecast.effectOf(file.facts()).ifPresent(move -> due.computeIfAbsent(move, _ -> new ArrayList<>())
+                    .add(file));
         }
         List<Group> groups = new ArrayList<>();
         moves.forEach((move, size) -> splitIntoPacks(due.getOrDefault(move, List.of()), size, now)

@@ -51,9 +51,11 @@ public record Forecast(List<PolicyVersion> policies, InstantSource clock, Import
     /** Returns the notices about all objects counted so far. */
     public List<Notice> notices() {
         return Stream.concat(locks.notices().stream(), policies.stream().map(PolicyVersion::policy)
-                .filter(policy -> !policy.folderDepths().isEmpty() && !policy.name().startsWith(Policy.LIFECYCLE_PREFIX))
+                .filter(policy -> !policy.folderDepths().isEmpty() && !policy.name()
+                        .startsWith(Policy.LIFECYCLE_PREFIX))
                 .map(policy -> new Notice("This plan leaves out the rules of policy " + policy.name()
-                        + " that ask about folders. They may move or DELETE a folder of which only the old files have arrived; pause the policy until the import is done.",
+                        + " that ask about folders. They may move or DELETE a folder of which only the old files have"
+                        + " arrived; pause the policy until the import is done.",
                         true)))
                 .toList();
     }
@@ -69,7 +71,10 @@ public record Forecast(List<PolicyVersion> policies, InstantSource clock, Import
         return effectOf(facts).filter(Effect::expires).isPresent();
     }
 
-    /** Whether a missing copy is explained by an expiry. Folders are unknown here, and a rule on them may hold or retain it. */
+    /**
+     * Whether a missing copy is explained by an expiry. Folders are unknown here, and a rule on them may hold or retain
+     * it.
+     */
     public boolean surelyExpires(Facts facts) {
         return expires(facts) && policies.stream().flatMap(version -> version.policy().rules().stream())
                 .noneMatch(

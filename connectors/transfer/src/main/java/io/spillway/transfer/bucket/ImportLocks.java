@@ -132,7 +132,8 @@ public final class ImportLocks {
         }
         if (countsFromImport) {
             sentences.add(
-                    "The default retention counts from the import; --retain-from-mtime counts from each object's own date.");
+                    "The default retention counts from the import; --retain-from-mtime counts from each"
+                            + " object's own date.");
         }
         List<Notice> notices = new ArrayList<>();
         if (!sentences.isEmpty()) {

@@ -15,8 +15,8 @@ import io.spillway.transfer.TransferException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the items of a copy with the uploads of their packs ahead of them. An upload counts nothing and does not advance
- * the checkpoint; the batches behind it do both, so a restart neither skips a file nor counts it twice.
+ * Lists the items of a copy with the uploads of their packs ahead of them. An upload counts nothing and does not
+ * advance the checkpoint; the batches behind it do both, so a restart neither skips a file nor counts it twice.
  */
 public final class PacksAhead implements Transfer.Items {
     /** The files of a window are grouped by age. Up to three windows are in memory. */

@@ -11,9 +11,14 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.policy.Policy.PolicyVersion;
 
-/** What an import needs from the tiering engine, so that an archive larger than the local disks can flow through to its target. */
+/**
+ * What an import needs from the tiering engine, so that an archive larger than the local disks can flow through to its
+ * target.
+ */
 public interface Tiering {
-    /** The policy that governs a bucket and the bucket's S3 lifecycle, as far as they exist. The bucket need not exist. */
+    /**
+     * The policy that governs a bucket and the bucket's S3 lifecycle, as far as they exist. The bucket need not exist.
+     */
     List<PolicyVersion> governingPolicies(AccountName account, ContainerName bucket) throws ObjectStoreException;
 
     /** Asks for a run of a policy now, and returns at once. Returns the reason if it cannot run. */
@@ -22,7 +27,10 @@ public interface Tiering {
     /** False if the policy is paused or frozen, or runs only on request. */
     boolean isScheduled(PolicyVersion policy);
 
-    /** Releases the local copies of objects under a prefix that are verified in a target, even if a rule would keep them longer. */
+    /**
+     * Releases the local copies of objects under a prefix that are verified in a target, even if a rule would keep them
+     * longer.
+     */
     void releaseEarly(ContainerName bucket, String prefix) throws ObjectStoreException, InterruptedException;
 
     /** Whether objects of the bucket are on their way to or from a target. */

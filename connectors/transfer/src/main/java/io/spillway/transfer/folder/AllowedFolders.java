@@ -58,7 +58,8 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
             }
             if (granted.orElse(inode) != inode) {
                 throw new Refused("the leader sees another folder at " + text
-                        + " than this command does; mount the share at the same path on every node, or run the command on the leader");
+                        + " than this command does; mount the share at the same path on every node, or run the"
+                        + " command on the leader");
             }
             return new Folder(FileNames.text(path), inode, granted.isPresent());
         } catch (IOException e) {

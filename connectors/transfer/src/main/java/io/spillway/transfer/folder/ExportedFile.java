@@ -30,8 +30,8 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.time.temporal.ChronoField.NANO_OF_SECOND;
 
 /**
- * The file, link or folder that an object becomes. Keys and metadata come from clients, so nothing is written through a symbolic
- * link, and no file becomes setuid or setgid.
+ * The file, link or folder that an object becomes. Keys and metadata come from clients, so nothing is written through a
+ * symbolic link, and no file becomes setuid or setgid.
  */
 public final class ExportedFile {
     private static final int NAME_MAX = 255;
@@ -130,7 +130,10 @@ public final class ExportedFile {
         }
     }
 
-    /** The first attribute in which a file differs from its object. The owner does not count, since only root can set it. */
+    /**
+     * The first attribute in which a file differs from its object. The owner does not count, since only root can set
+     * it.
+     */
     Optional<String> difference(FileStatus file, long size) {
         if (file.type() != type) {
             return Optional.of("type");

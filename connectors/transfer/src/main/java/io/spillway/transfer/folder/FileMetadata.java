@@ -15,8 +15,9 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Owner, group, mode and times of a file as an object's user metadata. It is written under the names of rclone and of AWS DataSync,
- * and read from those and from the names of s3fs, s3cmd and mc. A value that cannot be parsed counts as absent.
+ * Owner, group, mode and times of a file as an object's user metadata. It is written under the names of rclone and of
+ * AWS DataSync, and read from those and from the names of s3fs, s3cmd and mc. A value that cannot be parsed counts as
+ * absent.
  */
 public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Optional<Integer> gid,
         Optional<Instant> modified,
@@ -99,7 +100,9 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
         return all;
     }
 
-    /** rclone writes the mode in octal, s3fs and s3cmd in decimal. Only the right base gives a type that fits the key. */
+    /**
+     * rclone writes the mode in octal, s3fs and s3cmd in decimal. Only the right base gives a type that fits the key.
+     */
     private static Optional<Integer> mode(Map<String, String> all, int base, boolean folder) {
         return parse(all, "mode", text -> Integer.parseUnsignedInt(text, base))
                 .filter(mode -> TYPES.contains(mode & ~07777)
@@ -108,8 +111,8 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
     }
 
     /**
-     * The mkdir of s3fs stores decimal permissions without a type, such as 493. They are told from octal ones by the owner's rwx,
-     * except for 500, which is likelier r-x------.
+     * The mkdir of s3fs stores decimal permissions without a type, such as 493. They are told from octal ones by the
+     * owner's rwx, except for 500, which is likelier r-x------.
      */
     private static Optional<Integer> s3fsFolderMode(Map<String, String> all) {
         return parse(all, "mode", Integer::parseUnsignedInt).filter(mode -> (mode & ~07077) == 0700

@@ -15,11 +15,11 @@ import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Converts between the bytes of a path and the text of a key, one to one. A byte that is not UTF-8 becomes U+201B and two hex digits,
- * as in rclone.
+ * Converts between the bytes of a path and the text of a key, one to one. A byte that is not UTF-8 becomes U+201B and
+ * two hex digits, as in rclone.
  *
- * <p>Java converts paths by the locale, which loses bytes and is ASCII under systemd. Only file URIs carry a path's bytes unchanged,
- * so every name that is not ASCII goes through one.
+ * <p>Java converts paths by the locale, which loses bytes and is ASCII under systemd. Only file URIs carry a path's
+ * bytes unchanged, so every name that is not ASCII goes through one.
  */
 public final class FileNames {
     private static final String QUOTE = "\u201B";

@@ -66,7 +66,8 @@ public final class FolderExport implements Transfer {
     public List<Notice> check() throws TransferException, ObjectStoreException {
         if (!Files.isWritable(allowed.open(folder))) {
             throw new TransferException.Refused("the appliance cannot write to " + folder.path()
-                    + "; give the user of the service write access, and under systemd add the folder to ReadWritePaths");
+                    + "; give the user of the service write access, and under systemd add the folder to"
+                    + " ReadWritePaths");
         }
         return bucket.list("").objects().isEmpty()
                 ? List.of(new Notice(
@@ -298,7 +299,10 @@ public final class FolderExport implements Transfer {
             return object.attributes().system(ObjectFilters.MANIFEST).isPresent();
         }
 
-        /** Gives a Swift large object the size of its segments; empty if they cannot be found, which the tally then lists. */
+        /**
+         * Gives a Swift large object the size of its segments; empty if they cannot be found, which the tally then
+         * lists.
+         */
         private Optional<ObjectStat> statWithSegments(Tally tally) throws ObjectStoreException {
             Optional<ObjectStat> stored = manifest ? bucket.current(key) : Optional.of(listed);
             if (!manifest || stored.filter(ExportItem::isManifest).isEmpty()) {

@@ -53,7 +53,10 @@ import io.spillway.transfer.folder.FolderWalk.Entry;
 public final class FolderImport implements Transfer {
     /** A file that changes during this many consecutive reads is reported as unstable. */
     private static final int MAX_READ_ATTEMPTS = 3;
-    /** Read and search for group and others. A folder that denies more of these than the root is kept, or an export would open it. */
+    /**
+     * Read and search for group and others. A folder that denies more of these than the root is kept, or an export
+     * would open it.
+     */
     private static final int GROUP_OTHER_READ_SEARCH = 0055;
     private static final int READ_BY_ALL = 0444;
     /** A worker reads a batch's files sequentially, so larger batches would not hide a share's latency. */
@@ -157,7 +160,8 @@ public final class FolderImport implements Transfer {
                 yield new Skipped(name, kind, detail);
             }
             case Entry.Found found when found.status().type() == FileStatus.FOLDER && !found.emptyFolder()
-                    && !request.has(Option.ALL_FOLDERS) && (rootMode & ~found.status().mode() & GROUP_OTHER_READ_SEARCH) == 0 ->
+                    && !request.has(Option.ALL_FOLDERS) && (rootMode & ~found.status()
+                            .mode() & GROUP_OTHER_READ_SEARCH) == 0 ->
                 new FileOmissions(found);
             case Entry.Found found -> bucket.key(found.name())
                     .<Item>map(key -> writer.tooLargeReason(found.status().length())
@@ -203,7 +207,10 @@ public final class FolderImport implements Transfer {
         return file.type() == FileStatus.FILE && read.isAfter(file.modified()) ? Optional.of(read) : Optional.empty();
     }
 
-    /** Whether the access time stems from the import that wrote the object. Only root and the owner read without a trace. */
+    /**
+     * Whether the access time stems from the import that wrote the object. Only root and the owner read without a
+     * trace.
+     */
     private static boolean isOwnRead(FileStatus file, ObjectStat object) throws IOException {
         return Duration.between(object.version().writtenAt(), file.accessed()).abs().toMinutes() == 0
                 && !List.of(0, file.uid()).contains(FileStatus.read(Path.of("/proc/self")).uid());
@@ -442,7 +449,8 @@ public final class FolderImport implements Transfer {
                 if (read.isPresent() && !isOwnRead(file, object.get())) {
                     writer.noteRead(object.get(), read.get());
                 }
-                if (writer.isWrittenByThisJob(object.get()) && !object.get().storageClass().equals(ObjectStat.STANDARD)) {
+                if (writer.isWrittenByThisJob(object.get()) && !object.get().storageClass()
+                        .equals(ObjectStat.STANDARD)) {
                     // Its pack was committed after the last checkpoint, and still needs the backup.
                     plannedDirectMoves.forEach(move -> tally.add(move, Tally.Amount.NONE));
                 }

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file of the data directory that allows folders besides those of the configuration, one absolute path a line. It is read at each use.
- * No route writes it, so a change takes access to the node.
+ * A file of the data directory that allows folders besides those of the configuration, one absolute path a line. It is
+ * read at each use. No route writes it, so a change takes access to the node.
  */
 public record FolderList(Path file) {
     public List<Path> read() throws IOException {

@@ -25,8 +25,8 @@ import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
 
 /**
- * Walks a tree depth first, each folder in the order of its names, so that one name is enough to resume. Follows no symbolic link.
- * A huge folder is read several times, for one batch of names each, which keeps memory flat.
+ * Walks a tree depth first, each folder in the order of its names, so that one name is enough to resume. Follows no
+ * symbolic link. A huge folder is read several times, for one batch of names each, which keeps memory flat.
  *
  * <p>Each call to a share takes a round trip. So whenever the next entry is unknown, the walk examines all unknown
  * entries of a window in parallel. The contents of the folders among them join the window for the next round.

@@ -22,8 +22,8 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * The calls of Linux that Java's file API lacks: opening a file without updating its access time or blocking on a pipe, link
- * targets as bytes, extended attributes of all namespaces, and exact times before 1970.
+ * The calls of Linux that Java's file API lacks: opening a file without updating its access time or blocking on a pipe,
+ * link targets as bytes, extended attributes of all namespaces, and exact times before 1970.
  */
 final class Posix {
     /** These values are the same on x86-64 and AArch64. */
@@ -66,7 +66,9 @@ final class Posix {
                 Linker.Option.captureCallState("errno"));
     }
 
-    /** Opens a file for reading. Only its owner and root may keep its access time; for others the mount options decide. */
+    /**
+     * Opens a file for reading. Only its owner and root may keep its access time; for others the mount options decide.
+     */
     static int open(Path file) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment name = string(arena, FileNames.bytes(file));

@@ -14,7 +14,10 @@ import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.PartsDigest;
 
-/** The bytes of a file, link or folder as the body of a write. The last read fails if the file has changed since it was listed. */
+/**
+ * The bytes of a file, link or folder as the body of a write. The last read fails if the file has changed since it was
+ * listed.
+ */
 abstract class SourceFile implements ObjectSource, Closeable {
     private static final int BLOCK = 256 << 10;
 

@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Extended attributes in user metadata. Metadata is text with case-insensitive names, so the mount stores a name in hex and a value in
- * Base64, after the {@code 0s} by which getfattr marks that encoding. s3fs stores all in one entry, as URL-encoded JSON.
+ * Extended attributes in user metadata. Metadata is text with case-insensitive names, so the mount stores a name in hex
+ * and a value in Base64, after the {@code 0s} by which getfattr marks that encoding. s3fs stores all in one entry, as
+ * URL-encoded JSON.
  */
 public final class StoredAttributes {
     public static final String NAMESPACE = "user.";

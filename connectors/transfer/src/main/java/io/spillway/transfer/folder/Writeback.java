@@ -9,7 +9,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
-/** Syncs a large file while it is written. Otherwise the disk would start only when the download is over. For one thread. */
+/**
+ * Syncs a large file while it is written. Otherwise the disk would start only when the download is over. For one
+ * thread.
+ */
 final class Writeback {
 
     private static final int SYNC_INTERVAL_BYTES = 16 << 20;

@@ -47,8 +47,8 @@ public final class JobStore {
     }
 
     /**
-     * Stores findings ahead of the checkpoint that counts them. Pages are named by their first position, so a job that repeats
-     * work after a crash replaces them.
+     * Stores findings ahead of the checkpoint that counts them. Pages are named by their first position, so a job that
+     * repeats work after a crash replaces them.
      */
     void append(String id, Phase phase, long position, List<Finding> findings) throws ObjectStoreException {
         StringBuilder page = new StringBuilder();

@@ -20,10 +20,11 @@ import io.spillway.transfer.Transfer.Item;
 import io.spillway.transfer.TransferException;
 
 /**
- * Works on items concurrently and hands out their results in the order of the listing, so that one name is a checkpoint.
+ * Works on items concurrently and hands out their results in the order of the listing, so that one name is a
+ * checkpoint.
  *
- * <p>Its threads are platform threads. A read from a hung share would block the carrier of a virtual thread, and with it the
- * appliance's clients.
+ * <p>Its threads are platform threads. A read from a hung share would block the carrier of a virtual thread, and with
+ * it the appliance's clients.
  */
 final class OrderedPool implements AutoCloseable {
     /** How far workers may run ahead of a large file; about 2 MB. */

@@ -109,7 +109,8 @@ public record TransferJob(String id, TransferRequest request, Instant begun, Job
     }
 
     private double assumedSeconds(Amount amount) {
-        double unlimited = (double) amount.bytes() / ASSUMED_BYTES_PER_SECOND + (double) amount.objects() / assumedObjects();
+        double unlimited = (double) amount.bytes() / ASSUMED_BYTES_PER_SECOND
+                + (double) amount.objects() / assumedObjects();
         return rate == 0 ? unlimited : Math.max(unlimited, (double) amount.bytes() / rate);
     }
 

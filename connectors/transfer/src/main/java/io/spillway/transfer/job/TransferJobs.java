@@ -27,7 +27,9 @@ import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.job.TransferJob.Phase;
 import io.spillway.transfer.job.TransferJob.Progress;
 
-/** Imports and exports. A pause gives up the objects that are being copied; they begin again when the job is resumed. */
+/**
+ * Imports and exports. A pause gives up the objects that are being copied; they begin again when the job is resumed.
+ */
 public final class TransferJobs extends JobRunner<TransferJob> {
     private static final int HISTORY_SIZE = 20;
     /** The limit applies separately to planning and copying jobs. More would only share the same disks. */
@@ -72,8 +74,8 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     }
 
     /**
-     * Creates a job that makes its plan, and then waits to be resumed. If the same request is running already, returns that
-     * job, so that repeating a command is harmless.
+     * Creates a job that makes its plan, and then waits to be resumed. If the same request is running already, returns
+     * that job, so that repeating a command is harmless.
      *
      * @param credentials of an S3 source; empty for a folder
      */
@@ -111,7 +113,8 @@ public final class TransferJobs extends JobRunner<TransferJob> {
             if (resumes && !other.id().equals(id) && other.request().hasSameEnds(job.request())) {
                 alarm(other.id(), Optional.empty());
                 if (other.state() == JobState.RUNNING || other.state() == JobState.PAUSED) {
-                    var _ = update(other.id(), old -> old.withState(JobState.CANCELLED, Optional.of("replaced by " + id)));
+                    var _ = update(other.id(), old -> old.withState(JobState.CANCELLED, Optional.of("replaced by "
+                            + id)));
                 }
             }
         }
@@ -132,7 +135,8 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     }
 
     /** Changes the rate limit, in bytes a second; 0 removes it. */
-    public synchronized TransferJob setRateLimit(String id, long rate) throws JobRefusedException, ObjectStoreException {
+    public synchronized TransferJob setRateLimit(String id, long rate) throws JobRefusedException,
+            ObjectStoreException {
         if (loadJob(id).state().isOver()) {
             throw refusal(loadJob(id), "limited");
         }
@@ -192,7 +196,8 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     protected boolean mayStart(TransferJob job) {
         List<JobRun<TransferJob>> alike = runs().stream()
                 .filter(run -> run.state() == job.state() && !idle.contains(run)).toList();
-        return alike.stream().filter(run -> !run.throttle().isStopped() && detectHang(run).isEmpty()).count() < MAX_RUNNING
+        return alike.stream().filter(run -> !run.throttle().isStopped() && detectHang(run).isEmpty())
+                .count() < MAX_RUNNING
                 && alike.size() < (job.state() == JobState.PLANNING ? MAX_OPEN_JOBS : MAX_COPYING);
     }
 

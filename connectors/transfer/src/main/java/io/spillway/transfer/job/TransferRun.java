@@ -103,7 +103,8 @@ final class TransferRun {
             progress = progress.with(transfers.survey(transfer));
             runPhase(transfer, Item::plan);
             if (seesAll) {
-                progress = progress.with(progress.survey().withNotices(excludes.unmatched()).withNotices(transfer.planNotices()));
+                progress = progress.with(progress.survey().withNotices(excludes.unmatched())
+                        .withNotices(transfer.planNotices()));
             }
             progress = progress.with(progress.survey().withNotices(transfer.describePlan(progress.of(Phase.PLAN))));
             run.checkpoint(now -> now.with(progress.begin(Phase.COPY)).withState(JobState.READY));
@@ -111,7 +112,8 @@ final class TransferRun {
         }
         if (progress.phase() == Phase.COPY) {
             transfer.prepare();
-            meter(job).setRemainingBytes(job.toCopy().bytes() - progress.of(Phase.COPY).get(Tally.Count.COPIED).bytes());
+            meter(job).setRemainingBytes(job.toCopy().bytes() - progress.of(Phase.COPY).get(Tally.Count.COPIED)
+                    .bytes());
             runPhase(transfer, this::copy);
             earlyRuns.finish(progress.of(Phase.COPY));
             meter(job).setRemainingBytes(0);
@@ -121,7 +123,8 @@ final class TransferRun {
         compareAndBackUp(transfer);
         Tally compared = new Tally().addAll(progress.of(Phase.COMPARE));
         transfer.finishComparison(compared);
-        run.checkpoint(now -> now.with(progress.at(progress.cursor(), compared, Duration.ZERO, 0)).withState(JobState.DONE));
+        run.checkpoint(now -> now.with(progress.at(progress.cursor(), compared, Duration.ZERO, 0))
+                .withState(JobState.DONE));
         LOG.info("transfer {} from {} to {} is {}", job.id(), job.request().source(), job.request().destination(),
                 run.job().state().label());
     }
@@ -129,7 +132,8 @@ final class TransferRun {
     /** Objects that went straight into packs survive the loss of this site only once a backup names them. */
     private void compareAndBackUp(Transfer transfer)
             throws TransferException, ObjectStoreException, InterruptedException {
-        try (var thread = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("import-backup").factory())) {
+        try (var thread = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("import-backup")
+                .factory())) {
             List<Future<String>> backups = progress.of(Phase.COPY).effects().keySet().stream()
                     .flatMap(move -> move.target().stream()).distinct().map(target -> thread.submit(() -> {
                         transfers.tiering().directTargets().backUp(job.request().bucket(), target);
@@ -147,7 +151,8 @@ final class TransferRun {
     private void runEarly(String policy) {
         try {
             transfers.tiering().governingPolicies(job.request().account(), job.request().bucket()).stream()
-                    .filter(version -> version.policy().name().equals(policy) && EarlyRuns.canRunEarly(version.policy()))
+                    .filter(version -> version.policy().name().equals(policy)
+                            && EarlyRuns.canRunEarly(version.policy()))
                     .filter(transfers.tiering()::isScheduled).forEach(transfers.tiering()::requestRun);
         } catch (ObjectStoreException e) {
             LOG.warn("transfer {} leaves its objects to the next run of policy {}: {}", job.id(), policy,
@@ -189,7 +194,9 @@ final class TransferRun {
                     next.ifPresent(pool::submit);
                     more = next.isPresent();
                 }
-                Optional<OrderedPool.Result> done = pool.poll(more && pool.hasCapacity() ? Duration.ZERO : PUBLISH_INTERVAL);
+                Optional<OrderedPool.Result> done = pool.poll(more && pool.hasCapacity()
+                        ? Duration.ZERO
+                        : PUBLISH_INTERVAL);
                 while (done.isPresent()) {
                     pass.add(done.get());
                     done = pool.poll(Duration.ZERO);
@@ -311,8 +318,10 @@ final class TransferRun {
         String requestSpace() throws ObjectStoreException, InterruptedException {
             TransferRequest request = job.request();
             List<PolicyVersion> policies = transfers.tiering().governingPolicies(request.account(), request.bucket());
-            if (!policies.equals(asked) || refusal.isPresent() || ticker.nanos() - askedAt > POLICY_RERUN_INTERVAL.toNanos()) {
-                refusal = policies.stream().map(transfers.tiering()::requestRun).toList().stream().flatMap(Optional::stream)
+            if (!policies.equals(asked) || refusal.isPresent()
+                    || ticker.nanos() - askedAt > POLICY_RERUN_INTERVAL.toNanos()) {
+                refusal = policies.stream().map(transfers.tiering()::requestRun).toList().stream()
+                        .flatMap(Optional::stream)
                         .findFirst();
                 asked = policies;
                 askedAt = ticker.nanos();
@@ -321,7 +330,8 @@ final class TransferRun {
             return "the local disks are full, and " + (policies.isEmpty()
                     ? "no policy moves objects of bucket " + request.bucket() + "; apply one, or add a volume"
                     : refusal.or(() -> transfers.tiering().targetAlarm().map(alarm -> "there is an alarm on " + alarm))
-                            .orElse("the import continues as the bucket's policy moves objects; if none is due, add a volume"));
+                            .orElse("the import continues as the bucket's policy moves objects; if none is due,"
+                                    + " add a volume"));
         }
     }
 }

@@ -37,9 +37,9 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.utils.http.SdkHttpUtils;
 
 /**
- * Sends the requests that every object needs straight to the SDK's HTTP client, because the SDK's pipeline costs more CPU than storing a
- * small object. Address and region are those of the SDK's last listing. Anything but a plain success gives an empty result; the caller
- * then asks the SDK, which retries and names errors.
+ * Sends the requests that every object needs straight to the SDK's HTTP client, because the SDK's pipeline costs more
+ * CPU than storing a small object. Address and region are those of the SDK's last listing. Anything but a plain success
+ * gives an empty result; the caller then asks the SDK, which retries and names errors.
  */
 final class DirectRequests implements ExecutionInterceptor {
     private static final Pattern REGION = Pattern.compile("/\\d{8}/([^/]+)/s3/aws4_request");

@@ -39,8 +39,8 @@ import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.s3.S3Failures.ObjectFailure;
 
 /**
- * One key of an S3 source. If a version cannot be copied, the later ones are not copied either: it could never be put in its place
- * afterwards.
+ * One key of an S3 source. If a version cannot be copied, the later ones are not copied either: it could never be put
+ * in its place afterwards.
  */
 record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, TransferRequest request, S3Source source,
         SourceOmissions omissions,
@@ -68,7 +68,10 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
         return match.isNewerInBucket() && !request.has(Option.OVERWRITE);
     }
 
-    /** The index of the first version to copy. To overwrite what a client wrote, the source's latest version comes once more. */
+    /**
+     * The index of the first version to copy. To overwrite what a client wrote, the source's latest version comes once
+     * more.
+     */
     private int firstVersionToCopy(VersionMatch match) throws TransferException, ObjectStoreException {
         if (shouldKeepExisting(match)) {
             return versions().size();
@@ -174,7 +177,8 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
             forecast.locks().planNew(lock, version.modified());
         } else {
             copyOf(index, match)
-                    .ifPresent(copy -> forecast.locks().requiredChanges(lock, copy.lock()).forEach(forecast.locks()::plan));
+                    .ifPresent(copy -> forecast.locks().requiredChanges(lock, copy.lock())
+                            .forEach(forecast.locks()::plan));
         }
         if (judged) {
             forecast.count(facts(index, () -> headers), tally);
@@ -187,7 +191,8 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
                 .filter(version.modified()::isBefore);
     }
 
-    private Facts facts(int index, SourceRequestLimiter.Request<SourceHeaders> head) throws TransferException, ObjectFailure {
+    private Facts facts(int index, SourceRequestLimiter.Request<SourceHeaders> head) throws TransferException,
+            ObjectFailure {
         throttle.throwIfStopped();
         SourceVersion version = versions().get(index);
         if (version.marker()) {

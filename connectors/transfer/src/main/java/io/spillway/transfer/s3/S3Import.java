@@ -21,11 +21,17 @@ import io.spillway.transfer.bucket.BucketWriter;
 import io.spillway.transfer.bucket.Forecast;
 import io.spillway.transfer.s3.S3Failures.ObjectFailure;
 
-/** Copies a bucket of another S3 service with all its versions. One item is one key, since its versions must arrive in order. */
+/**
+ * Copies a bucket of another S3 service with all its versions. One item is one key, since its versions must arrive in
+ * order.
+ */
 public final class S3Import implements Transfer {
     /** The worker count is only an upper bound, since workers wait for the source's lanes. */
     public static final int WORKERS = SourceRequestLimiter.MAX_REQUESTS;
-    /** The versions of a key are listed newest first and copied oldest first, so all are in memory: about 15 MB at this limit. */
+    /**
+     * The versions of a key are listed newest first and copied oldest first, so all are in memory: about 15 MB at this
+     * limit.
+     */
     static final int MAX_VERSIONS = 50_000;
 
     private final TransferRequest request;

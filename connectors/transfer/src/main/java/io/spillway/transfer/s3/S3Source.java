@@ -54,7 +54,9 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
-/** The bucket that an import reads. The SDK retries each request; what still fails is classified by {@link S3Failures}. */
+/**
+ * The bucket that an import reads. The SDK retries each request; what still fails is classified by {@link S3Failures}.
+ */
 public final class S3Source implements AutoCloseable {
     /** The names in a credentials file of AWS. */
     public static final String ACCESS_KEY = "aws_access_key_id";
@@ -80,7 +82,10 @@ public final class S3Source implements AutoCloseable {
     private final Throttle throttle;
     private final boolean anonymous;
     private volatile boolean ignoresRanges;
-    /** Whether If-Match has failed for the right ETag. SeaweedFS compares it with the current version, whichever is asked for. */
+    /**
+     * Whether If-Match has failed for the right ETag. SeaweedFS compares it with the current version, whichever is
+     * asked for.
+     */
     private volatile boolean misjudgesConditions;
     private volatile boolean refusesTags;
     private final ObjectRetries retries = new ObjectRetries(this);
@@ -120,10 +125,12 @@ public final class S3Source implements AutoCloseable {
                         .defaultProfileFile(ProfileFile.builder().type(ProfileFile.Type.CONFIGURATION)
                                 .content(InputStream.nullInputStream()).build())
                         .defaultProfileName("none").addExecutionInterceptor(new VersionPages.OrderRecorder())
-                        .addExecutionInterceptor(new SourceRequestLimiter.ThrottlingObserver()).addExecutionInterceptor(direct))
+                        .addExecutionInterceptor(new SourceRequestLimiter.ThrottlingObserver())
+                        .addExecutionInterceptor(direct))
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .forcePathStyle(location.endpoint().isPresent()).crossRegionAccessEnabled(location.endpoint().isEmpty());
+                .forcePathStyle(location.endpoint().isPresent()).crossRegionAccessEnabled(location.endpoint()
+                        .isEmpty());
         location.endpoint().ifPresent(builder::endpointOverride);
         client = builder.build();
         limiter = new SourceRequestLimiter(throttle);
@@ -206,9 +213,11 @@ public final class S3Source implements AutoCloseable {
 
     /** The headers of a version, with the checksums that ranged answers lack. */
     SourceHeaders headWithChecksums(SourceVersion version) throws TransferException, ObjectFailure {
-        return new SourceHeaders(limiter.sendMetadataRequest(() -> call(() -> client.headObject(request -> request.bucket(location.bucket())
-                .key(version.key()).versionId(version.id().orElse(null))
-                .checksumMode("ENABLED")))).sdkHttpResponse());
+        return new SourceHeaders(limiter
+                .sendMetadataRequest(() -> call(() -> client.headObject(request -> request.bucket(location.bucket())
+                        .key(version.key()).versionId(version.id().orElse(null))
+                        .checksumMode("ENABLED"))))
+                .sdkHttpResponse());
     }
 
     private SourceHeaders head(SourceVersion version, @Nullable Integer part) {
@@ -350,7 +359,8 @@ public final class S3Source implements AutoCloseable {
     }
 
     GetObjectRequest.Builder request(SourceVersion version, String header, String value) {
-        return GetObjectRequest.builder().bucket(location.bucket()).key(version.key()).versionId(version.id().orElse(null))
+        return GetObjectRequest.builder().bucket(location.bucket()).key(version.key()).versionId(version.id()
+                .orElse(null))
                 .overrideConfiguration(override -> override.putHeader(header, value));
     }
 

@@ -23,11 +23,14 @@ import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.s3.S3Failures.ObjectFailure;
 
-/** The bytes of a source version, verified by the best evidence there is: its ETag, a checksum, or a second download. */
+/**
+ * The bytes of a source version, verified by the best evidence there is: its ETag, a checksum, or a second download.
+ */
 final class SourceBody implements ObjectSource, AutoCloseable {
     private static final int BLOCK = 64 << 10;
 
-    static final String MISMATCH = "its bytes do not match its ETag. Either it is damaged, or the source's ETags are not MD5s; in that case add --opaque-etags";
+    static final String MISMATCH = "its bytes do not match its ETag. Either it is damaged, or the source's ETags are"
+            + " not MD5s; in that case add --opaque-etags";
 
     private final S3Source source;
     private final SourceDownload download;
@@ -80,7 +83,8 @@ final class SourceBody implements ObjectSource, AutoCloseable {
         if (md5 && binding && (headers.checksums().isEmpty() || headers.isAws())) {
             byStore.put(ChecksumAlgorithm.MD5, HexFormat.of().parseHex(version.etag()));
         } else if (byStore.isEmpty() && (md5 || !partSizes.isEmpty())) {
-            claims.add(new ExpectedDigest(new PartsDigest(ChecksumAlgorithm.MD5, partSizes), version.etag().substring(0, 32),
+            claims.add(new ExpectedDigest(new PartsDigest(ChecksumAlgorithm.MD5, partSizes), version.etag().substring(0,
+                    32),
                     Optional.of(MISMATCH).filter(_ -> binding)));
         }
         fingerprint = byStore.isEmpty() && (doubtful || options.contains(Option.CHECKSUM))

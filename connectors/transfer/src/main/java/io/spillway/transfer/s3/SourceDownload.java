@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import io.spillway.line.BulkInput;
 import io.spillway.line.Lane;
 import io.spillway.line.ParallelRead;
-import io.spillway.line.TransferMemory;
 import io.spillway.line.ReadAheadWindow;
+import io.spillway.line.TransferMemory;
 import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.s3.S3Failures.ObjectFailure;
@@ -46,7 +46,8 @@ final class SourceDownload implements AutoCloseable {
         Optional<SourceHeaders> ofRanges = headForRanges(source, version);
         if (ofRanges.isPresent()) {
             headers = ofRanges.get();
-            stream = new ParallelRead(source.limiter().downloads(), TransferMemory.NODE, this::range, 0, version.size());
+            stream = new ParallelRead(source.limiter().downloads(), TransferMemory.NODE, this::range, 0,
+                    version.size());
             return;
         }
         Lane.Slot admitted = source.limiter().admit(version.size());
@@ -90,7 +91,8 @@ final class SourceDownload implements AutoCloseable {
 
     private void abortIfStalled(Lane.Slot request) {
         STALL_CHECK_EXECUTOR.execute(() -> {
-            if (waiting && !source.ignoresRanges() && stream instanceof ResponseBody answer && request.repeatAsStraggler()) {
+            if (waiting && !source.ignoresRanges() && stream instanceof ResponseBody answer
+                    && request.repeatAsStraggler()) {
                 answer.body.abort();
             } else if (!closed) {
                 abortIfStalled(request);
@@ -155,7 +157,8 @@ final class SourceDownload implements AutoCloseable {
     }
 
     /** A service may ignore If-Match, and not every ETag can be verified at the end. */
-    private ResponseBody requireSameEtag(ResponseInputStream<GetObjectResponse> answer, long length) throws ObjectFailure {
+    private ResponseBody requireSameEtag(ResponseInputStream<GetObjectResponse> answer, long length)
+            throws ObjectFailure {
         if (!S3Source.unquoted(answer.response().eTag()).equals(headers.etag())) {
             answer.abort();
             throw new ObjectFailure(Kind.UNSTABLE, "it was replaced during the download");

@@ -136,9 +136,12 @@ record SourceHeaders(SdkHttpResponse response) {
                 .filter(name -> !Objects.equals(one.get(name), other.get(name)));
     }
 
-    /** Whether the answer to a HEAD shows that there are no tags. Many services send no count even if there are some. */
+    /**
+     * Whether the answer to a HEAD shows that there are no tags. Many services send no count even if there are some.
+     */
     boolean showsNoTags() {
-        return header("server").filter(SERVERS_WITH_TAG_COUNT::contains).isPresent() && header("x-amz-tagging-count").isEmpty();
+        return header("server").filter(SERVERS_WITH_TAG_COUNT::contains).isPresent() && header("x-amz-tagging-count")
+                .isEmpty();
     }
 
     String etag() {

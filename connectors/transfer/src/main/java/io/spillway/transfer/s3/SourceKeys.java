@@ -14,10 +14,11 @@ import io.spillway.transfer.s3.VersionPages.Api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * The keys of a source: the union of two listings that differ in their API and their page boundaries, since real servers skip keys
- * when they page. Neither listing needs to be sorted.
+ * The keys of a source: the union of two listings that differ in their API and their page boundaries, since real
+ * servers skip keys when they page. Neither listing needs to be sorted.
  *
- * <p>Only a listing of versions shows deleted keys. Where that one is unreliable, a walk from folder to folder finds them at the end.
+ * <p>Only a listing of versions shows deleted keys. Where that one is unreliable, a walk from folder to folder finds
+ * them at the end.
  */
 final class SourceKeys {
     /** A prime, so that the pages of the two listings end at different keys. */

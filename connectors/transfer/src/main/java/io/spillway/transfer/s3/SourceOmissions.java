@@ -45,7 +45,8 @@ final class SourceOmissions {
     List<Notice> notices() {
         return skipped
                 ? List.of(new Notice(
-                        "The plan has looked for ACLs and encryption in a sample of the objects. The report counts all.",
+                        "The plan has looked for ACLs and encryption in a sample of the objects. The report"
+                                + " counts all.",
                         false))
                 : List.of();
     }
@@ -80,7 +81,8 @@ final class SourceOmissions {
     /** Returns the ACL's grants to anyone but the owner. */
     private List<String> grants(SourceVersion version) throws ObjectFailure {
         try {
-            var acl = source.client().getObjectAcl(request -> request.bucket(source.location().bucket()).key(version.key())
+            var acl = source.client().getObjectAcl(request -> request.bucket(source.location().bucket())
+                    .key(version.key())
                     .versionId(version.id().orElse(null)));
             String owner = acl.owner() == null ? "" : Objects.requireNonNullElse(acl.owner().id(), "");
             return acl.grants().stream().filter(grant -> grant.grantee() != null)

@@ -18,7 +18,10 @@ import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 
 /** Limits an import's concurrent requests to what the network and the source can sustain. */
 final class SourceRequestLimiter implements AutoCloseable {
-    /** Small objects and metadata are bound by round trips, and need no buffers, so there are more of them than of other streams. */
+    /**
+     * Small objects and metadata are bound by round trips, and need no buffers, so there are more of them than of other
+     * streams.
+     */
     static final int MAX_REQUESTS = 2 * Lane.MAX_STREAMS;
 
     private final Lane downloads = new Lane(MAX_REQUESTS);

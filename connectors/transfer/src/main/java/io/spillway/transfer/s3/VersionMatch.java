@@ -80,7 +80,10 @@ final class VersionMatch {
         return bucket.isEmpty() ? Optional.empty() : Optional.of(bucket.getLast());
     }
 
-    /** Whether the bucket's latest version is not from the source, and later than what the source would put in its place. */
+    /**
+     * Whether the bucket's latest version is not from the source, and later than what the source would put in its
+     * place.
+     */
     boolean isNewerInBucket() {
         if (bucket.isEmpty()) {
             return false;

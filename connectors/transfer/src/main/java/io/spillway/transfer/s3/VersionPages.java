@@ -178,8 +178,8 @@ final class VersionPages {
     }
 
     /**
-     * Restores the order of a page, which the SDK splits into two lists. AWS interleaves versions and markers, with times in whole
-     * seconds. Other services send one list after the other, and only the times tell the order.
+     * Restores the order of a page, which the SDK splits into two lists. AWS interleaves versions and markers, with
+     * times in whole seconds. Other services send one list after the other, and only the times tell the order.
      *
      * @param order a V or a D for each entry, as in the document
      */

@@ -51,7 +51,8 @@ class ExportWriterTest {
     }
 
     private void write(ExportWriter writer, String name) throws Exception {
-        var stat = new ObjectStat(ObjectRef.current(new ContainerName("files"), new ObjectKey(name)).atVersion(VersionId.NULL),
+        var stat = new ObjectStat(
+                ObjectRef.current(new ContainerName("files"), new ObjectKey(name)).atVersion(VersionId.NULL),
                 Optional.empty(), 0, "", Instant.EPOCH, ObjectStat.ObjectAttributes.NONE, Tags.NONE, List.of(),
                 new StoragePolicyName("SINGLE"), ObjectStat.STANDARD, List.of(), ObjectLock.NONE);
         writer.write(new ExportedFile(root, 0700, name, stat), new Empty(stat), new Throttle(Ticker.SYSTEM));

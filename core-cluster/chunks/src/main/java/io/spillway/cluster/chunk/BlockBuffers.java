@@ -50,7 +50,9 @@ public final class BlockBuffers {
         }
     }
 
-    /** Replaces a buffer that a hanging read may still write to. The caller leaves that one to the garbage collector. */
+    /**
+     * Replaces a buffer that a hanging read may still write to. The caller leaves that one to the garbage collector.
+     */
     public ByteBuffer replaceAbandoned() {
         return reuseOrAllocate();
     }

@@ -36,7 +36,8 @@ final class ChunkAttributes {
     private static final String FRAGMENT = "fragment";
     private static final String KEY = "key=";
     /** The lines that are not {@link ChunkDescription.Provenance}. */
-    private static final Set<String> CORE_FIELDS = Set.of("format", "account", "container", "reference", "write", "part",
+    private static final Set<String> CORE_FIELDS = Set.of("format", "account", "container", "reference", "write",
+            "part",
             "metachunk", FRAGMENT, "policy", "length");
 
     private ChunkAttributes() {}

@@ -37,8 +37,8 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
     }
 
     /**
-     * What salvage needs to put an object together without the directory, as far as the writer knew it. Lines that a later release
-     * adds are kept here too, so that a copy of the chunk has them.
+     * What salvage needs to put an object together without the directory, as far as the writer knew it. Lines that a
+     * later release adds are kept here too, so that a copy of the chunk has them.
      */
     public record Provenance(SortedMap<String, String> lines) {
         public static final Provenance NONE = new Provenance(new TreeMap<>());

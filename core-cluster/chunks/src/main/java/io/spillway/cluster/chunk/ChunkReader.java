@@ -9,12 +9,13 @@ import io.spillway.cluster.api.object.ObjectContent.VerifiedRegion;
 public interface ChunkReader extends AutoCloseable {
     /**
      * Reads bytes of the chunk that begin at {@code offset} into the buffer: at least one, at most {@code wanted}.
-     * Every byte has been checked against the block checksums that the chunk was opened with. A direct buffer with
-     * room for whole blocks, read from a block's first byte, is filled without a copy; room of the buffer past the
-     * bytes answered may have been written to. Another node sends all {@code wanted} bytes ahead, also beyond the buffer's room.
+     * Every byte has been checked against the block checksums that the chunk was opened with. A direct buffer with room
+     * for whole blocks, read from a block's first byte, is filled without a copy; room of the buffer past the bytes
+     * answered may have been written to. Another node sends all {@code wanted} bytes ahead, also beyond the buffer's
+     * room.
      *
-     * @throws ChunkException.CorruptChunk if a block is not what it was when it was written; the buffer's position
-     *         has not moved
+     * @throws ChunkException.CorruptChunk if a block is not what it was when it was written; the buffer's position has
+     *     not moved
      */
     int read(long offset, int wanted, ByteBuffer target) throws ChunkException;
 

@@ -86,21 +86,26 @@ public final class ChunkService implements NodeCall.Service {
             volume.delete(names.lines().map(ChunkId::new).toList());
         } else {
             call.respond(200, joinLines(volume.list(call.parameter("after").map(ChunkId::new),
-                    Integer.parseInt(call.parameter("limit").orElse("1000"))).stream().map(ChunkService::formatListEntry)
+                    Integer.parseInt(call.parameter("limit").orElse("1000"))).stream()
+                    .map(ChunkService::formatListEntry)
                     .toList()));
         }
     }
 
-    private static void serveChunk(NodeCall call, ChunkVolume volume, ChunkId chunk) throws ChunkException, IOException {
+    private static void serveChunk(NodeCall call, ChunkVolume volume, ChunkId chunk) throws ChunkException,
+            IOException {
         switch (call.method()) {
             case "PUT" -> write(call, volume, chunk);
-            case DESCRIBE_METHOD -> call.respond(200, encode(volume.describe(chunk)).getBytes(StandardCharsets.US_ASCII));
+            case DESCRIBE_METHOD -> call.respond(200, encode(volume.describe(chunk))
+                    .getBytes(StandardCharsets.US_ASCII));
             default -> read(call, volume, chunk);
         }
     }
 
     private static void write(NodeCall call, ChunkVolume volume, ChunkId chunk) throws ChunkException, IOException {
-        try (ChunkWriter writer = call.parameter(COLD_PARAMETER).isPresent() ? volume.createCold(chunk) : volume.create(chunk);
+        try (ChunkWriter writer = call.parameter(COLD_PARAMETER).isPresent()
+                ? volume.createCold(chunk)
+                : volume.create(chunk);
                 InboundBody body = call.body()) {
             ByteBuffer buffer = call.buffer(BUFFER_BYTES);
             while (body.fill(buffer.clear()) > 0) {

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 /**
- * Writes the whole blocks of one chunk past the page cache, while its writer prepares the next ones. The cache would allocate, fill and write back a
- * page for every 4 KiB, and evict what clients read. Blocks that arrive during a write leave together in the next, so a slow disk gets long writes.
+ * Writes the whole blocks of one chunk past the page cache, while its writer prepares the next ones. The cache would
+ * allocate, fill and write back a page for every 4 KiB, and evict what clients read. Blocks that arrive during a write
+ * leave together in the next, so a slow disk gets long writes.
  */
 final class DirectWrites {
     private static final int BLOCK = BlockChecksums.BLOCK_BYTES;
@@ -40,7 +41,8 @@ final class DirectWrites {
     }
 
     /**
-     * Takes a copy of the bytes, if they are one whole block and a buffer is free. Otherwise the caller must {@link #flush}, and write them itself.
+     * Takes a copy of the bytes, if they are one whole block and a buffer is free. Otherwise the caller must
+     * {@link #flush}, and write them itself.
      *
      * @throws IOException if an earlier block could not be written
      */

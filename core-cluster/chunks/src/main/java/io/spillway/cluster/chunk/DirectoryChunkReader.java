@@ -54,7 +54,9 @@ final class DirectoryChunkReader implements ChunkReader {
         this.expected = expected;
         try {
             file = volume.threads().call(
-                    () -> FileChannel.open(volume.folders().sealedPath(chunk), cache == PageCache.USED ? BUFFERED_READ : DIRECT_READ));
+                    () -> FileChannel.open(volume.folders().sealedPath(chunk), cache == PageCache.USED
+                            ? BUFFERED_READ
+                            : DIRECT_READ));
         } catch (NoSuchFileException _) {
             throw new ChunkException.NoSuchChunk(volume.id(), chunk);
         } catch (IOException e) {

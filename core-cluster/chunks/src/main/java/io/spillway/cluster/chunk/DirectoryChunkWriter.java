@@ -12,8 +12,8 @@ import io.spillway.cluster.api.location.Location.ChunkId;
 
 /**
  * A chunk on its way into a {@link DirectoryChunkVolume}: bytes, attributes, rename, sync of the file and, where that
- * does not keep the new name, shared sync of the folder. None is tried twice. A crash before the sync may leave part of a
- * chunk under its final name; nothing names it yet, and the sweep of orphans removes it.
+ * does not keep the new name, shared sync of the folder. None is tried twice. A crash before the sync may leave part of
+ * a chunk under its final name; nothing names it yet, and the sweep of orphans removes it.
  */
 final class DirectoryChunkWriter implements ChunkWriter {
     /** A long write checks free space each time it has written this many bytes. */
@@ -108,7 +108,10 @@ final class DirectoryChunkWriter implements ChunkWriter {
         }
     }
 
-    /** Past the page cache, a disk's error comes from the write and not from the sync. It fences the volume all the same. */
+    /**
+     * Past the page cache, a disk's error comes from the write and not from the sync. It fences the volume all the
+     * same.
+     */
     private ChunkException writeFailed(IOException e) {
         String step = "writing chunk " + chunk;
         ChunkException failure = volume.gate().translateError(step, e);

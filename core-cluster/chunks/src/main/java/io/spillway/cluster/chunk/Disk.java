@@ -11,7 +11,10 @@ interface Disk {
 
     void write(FileChannel file, ByteBuffer bytes) throws IOException;
 
-    /** Writes to an existing file past the page cache. The offset, and each buffer's address and length, are multiples of a page. */
+    /**
+     * Writes to an existing file past the page cache. The offset, and each buffer's address and length, are multiples
+     * of a page.
+     */
     void writeDirectly(Path file, long offset, ByteBuffer[] blocks) throws IOException;
 
     void writeAttribute(Path file, String name, byte[] value) throws IOException;
@@ -24,12 +27,18 @@ interface Disk {
         return false;
     }
 
-    /** Writes out all files of the file system that holds the folder. False if it could not ask, such as for lack of descriptors. */
+    /**
+     * Writes out all files of the file system that holds the folder. False if it could not ask, such as for lack of
+     * descriptors.
+     */
     default boolean syncFileSystem(Path folder) throws IOException {
         return CachedPages.syncFileSystem(folder);
     }
 
-    /** Fails if the kernel could not write a page of this file, which must have been open ever since. It flushes nothing. False if it could not ask. */
+    /**
+     * Fails if the kernel could not write a page of this file, which must have been open ever since. It flushes
+     * nothing. False if it could not ask.
+     */
     default boolean confirmWritten(Path file) throws IOException {
         return CachedPages.confirmWritten(file);
     }
@@ -37,8 +46,8 @@ interface Disk {
     void rename(Path from, Path to) throws IOException;
 
     /**
-     * Whether {@link #sync} makes a file's name durable as well, if the file was renamed before. ext4 and XFS write all that
-     * their journal holds of the file, and the rename is part of that; no standard asks for it.
+     * Whether {@link #sync} makes a file's name durable as well, if the file was renamed before. ext4 and XFS write all
+     * that their journal holds of the file, and the rename is part of that; no standard asks for it.
      */
     boolean syncKeepsName(Path folder) throws IOException;
 

@@ -7,10 +7,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 /**
- * Keeps a volume's file I/O from occupying the carriers of virtual threads. The JDK adds no carrier for buffered I/O, so a node would have
- * only as many reads in flight as it has cores, and one hanging disk could stop it.
+ * Keeps a volume's file I/O from occupying the carriers of virtual threads. The JDK adds no carrier for buffered I/O,
+ * so a node would have only as many reads in flight as it has cores, and one hanging disk could stop it.
  *
- * <p>A thread switch costs as much as a cached read. So one call per volume stays on its carrier, while half of the carriers remain free.
+ * <p>A thread switch costs as much as a cached read. So one call per volume stays on its carrier, while half of the
+ * carriers remain free.
  */
 final class DiskThreads {
     /** The queue depth of a SATA disk. Further callers wait without a carrier. */

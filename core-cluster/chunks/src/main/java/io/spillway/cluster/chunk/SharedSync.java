@@ -11,8 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 /**
- * Makes the sealed chunks of one volume durable together. Each sync of a file flushes the disk's cache, of which a hard disk does about a hundred a
- * second; one sync of the file system covers them all. A client's write joins a batch only when the disk is busy, and ends its gathering.
+ * Makes the sealed chunks of one volume durable together. Each sync of a file flushes the disk's cache, of which a hard
+ * disk does about a hundred a second; one sync of the file system covers them all. A client's write joins a batch only
+ * when the disk is busy, and ends its gathering.
  */
 final class SharedSync {
     /** A sync of the file system takes about four flushes, so fewer files are synced one by one. */
@@ -76,7 +77,8 @@ final class SharedSync {
             gather(batch);
             boolean together = batch.size.get() >= MIN_BATCH_SIZE && disk.syncFileSystem(root);
             if (together) {
-                // Older kernels report success for a failed journal, and ext4 without one flushes before its last writes.
+                // Older kernels report success for a failed journal, and ext4 without one flushes before its last
+                // writes.
                 disk.sync(file);
             }
             batch.synced.complete(together);

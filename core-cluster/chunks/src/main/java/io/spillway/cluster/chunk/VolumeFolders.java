@@ -31,7 +31,9 @@ final class VolumeFolders {
     private final FolderSync[] syncs = new FolderSync[CHUNK_FOLDERS];
     private final AtomicReference<Remainder> remainder = new AtomicReference<>(Remainder.NONE);
 
-    /** The sorted names that follow the last page in its folder, so that the next page need not read the folder again. */
+    /**
+     * The sorted names that follow the last page in its folder, so that the next page need not read the folder again.
+     */
     private record Remainder(int folder, String after, List<String> names) {
         static final Remainder NONE = new Remainder(-1, "", List.of());
     }

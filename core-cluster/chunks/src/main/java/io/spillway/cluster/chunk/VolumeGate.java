@@ -81,7 +81,8 @@ final class VolumeGate {
     /** Asks the mount table, since the system's message may be in another language. */
     boolean isReadOnly() {
         try {
-            // Java overlooks a writable bind mount inside a read-only mount of the same device, which ProtectSystem=strict creates.
+            // Java overlooks a writable bind mount inside a read-only mount of the same device, which
+            // ProtectSystem=strict creates.
             return Files.getFileStore(root).isReadOnly() && !Files.isWritable(root);
         } catch (IOException _) {
             return false;

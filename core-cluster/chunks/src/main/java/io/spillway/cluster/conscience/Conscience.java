@@ -151,15 +151,19 @@ public final class Conscience {
         return Math.max(1, nodes.size());
     }
 
-    /** Whether a node does not answer, or has not answered yet since this one was started, and may do so in a moment. */
+    /**
+     * Whether a node does not answer, or has not answered yet since this one was started, and may do so in a moment.
+     */
     public boolean hasUnresponsiveNode() {
-        return nodes.values().stream().anyMatch(node -> !node.isOffline && (!node.isResponsive || node.facts.isEmpty()));
+        return nodes.values().stream().anyMatch(node -> !node.isOffline && (!node.isResponsive
+                || node.facts.isEmpty()));
     }
 
     /** Whether a node has just fallen silent. Its volumes show that before {@link #updatePeers} reports it. */
     public boolean hasJustLostNode() {
         return scores().stream()
-                .anyMatch(score -> score.status().state().equals(NODE_UNREACHABLE) && isReachable(score.volume().node()));
+                .anyMatch(score -> score.status().state().equals(NODE_UNREACHABLE) && isReachable(score.volume()
+                        .node()));
     }
 
     /** Whether a node has answered in the last seconds, or is not known here. */
@@ -173,7 +177,10 @@ public final class Conscience {
         return !nodes.isEmpty() && !nodes.containsKey(node);
     }
 
-    /** A file with the node that has its volume now. Rows keep naming a lost node after another one has adopted its volume. */
+    /**
+     * A file with the node that has its volume now. Rows keep naming a lost node after another one has adopted its
+     * volume.
+     */
     public ChunkReplica withCurrentNode(ChunkReplica file) {
         VolumeRecord record = volumes.get(file.volume());
         return record == null || record.volume.node().equals(file.node())
@@ -190,7 +197,8 @@ public final class Conscience {
         ChunkReplica replica = withCurrentNode(stored);
         NodeHealth node = nodes.get(replica.node());
         return replica.isMade() && !isRemoved(replica.node()) && (node == null || !node.isOffline)
-                && !(mark(replica.volume()).orElse(null) instanceof Mark.Lost) && !failedVolumes.contains(replica.volume())
+                && !(mark(replica.volume()).orElse(null) instanceof Mark.Lost)
+                && !failedVolumes.contains(replica.volume())
                 && (volumes.containsKey(replica.volume()) || hasNotReported(replica.node(), node));
     }
 
@@ -203,7 +211,8 @@ public final class Conscience {
         NodeHealth node = nodes.get(replica.node());
         NodeFacts facts = node == null ? self : node.facts.orElse(NodeFacts.UNKNOWN);
         return replica.isMade() && !isRemoved(replica.node()) && !isLost(replica.volume())
-                && (node != null && node.isOffline || !facts.absent().isEmpty() || failedVolumes.contains(replica.volume()));
+                && (node != null && node.isOffline || !facts.absent().isEmpty()
+                        || failedVolumes.contains(replica.volume()));
     }
 
     /** Whether a copy's volume is known, and not fenced. */
@@ -227,7 +236,8 @@ public final class Conscience {
     public String topologyFingerprint() {
         List<VolumeScore> _ = scores();
         return nodes.keySet().stream().map(NodeId::toString).sorted().toList() + " without "
-                + nodes.entrySet().stream().filter(node -> node.getValue().isOffline).map(node -> node.getKey().toString())
+                + nodes.entrySet().stream().filter(node -> node.getValue().isOffline).map(node -> node.getKey()
+                        .toString())
                         .sorted().toList()
                 + " on " + volumes.keySet().stream().map(VolumeId::toString).sorted().toList() + " but "
                 + failedVolumes.stream().map(VolumeId::toString).sorted().toList()
@@ -239,7 +249,10 @@ public final class Conscience {
         return localVolumes;
     }
 
-    /** How many chunks a job should write at once, to keep this node's disks busy and share their syncs. Each takes a block of memory, or a few. */
+    /**
+     * How many chunks a job should write at once, to keep this node's disks busy and share their syncs. Each takes a
+     * block of memory, or a few.
+     */
     public int bulkWriteConcurrency() {
         int wanted = Math.max(8 * localVolumes().size(),
                 localVolumes().stream().anyMatch(ChunkVolume::sharesSyncs) ? ChunkVolume.BULK_WRITES : 0);
@@ -273,7 +286,9 @@ public final class Conscience {
                 .toList();
     }
 
-    /** Whether nothing will ever be read from this volume again: it was given up, or its node was restored without it. */
+    /**
+     * Whether nothing will ever be read from this volume again: it was given up, or its node was restored without it.
+     */
     public boolean isLost(VolumeId id) {
         return wasLostInRestore(id) || mark(id).orElse(null) instanceof Mark.Lost;
     }
@@ -401,8 +416,10 @@ public final class Conscience {
         Statistics statistics = new Statistics(0, 0, node.behind, facts, Set.of());
         Optional<Mark> mark = mark(id);
         return new NodeScore(id, facts,
-                Math.min(scoring.evaluate(Score.NODE_WRITE, statistics), mark.map(Mark::maxWriteScore).orElse(MAX_SCORE)),
-                Math.min(scoring.evaluate(Score.NODE_READ, statistics), mark.map(Mark::maxReadScore).orElse(MAX_SCORE)), false,
+                Math.min(scoring.evaluate(Score.NODE_WRITE, statistics), mark.map(Mark::maxWriteScore)
+                        .orElse(MAX_SCORE)),
+                Math.min(scoring.evaluate(Score.NODE_READ, statistics), mark.map(Mark::maxReadScore).orElse(MAX_SCORE)),
+                false,
                 mark.map(Mark::displayText).orElse(node.behind > 0 ? node.behind + " entries behind" : "online"));
     }
 
@@ -450,7 +467,8 @@ public final class Conscience {
         }
 
         VolumeScore score(NodeScore node, Optional<Mark> mark, Scoring scoring, Instant now) {
-            while (!recentFaults.isEmpty() && Duration.between(recentFaults.getFirst(), now).compareTo(FAULT_WINDOW) > 0) {
+            while (!recentFaults.isEmpty() && Duration.between(recentFaults.getFirst(),
+                    now).compareTo(FAULT_WINDOW) > 0) {
                 recentFaults.removeFirst();
             }
             VolumeStatus status = volume.status();
@@ -531,7 +549,8 @@ public final class Conscience {
     }
 
     /** A node's write and read scores, which cap those of its volumes. */
-    public record NodeScore(NodeId node, NodeFacts facts, int writeScore, int readScore, boolean isSilent, String reason) {}
+    public record NodeScore(NodeId node, NodeFacts facts, int writeScore, int readScore, boolean isSilent,
+            String reason) {}
 
     /** The volumes that were abandoned, or did not come with a restore. */
     public Set<VolumeId> lostVolumes() {

@@ -19,7 +19,8 @@ import io.spillway.cluster.chunk.ChunkVolume.VolumeStatus;
 import io.spillway.cluster.chunk.ChunkVolume.VolumeStatus.State;
 
 /**
- * The status of a node and its volumes, which it reports every second. Its text is a line for the node and one for each volume:
+ * The status of a node and its volumes, which it reports every second. Its text is a line for the node and one for each
+ * volume:
  *
  * <pre>
  *   CPU LOCATION TAG=VALUE,... POLICIES

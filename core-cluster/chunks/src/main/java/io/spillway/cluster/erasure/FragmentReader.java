@@ -28,9 +28,9 @@ import io.spillway.erasure.ReedSolomon;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an erasure-coded metachunk. A healthy read touches only the fragments that hold its range, or local parity in place of one. A cell that is missing, damaged or
- * slow is rebuilt from its stripe and checked against the object's checksum. A fragment that failed stays a last resort, so damage in
- * different stripes of many fragments is survived.
+ * Reads an erasure-coded metachunk. A healthy read touches only the fragments that hold its range, or local parity in
+ * place of one. A cell that is missing, damaged or slow is rebuilt from its stripe and checked against the object's
+ * checksum. A fragment that failed stays a last resort, so damage in different stripes of many fragments is survived.
  */
 public final class FragmentReader implements ChunkReader {
     private static final int CELL = ErasureCode.CELL_BYTES;
@@ -102,7 +102,10 @@ public final class FragmentReader implements ChunkReader {
         return length;
     }
 
-    /** With two data fragments elsewhere, decoding from this node's parity halves what crosses the network, and costs less than its TLS. */
+    /**
+     * With two data fragments elsewhere, decoding from this node's parity halves what crosses the network, and costs
+     * less than its TLS.
+     */
     private void preferLocalParity() {
         List<Source> remote = sources.stream()
                 .filter(one -> one.index < code.data() && !one.suspect && !access.isLocal(one.file)).toList();
@@ -128,9 +131,10 @@ public final class FragmentReader implements ChunkReader {
         for (Source source : sources) {
             if (source.index == fragment && !source.suspect) {
                 // With a known failure, keep the stripe from the start, so that no cell is read twice.
-                reserveBuffers(sources.stream().filter(one -> one.index < code.data() && !one.suspect).count() == code.data()
-                        ? 1
-                        : code.fragments());
+                reserveBuffers(sources.stream().filter(one -> one.index < code.data() && !one.suspect)
+                        .count() == code.data()
+                                ? 1
+                                : code.fragments());
                 return source.load(end, 1);
             }
         }
@@ -141,7 +145,8 @@ public final class FragmentReader implements ChunkReader {
         reserveBuffers(code.fragments());
         IntStream.range(0, code.data()).filter(index -> lengthOf(index) == 0).forEach(loaded::set);
         loadFrom(sources.stream().filter(one -> !one.suspect).toList(), fragment, end, 1);
-        // Of several slow fragments, one may hang for good. Each gets more time in turn before any is awaited without a limit.
+        // Of several slow fragments, one may hang for good. Each gets more time in turn before any is awaited without a
+        // limit.
         for (int factor : List.of(8, 64)) {
             List<Source> slow = sources.stream().filter(one -> !loaded.get(one.index) && !one.seemsDown())
                     .sorted(Comparator.comparingInt(one -> one.timeouts)).toList();

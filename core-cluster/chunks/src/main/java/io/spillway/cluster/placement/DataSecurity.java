@@ -33,7 +33,8 @@ public sealed interface DataSecurity {
 
         public Copies {
             if (count < 1 || count > MAX_COPIES) {
-                throw new IllegalArgumentException("copies(" + count + ") is not legal: use copies(1) to copies(" + MAX_COPIES
+                throw new IllegalArgumentException("copies(" + count + ") is not legal: use copies(1) to copies("
+                        + MAX_COPIES
                         + ")");
             }
         }

@@ -87,7 +87,10 @@ public final class Placement {
                         + " volume list\"), free space on the others, or add volumes";
     }
 
-    /** Whether a write has failed on another node's volume whose last report was good. The next report will give the cause. */
+    /**
+     * Whether a write has failed on another node's volume whose last report was good. The next report will give the
+     * cause.
+     */
     private boolean hasFailedUnnoticed(Set<VolumeId> avoided) {
         return avoided.stream().flatMap(volume -> conscience.scoreOf(volume).stream())
                 .anyMatch(score -> score.score() > 0 && !conscience.localVolumes().contains(score.volume()));
@@ -120,13 +123,17 @@ public final class Placement {
         return selection;
     }
 
-    /** Whether a write may be acknowledged with files on only these volumes. Fragments must survive one more volume or node failure. */
+    /**
+     * Whether a write may be acknowledged with files on only these volumes. Fragments must survive one more volume or
+     * node failure.
+     */
     public boolean hasWriteQuorum(DataSecurity security, List<ChunkVolume> volumes) {
         if (security.code().isEmpty()) {
             return volumes.size() >= (conscience.nodeCount() > 1 ? security.writeQuorum() : security.volumes());
         }
         return volumes.size() >= security.writeQuorum() && (conscience.nodeCount() == 1
-                || Redundancy.of(security.minFilesToRead(), volumes.stream().map(ChunkVolume::node).toList()).nodes() > 0);
+                || Redundancy.of(security.minFilesToRead(), volumes.stream().map(ChunkVolume::node).toList())
+                        .nodes() > 0);
     }
 
     /**
@@ -138,8 +145,8 @@ public final class Placement {
     public record Arrangement(List<ChunkReplica> staying, List<ChunkVolume> newVolumes) {}
 
     /**
-     * Rearranges files. A misplaced one stays while there is no better place, except for a second copy on one node. A missing
-     * fragment is rebuilt even on a crowded node, since it still protects against a disk failure.
+     * Rearranges files. A misplaced one stays while there is no better place, except for a second copy on one node. A
+     * missing fragment is rebuilt even on a crowded node, since it still protects against a disk failure.
      *
      * @param present all good files
      * @param leaving those of them that are to go
@@ -150,7 +157,8 @@ public final class Placement {
         Set<VolumeId> excluded = new HashSet<>(avoided);
         present.forEach(file -> excluded.add(file.volume()));
         VolumeSelection selection = new VolumeSelection(policy);
-        List<ChunkReplica> staying = selection.keepEligible(present.stream().filter(file -> !leaving.contains(file)).toList());
+        List<ChunkReplica> staying = selection.keepEligible(present.stream().filter(file -> !leaving.contains(file))
+                .toList());
         selection.choose(excluded);
         List<ChunkVolume> newVolumes = new ArrayList<>(selection.volumesFrom(staying.size()));
 
@@ -171,7 +179,8 @@ public final class Placement {
 
     /** Whether these are exactly as many files as the policy wants, where it wants them. */
     public boolean satisfiesPolicy(StoragePolicy policy, List<ChunkReplica> files) {
-        return files.size() == policy.security().volumes() && new VolumeSelection(policy).keepEligible(files).size() == files.size();
+        return files.size() == policy.security().volumes() && new VolumeSelection(policy).keepEligible(files)
+                .size() == files.size();
     }
 
     /** The volumes selected so far for one metachunk. */
@@ -259,7 +268,8 @@ public final class Placement {
             return chosen.size() < policy.security().volumes() && !used.contains(volume.volume().id())
                     && filesOnNodeOf(volume) < perNode
                     && policy.spread().filter(rule -> chosen.stream().map(one -> one.node().failureDomain(rule.level()))
-                            .filter(volume.node().failureDomain(rule.level())::equals).count() >= rule.most()).isEmpty();
+                            .filter(volume.node().failureDomain(rule.level())::equals).count() >= rule.most())
+                            .isEmpty();
         }
 
         private VolumeScore pickWeighted(List<VolumeScore> candidates) {

@@ -81,7 +81,10 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
         return nodes >= MIN_NODES_FOR_DOUBLE ? multiNodeDefault : standard;
     }
 
-    /** The fewest copies of an object for which nobody names a policy. An erasure code as the default converts nothing that exists. */
+    /**
+     * The fewest copies of an object for which nobody names a policy. An erasure code as the default converts nothing
+     * that exists.
+     */
     public int standardCopies(int nodes) {
         DataSecurity security = Objects
                 .requireNonNull(policies.get(standard(nodes)), "the standard policy is one of them").security();
@@ -128,9 +131,11 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
      * @param sourcePolicy the object's policy at the other site
      * @param container the container's policy, which both sites share
      */
-    public NamedPolicy chooseForSiteReplica(StoragePolicyName sourcePolicy, Optional<StoragePolicyName> container, int nodes)
+    public NamedPolicy chooseForSiteReplica(StoragePolicyName sourcePolicy, Optional<StoragePolicyName> container,
+            int nodes)
             throws ObjectStoreException.UnknownStoragePolicy {
-        boolean isNamed = container.isPresent() || !sourcePolicy.equals(standard) && !sourcePolicy.equals(multiNodeDefault);
+        boolean isNamed = container.isPresent() || !sourcePolicy.equals(standard)
+                && !sourcePolicy.equals(multiNodeDefault);
         return get(isNamed && policies.containsKey(sourcePolicy) ? sourcePolicy : standard(nodes));
     }
 

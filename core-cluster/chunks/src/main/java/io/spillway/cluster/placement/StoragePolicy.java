@@ -21,7 +21,8 @@ import io.spillway.cluster.conscience.NodeFacts;
  */
 public record StoragePolicy(DataSecurity security, List<String> slots, Optional<Spread> spread) {
     private static final Pattern TEXT = Pattern
-            .compile("(copies\\(\\d\\)|erasure\\(\\d{1,3} ?\\+ ?\\d{1,3}\\))(?: on (" + NodeFacts.NAME_PATTERN + "(?: or "
+            .compile("(copies\\(\\d\\)|erasure\\(\\d{1,3} ?\\+ ?\\d{1,3}\\))(?: on (" + NodeFacts.NAME_PATTERN
+                    + "(?: or "
                     + NodeFacts.NAME_PATTERN + ")*))?(?:, at most (\\d) a (site|room|rack))?");
 
     public StoragePolicy {
@@ -75,7 +76,8 @@ public record StoragePolicy(DataSecurity security, List<String> slots, Optional<
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {
             throw new IllegalArgumentException("write copies(N), with N from 1 to " + DataSecurity.Copies.MAX_COPIES
-                    + ", or erasure(K+M); slots and locations may follow, such as: copies(2) on flash or disk, at most 1 a rack");
+                    + ", or erasure(K+M); slots and locations may follow, such as: copies(2) on flash or disk, at"
+                    + " most 1 a rack");
         }
         List<String> slots = new ArrayList<>();
         if (parts.group(2) != null) {

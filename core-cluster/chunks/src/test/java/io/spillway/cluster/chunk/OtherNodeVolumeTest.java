@@ -52,7 +52,8 @@ class OtherNodeVolumeTest implements ChunkVolumeContract {
 
     @BeforeAll
     static void found() throws IOException {
-        trusted = NodeCertificates.createForNewCluster(certificates.resolve("c.p12"), IDENTITY.cluster(), IDENTITY.node(),
+        trusted = NodeCertificates.createForNewCluster(certificates.resolve("c.p12"), IDENTITY.cluster(),
+                IDENTITY.node(),
                 "127.0.0.1");
     }
 

@@ -42,7 +42,8 @@ class SharedSyncTest {
 
     @Test
     void bulkWritesShareOneSyncAndEachIsCheckedAfterIt() throws Exception {
-        assertThat(seal(SharedSync.FULL_BATCH_SIZE, Urgency.BULK, Duration.ofHours(1))).containsOnly(Future.State.SUCCESS);
+        assertThat(seal(SharedSync.FULL_BATCH_SIZE, Urgency.BULK, Duration.ofHours(1)))
+                .containsOnly(Future.State.SUCCESS);
 
         List<Step> steps = disk.takeSteps();
         assertThat(steps).startsWith(Step.SYNC_FILE_SYSTEM, Step.SYNC);
@@ -54,7 +55,8 @@ class SharedSyncTest {
     void aFailureFailsEveryMember(Step step) throws Exception {
         disk.breakAt(step, "Input/output error");
 
-        assertThat(seal(SharedSync.FULL_BATCH_SIZE, Urgency.BULK, Duration.ofHours(1))).containsOnly(Future.State.FAILED);
+        assertThat(seal(SharedSync.FULL_BATCH_SIZE, Urgency.BULK, Duration.ofHours(1)))
+                .containsOnly(Future.State.FAILED);
     }
 
     @Test
@@ -73,7 +75,8 @@ class SharedSyncTest {
     void withoutDescriptorsEachSyncsItsOwnFile() throws Exception {
         disk.hasDescriptors = false;
 
-        assertThat(seal(SharedSync.FULL_BATCH_SIZE, Urgency.BULK, Duration.ofHours(1))).containsOnly(Future.State.SUCCESS);
+        assertThat(seal(SharedSync.FULL_BATCH_SIZE, Urgency.BULK, Duration.ofHours(1)))
+                .containsOnly(Future.State.SUCCESS);
         assertThat(Collections.frequency(disk.takeSteps(), Step.SYNC)).isEqualTo(SharedSync.FULL_BATCH_SIZE);
     }
 }

@@ -113,8 +113,9 @@ class ConscienceTest {
 
     @Test
     void theUsualFormulasAreWhatTheDocumentationSays() {
-        Scoring written = new Scoring(Map.of(Score.VOLUME_WRITE, Score.VOLUME_WRITE.defaultFormula() + " ", Score.VOLUME_READ,
-                Score.VOLUME_READ.defaultFormula() + " "));
+        Scoring written = new Scoring(
+                Map.of(Score.VOLUME_WRITE, Score.VOLUME_WRITE.defaultFormula() + " ", Score.VOLUME_READ,
+                        Score.VOLUME_READ.defaultFormula() + " "));
         for (int free = 0; free <= 100; free += 7) {
             for (int faults = 0; faults <= 5; faults++) {
                 Statistics statistics = new Statistics(free, faults, 0, NodeFacts.UNKNOWN, Set.of());

@@ -114,7 +114,8 @@ class PlacementTest {
             nodes.put(node, new NodeHealth(Optional.of(new NodeFacts(0, "site.room.rack" + (i + 1) / 2, Map.of(),
                     Map.of(), Map.of(), Map.of(volume.id(), volume.status()))), 0, true, false));
         }
-        Conscience conscience = new Conscience(List.of(volumes.getFirst()), NodeFacts.UNKNOWN, Scoring.DEFAULT, Set.of(),
+        Conscience conscience = new Conscience(List.of(volumes.getFirst()), NodeFacts.UNKNOWN, Scoring.DEFAULT,
+                Set.of(),
                 InstantSource.fixed(Instant.EPOCH));
         conscience.updatePeers(volumes.subList(1, 4), nodes);
         Placement placement = new Placement(conscience, new Random(1));
@@ -257,7 +258,8 @@ class PlacementTest {
         assertThat(placement.arrange(StoragePolicy.parse("erasure(2+1)"), List.of(), List.of(), Set.of()).newVolumes())
                 .hasSize(1);
         assertThat(
-                placement.arrange(StoragePolicy.parse("erasure(2+1) on disk"), List.of(), List.of(), Set.of()).newVolumes())
+                placement.arrange(StoragePolicy.parse("erasure(2+1) on disk"), List.of(), List.of(), Set.of())
+                        .newVolumes())
                 .isEmpty();
     }
 

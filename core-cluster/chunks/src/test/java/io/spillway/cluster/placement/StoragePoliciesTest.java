@@ -15,7 +15,8 @@ class StoragePoliciesTest {
 
     private String adopted(String there, Optional<String> container, int nodes)
             throws ObjectStoreException.UnknownStoragePolicy {
-        return policies.chooseForSiteReplica(new StoragePolicyName(there), container.map(StoragePolicyName::new), nodes).name()
+        return policies.chooseForSiteReplica(new StoragePolicyName(there), container.map(StoragePolicyName::new), nodes)
+                .name()
                 .value();
     }
 

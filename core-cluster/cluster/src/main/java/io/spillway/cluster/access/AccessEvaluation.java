@@ -27,15 +27,16 @@ import io.spillway.policy.access.AccessQuery;
 import io.spillway.policy.access.Statement;
 
 /**
- * Decides the permissions of one call. An explicit deny wins. Within the owning account, one allow of either side is enough; across
- * accounts, both the caller's account and the owner must allow.
+ * Decides the permissions of one call. An explicit deny wins. Within the owning account, one allow of either side is
+ * enough; across accounts, both the caller's account and the owner must allow.
  */
 public final class AccessEvaluation {
     public static final String BYPASS = "s3:BypassGovernanceRetention";
     /** The owner always keeps these permissions, so that no policy can lock it out permanently. */
     private static final Set<String> POLICY_ADMIN_PERMISSIONS = Set.of("s3:GetBucketPolicy", "s3:PutBucketPolicy",
             "s3:DeleteBucketPolicy");
-    private static final Set<String> INITIATOR_PERMISSIONS = Set.of("s3:AbortMultipartUpload", "s3:ListMultipartUploadParts");
+    private static final Set<String> INITIATOR_PERMISSIONS = Set.of("s3:AbortMultipartUpload",
+            "s3:ListMultipartUploadParts");
 
     private final AccountPrincipal caller;
     private final Resource resource;
@@ -151,7 +152,8 @@ public final class AccessEvaluation {
         if (session.filter(List::isEmpty).isPresent()) {
             return new Decision(Effect.IMPLICIT_DENY, "no session policy allows it");
         }
-        if (INITIATOR_PERMISSIONS.contains(permission) && initiator.filter(found -> found.includes(caller)).isPresent()) {
+        if (INITIATOR_PERMISSIONS.contains(permission) && initiator.filter(found -> found.includes(caller))
+                .isPresent()) {
             return new Decision(Effect.ALLOW, "the caller began the upload");
         }
         return evaluateAllows(query, own, ofBucket.orElse(List.of()));
@@ -183,9 +185,11 @@ public final class AccessEvaluation {
             return new Decision(Effect.IMPLICIT_DENY,
                     "no identity policy allows it, which access across accounts needs");
         }
-        boolean restricted = !owns && bucket.isBlockEnabled(BucketAccess.Block.RestrictPublicBuckets) && bucket.hasPublicPolicy();
+        boolean restricted = !owns && bucket.isBlockEnabled(BucketAccess.Block.RestrictPublicBuckets)
+                && bucket.hasPublicPolicy();
         Optional<String> byPolicy = ofBucket.stream().filter(
-                statement -> !restricted && acl.owner().equals(resource.owner()) && (!owns || statement.namesCaller(query)))
+                statement -> !restricted && acl.owner().equals(resource.owner())
+                        && (!owns || statement.namesCaller(query)))
                 .findFirst().map(statement -> statement + " allows it");
         Optional<String> byAcl = onObject
                 .or(() -> bucketPermission(query.action())).flatMap(needed -> acl.grants().stream()

@@ -53,7 +53,10 @@ public final class AccessExplanation {
                 .orElseGet(() -> new StoredAccess(directory, container));
     }
 
-    /** Whether the policy, the bucket's ACL or the named object's ACL is public, and not overridden by the public access block. */
+    /**
+     * Whether the policy, the bucket's ACL or the named object's ACL is public, and not overridden by the public access
+     * block.
+     */
     public boolean isPublic() throws ObjectStoreException {
         return settings().hasPublicPolicy() && !settings().isBlockEnabled(BucketAccess.Block.RestrictPublicBuckets)
                 || acls().values().stream().anyMatch(Acl::isPublic);
@@ -76,7 +79,8 @@ public final class AccessExplanation {
                 && entry.rights().container().orElse(container.name()).equals(container.name()))
                 .forEach(entry -> grants.add(new Grant(entry.id(), entry.rights().toString(), "a key of the owner")));
         settings().policy().ifPresent(policy -> policy.statements()
-                .forEach(statement -> grants.add(new Grant(statement.describePrincipals(), statement.describeEffect(), statement.toString()))));
+                .forEach(statement -> grants.add(new Grant(statement.describePrincipals(), statement.describeEffect(),
+                        statement.toString()))));
         acls().forEach((source, acl) -> acl.grants()
                 .forEach(grant -> grants.add(new Grant(grant.grantee(), grant.permission().name(), source))));
         return grants;

@@ -23,7 +23,10 @@ import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.ContainerRows;
 import io.spillway.cluster.directory.ObjectVersion;
-/** What the directory holds about the target of one call. An object is looked up once, so the version that was authorised is the one that is served. */
+/**
+ * What the directory holds about the target of one call. An object is looked up once, so the version that was
+ * authorised is the one that is served.
+ */
 public final class StoredAccess implements Authoriser.ResourceState {
     private static final String UPLOAD_KEYS = "upload-keys";
 

@@ -76,7 +76,8 @@ public final class Quotas {
             if (!missing.equals(Usage.NONE)) {
                 wrong.add(new BucketUsage(bucket.account(), bucket.bucket(), missing));
             } else if (entry.isPresent()) {
-                // The account's copy, which includes open uploads, may be stale. An empty correction has it published again.
+                // The account's copy, which includes open uploads, may be stale. An empty correction has it published
+                // again.
                 Outcome.Applied _ = directory.propose(new CorrectUsage(entry.get().ref(), Usage.NONE)).applied();
             }
         }
@@ -93,7 +94,8 @@ public final class Quotas {
      *
      * @throws IllegalArgumentException if another limit is named
      */
-    public ContainerQuota setLimits(ContainerName name, Map<Limit, Optional<Long>> changes) throws ObjectStoreException {
+    public ContainerQuota setLimits(ContainerName name, Map<Limit, Optional<Long>> changes)
+            throws ObjectStoreException {
         if (!Set.of(Limit.OBJECTS, Limit.BYTES).containsAll(changes.keySet())) {
             throw new IllegalArgumentException("a bucket quota can limit only objects and bytes");
         }

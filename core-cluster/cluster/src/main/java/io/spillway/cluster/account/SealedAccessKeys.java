@@ -203,7 +203,8 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
     @Override
     public synchronized int removeAccount(AccountName account) {
         requirePrimarySite(account);
-        List<String> its = keys.entries().values().stream().map(DecryptedKey::key).filter(key -> key.account().equals(account))
+        List<String> its = keys.entries().values().stream().map(DecryptedKey::key).filter(key -> key.account()
+                .equals(account))
                 .map(AccessKey::id).toList();
         if (its.contains(rootKeyId)) {
             throw new IllegalArgumentException("account " + account

@@ -30,8 +30,8 @@ import io.spillway.keys.MasterKey;
 import io.spillway.policy.access.AccessPolicy;
 
 /**
- * The IAM documents of each account, sealed in the directory, which does not interpret them. Any node may write: a change names the
- * account's revision that it was computed from, and is refused if another change came first.
+ * The IAM documents of each account, sealed in the directory, which does not interpret them. Any node may write: a
+ * change names the account's revision that it was computed from, and is refused if another change came first.
  */
 public final class SealedIdentities implements SecretStore {
     /** The limit is in UTF-8 bytes, and lets an encrypted document fit one log entry of the small profile. */
@@ -189,7 +189,8 @@ public final class SealedIdentities implements SecretStore {
     }
 
     /** Gives these accounts exactly the documents that the primary has shared, if the format level allows any. */
-    public void replaceDocuments(Map<String, Map<String, String>> shared, Predicate<AccountName> accounts) throws IOException {
+    public void replaceDocuments(Map<String, Map<String, String>> shared, Predicate<AccountName> accounts)
+            throws IOException {
         Set<AccountName> known = new HashSet<>(revisions().keySet());
         shared.keySet().forEach(account -> known.add(new AccountName(account)));
         for (AccountName account : known) {

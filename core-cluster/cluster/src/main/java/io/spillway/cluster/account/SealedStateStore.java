@@ -17,8 +17,8 @@ import io.spillway.cluster.directory.SealedSecret;
 import io.spillway.keys.MasterKey;
 
 /**
- * Seals the rows of secret kinds with the master key, with the row's name as associated data; other rows pass through. A row that the
- * key does not open reads as absent.
+ * Seals the rows of secret kinds with the master key, with the row's name as associated data; other rows pass through.
+ * A row that the key does not open reads as absent.
  */
 public final class SealedStateStore implements StateStore, SecretStore {
     /** Sealed kinds with log commands of their own, whose stores re-encrypt them. */

@@ -15,7 +15,10 @@ public final class UsageCounter implements AutoCloseable {
      * Batches are small, so that container files stay open until their counts are stored and writes wait only briefly.
      */
     private static final int CONTAINER_BATCH_SIZE = 32;
-    /** Every node applies every group's counts. With many groups, those that no quota needs are taken in one of so many rounds. */
+    /**
+     * Every node applies every group's counts. With many groups, those that no quota needs are taken in one of so many
+     * rounds.
+     */
     private static final int PASSES_PER_FULL_COUNT = 10;
 
     private final UsageDirectory directory;

@@ -33,7 +33,8 @@ public final class DecryptedBody {
      * @param tamperedError gives the error for bytes that fail authentication
      * @param size of the body's plaintext
      */
-    public DecryptedBody(Supplier<ObjectStoreException.Damaged> tamperedError, BodyKey key, long size, ByteRange range) {
+    public DecryptedBody(Supplier<ObjectStoreException.Damaged> tamperedError, BodyKey key, long size,
+            ByteRange range) {
         this.tamperedError = tamperedError;
         this.size = size;
         this.range = range;
@@ -52,7 +53,10 @@ public final class DecryptedBody {
                 format.storedLength(Math.min(size, Math.ceilDiv(range.end(), BLOCK) * BLOCK)) - from);
     }
 
-    /** Returns the number of bytes, or -1 at the end of the range. The ciphertext passes through the target, which saves a buffer. */
+    /**
+     * Returns the number of bytes, or -1 at the end of the range. The ciphertext passes through the target, which saves
+     * a buffer.
+     */
     public int read(Ciphertext source, ByteBuffer target) throws IOException, ObjectStoreException {
         int start = target.position();
         if (!stored.hasRemaining() && !plain.hasRemaining()) {

@@ -85,7 +85,8 @@ final class DecryptedContent implements ObjectContent {
             long to = Math.min(size, range.end() - nextStart);
             nextStart += size;
             if (from < to) {
-                body = new DecryptedBody(tamperedError, new BodyKey(envelope, key, PartNonces.of(envelope, index)), size,
+                body = new DecryptedBody(tamperedError, new BodyKey(envelope, key, PartNonces.of(envelope, index)),
+                        size,
                         new ByteRange(from, to - from));
                 read = body.read(stored::read, target);
             }

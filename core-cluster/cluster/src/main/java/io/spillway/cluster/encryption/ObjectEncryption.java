@@ -91,7 +91,9 @@ public final class ObjectEncryption {
                 PartNonces.generate(envelope.get().format(), number)));
     }
 
-    /** Checks a customer key against an upload. S3 treats a wrong one as a bad request here, and as denied on a read. */
+    /**
+     * Checks a customer key against an upload. S3 treats a wrong one as a bad request here, and as denied on a read.
+     */
     public static Optional<SecretKey> checkUploadKey(Optional<Envelope> envelope, Optional<SecretKey> customerKey)
             throws KeyRefused {
         try {
@@ -110,7 +112,8 @@ public final class ObjectEncryption {
             Optional<SecretKey> ofCustomer = Envelope.checkCustomerKey(envelope, customerKey);
             return envelope.isEmpty()
                     ? stored
-                    : new DecryptedContent(stored, unwrapKey(stored.stat().ref(), envelope.get(), ofCustomer), envelope.get(),
+                    : new DecryptedContent(stored, unwrapKey(stored.stat().ref(), envelope.get(), ofCustomer),
+                            envelope.get(),
                             () -> {
                                 onTampering.run();
                                 return DecryptedBody.tamperedError(stored.stat().ref());
@@ -121,7 +124,8 @@ public final class ObjectEncryption {
         }
     }
 
-    private SecretKey unwrapKey(Object name, Envelope envelope, Optional<SecretKey> ofCustomer) throws ObjectStoreException {
+    private SecretKey unwrapKey(Object name, Envelope envelope, Optional<SecretKey> ofCustomer)
+            throws ObjectStoreException {
         SecretKey key = ofCustomer.isPresent()
                 ? ofCustomer.get()
                 : keyService(envelope.holder()).unwrap(envelope.wrappedKey());

@@ -36,7 +36,8 @@ final class PartNonces {
     /** Whether there is a nonce for each part, in the order of the part numbers. */
     static boolean areValid(Envelope envelope, int parts) {
         ByteBuffer nonces = ByteBuffer.wrap(Base64.getDecoder().decode(envelope.nonces()));
-        return nonces.limit() == parts * NONCE_BYTES && (envelope.format() == CipherFormat.CTR || IntStream.range(1, parts)
+        return nonces.limit() == parts * NONCE_BYTES && (envelope.format() == CipherFormat.CTR || IntStream.range(1,
+                parts)
                 .allMatch(part -> nonces.getShort((part - 1) * NONCE_BYTES) < nonces.getShort(part * NONCE_BYTES)));
     }
 }

@@ -34,7 +34,8 @@ public record NamespaceRegistry(RegistryDirectory directory, StoragePolicies pol
                 "the namespace default always exists; change its settings in the configuration file");
         require(namespace.region().matches("[a-z0-9-]{1,32}"), "the region is not legal; use 1 to 32 of a-z 0-9 -");
         namespace.domain().ifPresent(name -> require(
-                name.length() <= MAX_DOMAIN_LENGTH && name.matches(DNS_LABEL + "(\\." + DNS_LABEL + ")+") && !name.matches("[0-9.]+"),
+                name.length() <= MAX_DOMAIN_LENGTH && name.matches(DNS_LABEL + "(\\." + DNS_LABEL + ")+")
+                        && !name.matches("[0-9.]+"),
                 "the domain is not a host name; write it in lower case, such as s3.lab.example.com"));
         require(domain.filter(namespace::overlaps).isEmpty(), "the domain overlaps s3.domain; choose another");
         require(namespace.slots().stream().allMatch(slot -> slot.matches(NodeFacts.NAME_PATTERN)),

@@ -13,7 +13,9 @@ import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.state.StateLocation;
 import io.spillway.cluster.api.state.StateTable;
 
-/** Replicates any kind that is stored as rows. Where a row mixes namespaces, an entry is one namespace's lines of it. */
+/**
+ * Replicates any kind that is stored as rows. Where a row mixes namespaces, an entry is one namespace's lines of it.
+ */
 public record RowTable(StateKind kind, SealedStateStore rows) implements StateTable {
     @Override
     public Map<String, String> read(NamespaceName namespace) {

@@ -142,7 +142,8 @@ public final class SealedSites implements SecretStore {
                         .collect(Collectors.joining(ENDPOINT_SEPARATOR)));
         propose(term, "stored",
                 NamespaceCommand.pairing(namespace,
-                        Optional.of(new SealedSite(other.name, other.id, endpoint, master.seal(other.secret, ASSOCIATED_DATA),
+                        Optional.of(new SealedSite(other.name, other.id, endpoint, master.seal(other.secret,
+                                ASSOCIATED_DATA),
                                 other.role, other.epoch, other.buckets, other.complete, other.strict))));
         cache.entries().put(namespace.value(), other);
     }
@@ -184,7 +185,8 @@ public final class SealedSites implements SecretStore {
     private long requireLeaderTerm() {
         long term = directory.term();
         if (!directory.isLeader()) {
-            throw new IllegalStateException("this node is no longer the leader, and cannot change the site pairing; try again");
+            throw new IllegalStateException(
+                    "this node is no longer the leader, and cannot change the site pairing; try again");
         }
         return term;
     }

@@ -63,7 +63,8 @@ public final class SealedWebhooks implements SecretStore {
         public Webhook {
             if (!name.matches(NamespaceName.PREFIX + "[A-Za-z0-9][A-Za-z0-9_-]{0,62}")) {
                 throw new IllegalArgumentException("\"" + name
-                        + "\" is not a valid webhook name; write 1 to 63 letters, digits, - and _, a letter or digit first");
+                        + "\" is not a valid webhook name; write 1 to 63 letters, digits, - and _, a letter or"
+                        + " digit first");
             }
             String scheme = String.valueOf(url.getScheme());
             if (!(scheme.equals("https") || scheme.equals("http")) || url.getHost() == null

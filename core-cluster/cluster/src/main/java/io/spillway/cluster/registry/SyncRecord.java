@@ -39,7 +39,8 @@ public record SyncRecord(RegistryDirectory directory, NamespaceName namespace) {
 
     /** Whether this site is the secondary, and an entry follows the primary's. */
     public boolean isShared(StateKind kind, String id) {
-        return isSecondary() && find(BASE_PREFIX + entryName(kind, id)).filter(base -> base.matches("[0-9a-f -]+")).isPresent();
+        return isSecondary() && find(BASE_PREFIX + entryName(kind, id)).filter(base -> base.matches("[0-9a-f -]+"))
+                .isPresent();
     }
 
     public boolean has(String key) {

@@ -23,7 +23,8 @@ public record WebhookTable(SealedWebhooks webhooks) implements StateTable {
     public Map<String, String> read(NamespaceName namespace) {
         return webhooks.list().stream().filter(webhook -> namespace.contains(webhook.name()))
                 .collect(Collectors.toMap(SealedWebhooks.Webhook::name,
-                        webhook -> Cbor.encodeBase64(new Sent(webhook.account(), webhook.url().toString(), webhook.inside(),
+                        webhook -> Cbor.encodeBase64(new Sent(webhook.account(), webhook.url().toString(),
+                                webhook.inside(),
                                 webhook.token().map(Secret::reveal)))));
     }
 

@@ -23,8 +23,8 @@ import io.spillway.cluster.directory.BlockCrcs;
 import io.spillway.erasure.ReedSolomon;
 
 /**
- * The copies of one metachunk, or its fragments in one erasure code. Each file is verified against its own checksums: without the
- * directory, those of a missing data fragment are unknown.
+ * The copies of one metachunk, or its fragments in one erasure code. Each file is verified against its own checksums:
+ * without the directory, those of a missing data fragment are unknown.
  */
 record ChunkSet(Conscience conscience, List<FoundChunk> files) implements SalvagedBytes.Source {
     private static final int CELL = ErasureCode.CELL_BYTES;
@@ -47,10 +47,12 @@ record ChunkSet(Conscience conscience, List<FoundChunk> files) implements Salvag
     Optional<String> digest() {
         int blocks = Math.ceilDiv(files.getFirst().metachunkLength(), CELL);
         ByteBuffer checksums = ByteBuffer.allocate(blocks * Integer.BYTES);
-        IntStream.range(0, blocks).forEach(block -> files.stream().filter(file -> file.fragment() == block % minFilesToRead())
+        IntStream.range(0, blocks).forEach(block -> files.stream()
+                .filter(file -> file.fragment() == block % minFilesToRead())
                 .findFirst()
                 .ifPresent(
-                        file -> checksums.put(file.blocks().bytes(), block / minFilesToRead() * Integer.BYTES, Integer.BYTES)));
+                        file -> checksums.put(file.blocks().bytes(), block / minFilesToRead() * Integer.BYTES,
+                                Integer.BYTES)));
         return checksums.hasRemaining() ? Optional.empty() : Optional.of(new BlockCrcs(checksums.array()).digest());
     }
 
@@ -78,7 +80,8 @@ record ChunkSet(Conscience conscience, List<FoundChunk> files) implements Salvag
             ByteBuffer[] direct = Stream.of(cells)
                     .map(cell -> arena.allocate(width).asByteBuffer().put(0, cell.array(), cell.arrayOffset(), width))
                     .toArray(ByteBuffer[]::new);
-            ReedSolomon.of(minFilesToRead(), cells.length - minFilesToRead()).reconstruct(direct, present, wanted, width);
+            ReedSolomon.of(minFilesToRead(), cells.length - minFilesToRead()).reconstruct(direct, present, wanted,
+                    width);
             direct[wanted].get(0, cells[wanted].array(), 0, width);
         }
     }

@@ -30,7 +30,10 @@ record FoundChunk(ChunkReplica file, String write, int part, int index, int frag
         return Optional.ofNullable(lines.get(name));
     }
 
-    /** The version or upload that it was written for. Format 23 names neither, but a PUT's write has the id of its version. */
+    /**
+     * The version or upload that it was written for. Format 23 names neither, but a PUT's write has the id of its
+     * version.
+     */
     String origin() {
         return provenanceField("version").or(() -> provenanceField("upload")).orElse(write);
     }
@@ -41,7 +44,8 @@ record FoundChunk(ChunkReplica file, String write, int part, int index, int frag
     }
 
     int metachunkLength() {
-        return provenanceField("code").map(code -> Integer.parseInt(code.substring(code.indexOf('/') + 1))).orElse(length);
+        return provenanceField("code").map(code -> Integer.parseInt(code.substring(code.indexOf('/') + 1)))
+                .orElse(length);
     }
 
     ChunkDescription.ChunkDigest digest() {

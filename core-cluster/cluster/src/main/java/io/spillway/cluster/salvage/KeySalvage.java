@@ -24,7 +24,10 @@ import io.spillway.cluster.salvage.VersionAssembler.Plan;
 import io.spillway.cluster.store.LocalNode;
 import io.spillway.cluster.store.SalvageWrites;
 
-/** Copies the versions of a key, oldest first. They keep their ids, so the new bucket itself tells a repeated run what is done. */
+/**
+ * Copies the versions of a key, oldest first. They keep their ids, so the new bucket itself tells a repeated run what
+ * is done.
+ */
 record KeySalvage(VersionAssembler assembler, LocalNode node, ContainerEntry into, SalvageReport report, Path scratch) {
     void copy(ObjectKey key) throws ObjectStoreException, IOException {
         Directory directory = node.directory();
@@ -33,7 +36,8 @@ record KeySalvage(VersionAssembler assembler, LocalNode node, ContainerEntry int
         Optional<VersionId> latest = current.isPresent()
                 ? current
                 : directory.marker(into.ref(), key, Optional.empty()).map(marker -> marker.id());
-        // A version can only be added on top. Up to the latest one, and for good if a client wrote that, none is written.
+        // A version can only be added on top. Up to the latest one, and for good if a client wrote that, none is
+        // written.
         boolean onTop = latest.isEmpty();
         boolean waiting = false;
         for (SalvageCatalog.Item item : history) {

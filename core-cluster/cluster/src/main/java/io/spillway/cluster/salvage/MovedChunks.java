@@ -30,7 +30,10 @@ import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.container.backup.ChunkRelink;
 import io.spillway.cluster.directory.rebuild.SalvageCatalog;
 
-/** Finds chunks that have moved since a backup by their own descriptions. The volumes are scanned once, and only if a file is missing. */
+/**
+ * Finds chunks that have moved since a backup by their own descriptions. The volumes are scanned once, and only if a
+ * file is missing.
+ */
 public final class MovedChunks implements ChunkRelink.Locator, AutoCloseable {
     /** A file is sealed before its move commits, and by another clock than the backup's. */
     private static final Duration SCAN_TIME_MARGIN = Duration.ofDays(1);
@@ -104,7 +107,8 @@ public final class MovedChunks implements ChunkRelink.Locator, AutoCloseable {
     private List<ChunkReplica> filesOfSameScheme(ChunkReplica one, List<ChunkReplica> found) {
         return one.fragment().map(Fragment::code)
                 .map(code -> replaceUnavailable(IntStream.range(0, code.fragments())
-                        .mapToObj(index -> ChunkReplica.missing(one.chunk()).asFragment(new Fragment(code, index, List.of())))
+                        .mapToObj(index -> ChunkReplica.missing(one.chunk()).asFragment(new Fragment(code, index,
+                                List.of())))
                         .toList(), found))
                 .orElseGet(() -> found.stream().filter(file -> file.fragment().isEmpty()).toList());
     }

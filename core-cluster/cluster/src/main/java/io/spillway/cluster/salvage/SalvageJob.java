@@ -10,10 +10,14 @@ import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.salvage.SalvageStatus.State;
 
-/** A salvage or discard as a job. Format 24 has neither pause nor cancellation, so both are stored as failures with a known text. */
+/**
+ * A salvage or discard as a job. Format 24 has neither pause nor cancellation, so both are stored as failures with a
+ * known text.
+ */
 public record SalvageJob(SalvageStatus status) implements StoredJob<SalvageJob> {
     static final RowCodec<SalvageJob> ROWS = RowLayout.SALVAGE
-            .of((_, text) -> new SalvageJob(Cbor.decodeBase64(text, SalvageStatus.class)), job -> Cbor.encodeBase64(job.status));
+            .of((_, text) -> new SalvageJob(Cbor.decodeBase64(text, SalvageStatus.class)),
+                    job -> Cbor.encodeBase64(job.status));
     private static final Optional<String> PAUSE = Optional.of("it was paused; repeat the command to resume");
     private static final Optional<String> CANCELLATION = Optional.of("it was cancelled; repeat the command to resume");
 

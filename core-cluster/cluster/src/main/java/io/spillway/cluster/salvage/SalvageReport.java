@@ -32,12 +32,14 @@ final class SalvageReport implements RemoteRemains.Problems, AutoCloseable {
     private final List<String> findings = new ArrayList<>();
     private Optional<Instant> backup = Optional.empty();
 
-    SalvageReport(SalvageStatus initialStatus, boolean forced, Path file, Consumer<SalvageStatus> progress) throws IOException {
+    SalvageReport(SalvageStatus initialStatus, boolean forced, Path file, Consumer<SalvageStatus> progress)
+            throws IOException {
         this.progress = progress;
         this.initialStatus = initialStatus;
         this.forced = forced;
         this.file = Files.newBufferedWriter(file);
-        this.file.write("Until the discard, each member keeps what was left of the database as " + initialStatus.ref().value()
+        this.file.write("Until the discard, each member keeps what was left of the database as " + initialStatus.ref()
+                .value()
                 + ".lost in its data directory.\n");
     }
 
@@ -50,7 +52,8 @@ final class SalvageReport implements RemoteRemains.Problems, AutoCloseable {
     }
 
     synchronized SalvageStatus status() {
-        return new SalvageStatus(initialStatus.ref(), initialStatus.bucket(), initialStatus.into(), initialStatus.state(), initialStatus.problem(), backup,
+        return new SalvageStatus(initialStatus.ref(), initialStatus.bucket(), initialStatus.into(),
+                initialStatus.state(), initialStatus.problem(), backup,
                 Map.copyOf(counts),
                 List.copyOf(findings), initialStatus.report(), initialStatus.begun());
     }

@@ -37,10 +37,10 @@ import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.container.backup.BackupContents;
-import io.spillway.cluster.directory.container.backup.BackupIncrement;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.container.backup.BackupContents;
+import io.spillway.cluster.directory.container.backup.BackupIncrement;
 import io.spillway.cluster.directory.container.backup.ContainerRestore;
 import io.spillway.cluster.directory.container.backup.InlineBodies;
 import io.spillway.cluster.directory.engine.port.RegistryDirectory;
@@ -49,7 +49,10 @@ import io.spillway.cluster.directory.rebuild.SalvageCatalog;
 import io.spillway.cluster.store.LocalNode;
 import io.spillway.line.pace.Throttle;
 
-/** One attempt to salvage or to discard a bucket. Every step can be repeated, and a salvage changes nothing of the lost bucket. */
+/**
+ * One attempt to salvage or to discard a bucket. Every step can be repeated, and a salvage changes nothing of the lost
+ * bucket.
+ */
 record SalvageRun(RegistryDirectory directory, LocalNode node, ContainerEntry lost, RemoteRemains remote,
         SalvageReport report,
         Path scratch, Throttle throttle) {
@@ -66,7 +69,8 @@ record SalvageRun(RegistryDirectory directory, LocalNode node, ContainerEntry lo
             forEachChunk((volume, id, description) -> {
                 FoundChunk chunk = FoundChunk.of(new ChunkReplica(id, volume.node(), volume.id()), description);
                 Stream.of(chunk.write(), chunk.origin()).distinct().forEach(owner -> catalog.add(owner, chunk));
-                if (!backup.isWriteResolved(description.owner().write(), chunk.provenanceField("upload").map(UploadId::new))) {
+                if (!backup.isWriteResolved(description.owner().write(), chunk.provenanceField("upload")
+                        .map(UploadId::new))) {
                     catalog.addItem(description.owner().key(), chunk.origin());
                 }
             });
@@ -146,7 +150,8 @@ record SalvageRun(RegistryDirectory directory, LocalNode node, ContainerEntry lo
     }
 
     /** The new bucket keeps versions, so that a doubtful one destroys no other. */
-    private ContainerEntry prepareDestination(ContainerName name, BackupContents backup) throws ObjectStoreException, IOException {
+    private ContainerEntry prepareDestination(ContainerName name, BackupContents backup) throws ObjectStoreException,
+            IOException {
         if (directory.findContainer(name).isEmpty()) {
             Outcome.Applied _ = directory.createContainer(lost.account(), name, lost.storagePolicy(), false).applied();
         }

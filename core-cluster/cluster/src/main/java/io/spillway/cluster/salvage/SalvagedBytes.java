@@ -28,7 +28,10 @@ import io.spillway.cluster.chunk.BlockChecksums;
 import io.spillway.cluster.directory.BlockCrcs;
 import io.spillway.cluster.directory.ObjectHead;
 
-/** The bytes of one version. Each metachunk is spooled and verified first, so that a source that fails halfway can be replaced. */
+/**
+ * The bytes of one version. Each metachunk is spooled and verified first, so that a source that fails halfway can be
+ * replaced.
+ */
 final class SalvagedBytes implements ObjectSource, AutoCloseable {
     private final Iterator<Piece> pieces;
     private final long size;
@@ -116,7 +119,10 @@ final class SalvagedBytes implements ObjectSource, AutoCloseable {
         return true;
     }
 
-    /** S3's ETag of what has been read. That of ciphertext takes the multipart form, which clients do not compare with the content. */
+    /**
+     * S3's ETag of what has been read. That of ciphertext takes the multipart form, which clients do not compare with
+     * the content.
+     */
     String etag(ObjectHead head) {
         if (head.partSizes().isEmpty() && !Envelope.isIn(head.attributes())) {
             return HexFormat.of().formatHex(parts.getOrDefault(0, Digests.md5()).digest());

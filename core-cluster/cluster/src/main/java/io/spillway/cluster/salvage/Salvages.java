@@ -36,11 +36,13 @@ import io.spillway.cluster.salvage.SalvageStatus.State;
 import io.spillway.cluster.store.LocalNode;
 
 /**
- * Starts salvages and discards on the leader, one at a time. Both first have the bucket's file abandoned on every member. Its garbage
- * notes go with it, and the orphan sweep decides nothing without it, so only a discard removes any of the bucket's data.
+ * Starts salvages and discards on the leader, one at a time. Both first have the bucket's file abandoned on every
+ * member. Its garbage notes go with it, and the orphan sweep decides nothing without it, so only a discard removes any
+ * of the bucket's data.
  */
 public final class Salvages extends JobRunner<SalvageJob> {
-    static final String INTERRUPTED = "it was interrupted by a restart or a change of leader; repeat the command to resume";
+    static final String INTERRUPTED =
+            "it was interrupted by a restart or a change of leader; repeat the command to resume";
     /** About ten minutes, in which a salvage that continues by itself waits for nodes and targets to return. */
     private static final int MAX_RETRIES = 15;
 
@@ -99,7 +101,8 @@ public final class Salvages extends JobRunner<SalvageJob> {
         }
         if (!force && directory.site(bucket.namespace()).isPresent()) {
             throw new JobRefusedException("the other site may have a complete copy of bucket " + bucket
-                    + ", whose tiered objects a discard on the primary can destroy; copy what you need from there, then add --force");
+                    + ", whose tiered objects a discard on the primary can destroy; copy what you need from there,"
+                    + " then add --force");
         }
         return begin(lost, Optional.empty(), force);
     }
@@ -126,10 +129,12 @@ public final class Salvages extends JobRunner<SalvageJob> {
         Outcome abandoned = directory.propose(new FileCommand.AbandonFile(lost.ref(), force));
         if (abandoned instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
             throw new JobRefusedException("bucket " + lost.name()
-                    + " is not lost: a node has its metadata, or does not answer and may have it. If \"spillway cluster status\" shows a node as away, start it, or remove it if it is permanently lost"
+                    + " is not lost: a node has its metadata, or does not answer and may have it. If \"spillway"
+                    + " cluster status\" shows a node as away, start it, or remove it if it is permanently lost"
                     + (force
                             ? ""
-                            : ". If its database is damaged everywhere but still opens, --force gives it up permanently"));
+                            : ". If its database is damaged everywhere but still opens, --force gives it up"
+                                    + " permanently"));
         }
         Outcome.Applied _ = abandoned.applied();
         // The new bucket takes its place in the account's quota.
@@ -182,7 +187,8 @@ public final class Salvages extends JobRunner<SalvageJob> {
 
     @Override
     protected boolean shouldRetry(JobRun<SalvageJob> run, Exception failure) {
-        return commandOf(run.job()).isEmpty() && run.job().status().into().isPresent() && run.consecutiveFailures() < MAX_RETRIES;
+        return commandOf(run.job()).isEmpty() && run.job().status().into().isPresent()
+                && run.consecutiveFailures() < MAX_RETRIES;
     }
 
     @Override

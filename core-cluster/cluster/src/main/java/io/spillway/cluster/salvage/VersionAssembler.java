@@ -33,7 +33,8 @@ import io.spillway.cluster.store.SalvageWrites;
 
 /** Works out what a version consists of, and where each of its metachunks may be read. */
 record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRemains remote, LocalNode node) {
-    private static final String MAYBE_CIPHERTEXT = "if it was written with server-side encryption, this is its ciphertext";
+    private static final String MAYBE_CIPHERTEXT =
+            "if it was written with server-side encryption, this is its ciphertext";
 
     sealed interface Plan {
         /** @param head with an empty ETag if that has to be computed */
@@ -44,7 +45,10 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
         record Impossible(SalvageStatus.Result result, String reason) implements Plan {}
     }
 
-    /** The key's history, oldest first. Chunks name a multipart object by its upload and packs by its version; it is listed once. */
+    /**
+     * The key's history, oldest first. Chunks name a multipart object by its upload and packs by its version; it is
+     * listed once.
+     */
     List<SalvageCatalog.Item> history(ObjectKey key) {
         List<SalvageCatalog.Item> items = catalog.items(key);
         Set<List<String>> uploads = items.stream().filter(item -> !item.backedUp())
@@ -70,7 +74,10 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
                 : fromPacks(key, item.id(), parts.getOrDefault(0, List.of()));
     }
 
-    /** Since the backup, repair may have moved the chunks, a recall may have written new ones, and a pack may have been rewritten. */
+    /**
+     * Since the backup, repair may have moved the chunks, a recall may have written new ones, and a pack may have been
+     * rewritten.
+     */
     private Plan fromBackup(ObjectVersion version) {
         List<String> writes = backup.writeIds(version.version());
         var recalled = byIndex(chunks(version.version().value()));
@@ -134,7 +141,8 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
     /** @param samples a chunk of each part; none if only a pack has the version */
     private Plan planVersion(ObjectKey key, VersionId id, List<FoundChunk> samples, List<Piece> pieces,
             Set<String> doubts) {
-        List<String> sealed = samples.stream().flatMap(chunk -> chunk.provenanceField(Provenance.ENCRYPTION).stream()).toList();
+        List<String> sealed = samples.stream().flatMap(chunk -> chunk.provenanceField(Provenance.ENCRYPTION).stream())
+                .toList();
         Optional<Envelope> envelope = Optional.empty();
         if (sealed.contains(Provenance.KEY_OMITTED)) {
             return new Plan.Impossible(SalvageStatus.Result.MISSING,

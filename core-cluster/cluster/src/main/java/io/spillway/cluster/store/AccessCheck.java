@@ -34,7 +34,8 @@ final class AccessCheck {
         this.authoriser = authoriser;
     }
 
-    ContainerEntry resolveAndAuthorise(RequestContext context, Action action, ContainerName name) throws ObjectStoreException {
+    ContainerEntry resolveAndAuthorise(RequestContext context, Action action, ContainerName name)
+            throws ObjectStoreException {
         ContainerEntry container = find(name);
         authoriser.authorise(context, action, new Resource.ContainerResource(container.account(), name),
                 stored(container));
@@ -62,11 +63,14 @@ final class AccessCheck {
 
     /** Authorises access to an existing object, taking its ACL and tags into account. */
     StoredAccess resolveAndAuthorise(RequestContext context, Action action, ObjectRef ref) throws ObjectStoreException {
-        return resolveAndAuthorise(context, action, ref.key(), new StoredAccess(containers, find(ref.container()), ref));
+        return resolveAndAuthorise(context, action, ref.key(), new StoredAccess(containers, find(ref.container()),
+                ref));
     }
 
-    ContainerEntry resolveAndAuthorise(RequestContext context, Action action, UploadRef upload) throws ObjectStoreException {
-        return resolveAndAuthorise(context, action, upload.key(), new StoredAccess(containers, find(upload.container()), upload))
+    ContainerEntry resolveAndAuthorise(RequestContext context, Action action, UploadRef upload)
+            throws ObjectStoreException {
+        return resolveAndAuthorise(context, action, upload.key(), new StoredAccess(containers, find(upload.container()),
+                upload))
                 .container();
     }
 
@@ -92,7 +96,9 @@ final class AccessCheck {
                 new ResolvedObject(stored(container), found));
     }
 
-    private record ResolvedObject(StoredAccess container, Optional<ObjectStat> object) implements Authoriser.ResourceState {
+    private record ResolvedObject(StoredAccess container, Optional<ObjectStat> object)
+            implements
+                Authoriser.ResourceState {
         @Override
         public BucketAccess bucket() throws ObjectStoreException {
             return container.bucket();
@@ -117,7 +123,8 @@ final class AccessCheck {
                     new AccessRequest(List.of("s3:PutObject", "s3:PutObjectTagging"),
                             asked.source().map(read -> read + "Tagging"), asked.keys(), asked.acl()));
             resolveAndAuthorise(tagging, Action.READ_OBJECT, copy.source());
-            resolveAndAuthorise(tagging.with(keys -> keys.addRequestTags(tags.pairs())), Action.WRITE_OBJECT, copy.container(),
+            resolveAndAuthorise(tagging.with(keys -> keys.addRequestTags(tags.pairs())), Action.WRITE_OBJECT,
+                    copy.container(),
                     copy.key());
         }
     }
@@ -140,7 +147,8 @@ final class AccessCheck {
     }
 
     /** Authorises an action on a container that may not exist yet, and returns the caller's account. */
-    AccountName authoriseNewContainer(RequestContext context, Action action, ContainerName name) throws ObjectStoreException {
+    AccountName authoriseNewContainer(RequestContext context, Action action, ContainerName name)
+            throws ObjectStoreException {
         AccountName account = account(context, action, new Resource.ContainerResource(new AccountName("system"), name));
         authoriser.authorise(context, action, new Resource.ContainerResource(account, name));
         return account;

@@ -14,8 +14,9 @@ import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 
 /**
- * A client needs both its key's permissions and the consent of policies and ACLs. Without those, an account reaches only what it owns.
- * A part of the appliance may read and list, and write nothing: what it changes goes through ports of its own.
+ * A client needs both its key's permissions and the consent of policies and ACLs. Without those, an account reaches
+ * only what it owns. A part of the appliance may read and list, and write nothing: what it changes goes through ports
+ * of its own.
  */
 public final class AccountAuthoriser implements Authoriser {
     @Override
@@ -42,7 +43,8 @@ public final class AccountAuthoriser implements Authoriser {
             Resource resource, ResourceState stored) throws ObjectStoreException {
         boolean isOwner = caller.identity() instanceof Identity.Account && caller.account().equals(resource.owner());
         try {
-            if (request.isOperator() || !(caller.identity() instanceof Identity.Iam) && stored.bucket().hasNoPolicyOrAcls()) {
+            if (request.isOperator() || !(caller.identity() instanceof Identity.Iam) && stored.bucket()
+                    .hasNoPolicyOrAcls()) {
                 return isOwner;
             }
         } catch (ObjectStoreException.Damaged e) {
@@ -53,7 +55,9 @@ public final class AccountAuthoriser implements Authoriser {
             return isOwner;
         }
         List<String> needed = permissions(request, action, stored).stream()
-                .filter(permission -> !permission.equals("s3:PutObjectAcl") || !grantsOnlyToBucketOwner(request, resource)).toList();
+                .filter(permission -> !permission.equals("s3:PutObjectAcl") || !grantsOnlyToBucketOwner(request,
+                        resource))
+                .toList();
         AccessEvaluation evaluation = new AccessEvaluation(caller, request.keys(), action, resource, stored);
         return !needed.isEmpty() && needed.stream().allMatch(permission -> evaluation.decideCall(permission).allowed());
     }

@@ -101,7 +101,8 @@ public final class ArrivingChunks implements AutoCloseable {
             throw new ObjectStoreException.Unavailable("too many concurrent transfers from the other site",
                     Duration.ofSeconds(1));
         }
-        return assemblies.computeIfAbsent(metachunkKey, _ -> new MetachunkAssembly(container, metachunkKey, piece)).receivePiece(piece.at(), bytes, memory);
+        return assemblies.computeIfAbsent(metachunkKey, _ -> new MetachunkAssembly(container, metachunkKey, piece))
+                .receivePiece(piece.at(), bytes, memory);
     }
 
     /** One metachunk, from the first piece that arrives until it is durable or given up. */
@@ -124,7 +125,8 @@ public final class ArrivingChunks implements AutoCloseable {
             this.policy = firstPiece.policy();
         }
 
-        synchronized boolean receivePiece(long at, ByteBuffer bytes, TransferMemory memory) throws ObjectStoreException {
+        synchronized boolean receivePiece(long at, ByteBuffer bytes, TransferMemory memory)
+                throws ObjectStoreException {
             if (closed) {
                 return complete;
             }
@@ -163,8 +165,9 @@ public final class ArrivingChunks implements AutoCloseable {
 
         private MetachunkWriter writer() throws ObjectStoreException {
             if (writer == null) {
-                StoragePolicies.NamedPolicy chosen = node.policies(container.name()).chooseForSiteReplica(firstPiece.policy(),
-                        container.storagePolicy(), node.conscience().nodeCount());
+                StoragePolicies.NamedPolicy chosen = node.policies(container.name())
+                        .chooseForSiteReplica(firstPiece.policy(),
+                                container.storagePolicy(), node.conscience().nodeCount());
                 policy = chosen.name();
                 writer = MetachunkWriter.open(node, chosen.policy(), firstPiece.length(), ChunkVolume.Urgency.BULK);
             }
@@ -178,7 +181,8 @@ public final class ArrivingChunks implements AutoCloseable {
                     Provenance.of(metachunkKey.version).withSize(firstPiece.size()).withUnknownEncryption()));
             if (!stored.blocks().equals(metachunkKey.blocks)) {
                 new LocalReplicas(node.conscience()).delete(LocalReplicas.of(stored.location()));
-                throw new ObjectStoreException.Damaged("metachunk " + metachunkKey.index + " of " + container.name() + "/"
+                throw new ObjectStoreException.Damaged("metachunk " + metachunkKey.index + " of " + container.name()
+                        + "/"
                         + firstPiece.key() + " does not match the other site's checksums");
             }
             if (firstPiece.length() < firstPiece.size()) {
@@ -230,7 +234,8 @@ public final class ArrivingChunks implements AutoCloseable {
     /** Frees the files and memory of metachunks that the other site has stopped sending. */
     public void expireIdle() {
         Instant limit = node.clock().instant().minus(IDLE_TIMEOUT);
-        assemblies.values().stream().filter(assembly -> assembly.lastUsed.isBefore(limit)).forEach(MetachunkAssembly::close);
+        assemblies.values().stream().filter(assembly -> assembly.lastUsed.isBefore(limit))
+                .forEach(MetachunkAssembly::close);
     }
 
     /**
@@ -238,7 +243,8 @@ public final class ArrivingChunks implements AutoCloseable {
      * sweep removes the files.
      */
     public void discardUncommitted(Predicate<ContainerRef> containers) {
-        assemblies.values().stream().filter(assembly -> containers.test(assembly.metachunkKey.container)).forEach(MetachunkAssembly::close);
+        assemblies.values().stream().filter(assembly -> containers.test(assembly.metachunkKey.container))
+                .forEach(MetachunkAssembly::close);
         uncommitted.keySet().removeIf(write -> containers.test(write.container));
     }
 
@@ -247,12 +253,16 @@ public final class ArrivingChunks implements AutoCloseable {
         assemblies.values().forEach(MetachunkAssembly::close);
     }
 
-    /** Why a client could not write to a bucket here. Unlike replicated objects, its writes do not fall back to the default storage policy. */
+    /**
+     * Why a client could not write to a bucket here. Unlike replicated objects, its writes do not fall back to the
+     * default storage policy.
+     */
     public Optional<String> refusalOfWrites(ContainerEntry container) {
         try {
             var _ = node.placement()
                     .place(node.policies(container.name())
-                            .choose(Optional.empty(), container.storagePolicy(), node.conscience().nodeCount()).policy(),
+                            .choose(Optional.empty(), container.storagePolicy(), node.conscience().nodeCount())
+                            .policy(),
                             Set.of());
             return Optional.empty();
         } catch (ObjectStoreException e) {

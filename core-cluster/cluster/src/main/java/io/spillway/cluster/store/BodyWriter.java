@@ -139,7 +139,8 @@ final class BodyWriter {
     }
 
     /** Stores a range of an object that the store has. */
-    StoredBody copy(RequestContext context, ObjectContent content, ByteRange range, WriteOptions options, PendingWrite write)
+    StoredBody copy(RequestContext context, ObjectContent content, ByteRange range, WriteOptions options,
+            PendingWrite write)
             throws ObjectStoreException {
         content.select(range);
         try {
@@ -191,7 +192,10 @@ final class BodyWriter {
         return options.part() == 0 && node.storesInline(options.policy().policy(), bytes);
     }
 
-    /** Fills the buffer as far as the source has bytes, with no more than {@code maxBytes}; false if there was none left. */
+    /**
+     * Fills the buffer as far as the source has bytes, with no more than {@code maxBytes}; false if there was none
+     * left.
+     */
     private static boolean fill(ObjectSource source, ByteBuffer buffer, int maxBytes) throws IOException {
         buffer.clear().limit(Math.min(buffer.capacity(), maxBytes));
         int read = 0;
@@ -232,7 +236,8 @@ final class BodyWriter {
      * Verifies the remaining checksums by reading the body back, since a client may send one in a trailer without
      * announcing it.
      */
-    private void verifyUnannouncedChecksums(Map<ChecksumAlgorithm, byte[]> expected, Map<ChecksumAlgorithm, byte[]> known, WriteOptions options,
+    private void verifyUnannouncedChecksums(Map<ChecksumAlgorithm, byte[]> expected,
+            Map<ChecksumAlgorithm, byte[]> known, WriteOptions options,
             PendingWrite write) throws ObjectStoreException, IOException {
         Set<ChecksumAlgorithm> rest = EnumSet.noneOf(ChecksumAlgorithm.class);
         rest.addAll(expected.keySet());
@@ -244,7 +249,8 @@ final class BodyWriter {
     }
 
     /** Checksums of what a write has stored and not yet committed. */
-    private Map<ChecksumAlgorithm, byte[]> readBack(PendingWrite write, WriteOptions options, Set<ChecksumAlgorithm> algorithms)
+    private Map<ChecksumAlgorithm, byte[]> readBack(PendingWrite write, WriteOptions options,
+            Set<ChecksumAlgorithm> algorithms)
             throws ObjectStoreException, IOException {
         RunningChecksums checksums = new RunningChecksums(algorithms);
         ByteBuffer buffer = ByteBuffer.allocate(BlockChecksums.BLOCK_BYTES);

@@ -30,7 +30,9 @@ final class ChunkFailures {
     static ObjectStoreException toWriteError(ChunkException failure) {
         return switch (failure) {
             case ChunkException.VolumeFull full -> new ObjectStoreException.InsufficientStorage(full.getMessage());
-            case ChunkException.VolumeFailed _,ChunkException.VolumeRefused _,ChunkException.VolumeReadOnly _,ChunkException.VolumeLost _,ChunkException.NoSuchChunk _,ChunkException.CorruptChunk _,ChunkException.TooManyReads _ ->
+            case ChunkException.VolumeFailed _,ChunkException.VolumeRefused _,ChunkException.VolumeReadOnly _,
+                    ChunkException.VolumeLost _,ChunkException.NoSuchChunk _,ChunkException.CorruptChunk _,
+                    ChunkException.TooManyReads _ ->
                 new ObjectStoreException.Unavailable(failure.getMessage(), RETRY_AFTER, failure);
         };
     }
@@ -39,7 +41,8 @@ final class ChunkFailures {
         return switch (failure) {
             case ChunkException.NoSuchChunk _,ChunkException.CorruptChunk _,ChunkException.VolumeLost _ ->
                 new ObjectStoreException.Damaged("no good copy is left: " + failure.getMessage(), failure);
-            case ChunkException.VolumeFailed _,ChunkException.VolumeRefused _,ChunkException.VolumeReadOnly _,ChunkException.VolumeFull _,ChunkException.TooManyReads _ ->
+            case ChunkException.VolumeFailed _,ChunkException.VolumeRefused _,ChunkException.VolumeReadOnly _,
+                    ChunkException.VolumeFull _,ChunkException.TooManyReads _ ->
                 new ObjectStoreException.Unavailable(failure.getMessage(), RETRY_AFTER, failure);
         };
     }

@@ -13,8 +13,8 @@ public final class ChunkIdGenerator {
     private ChunkIdGenerator() {}
 
     /**
-     * An id whose first two digits, which choose the folder of the file, are the same for all chunks of a moment, so that
-     * their folder is synced once for all of them; the others are random.
+     * An id whose first two digits, which choose the folder of the file, are the same for all chunks of a moment, so
+     * that their folder is synced once for all of them; the others are random.
      */
     public static ChunkId nextId(long now, RandomGenerator random) {
         HexFormat hex = HexFormat.of();

@@ -117,7 +117,8 @@ abstract class ClusterContainers implements Containers {
         long free = node.conscience().scores().stream().filter(volume -> volume.score() > 0)
                 .mapToLong(volume -> volume.status().freeBytes()).sum();
         Capacity quota = directory.capacityByQuota(container);
-        return new Capacity(quota.used(), Math.min(quota.available(), free / security.volumes() * security.minFilesToRead()));
+        return new Capacity(quota.used(), Math.min(quota.available(),
+                free / security.volumes() * security.minFilesToRead()));
     }
 
     @Override
@@ -201,7 +202,8 @@ abstract class ClusterContainers implements Containers {
     public Optional<String> setting(RequestContext context, ContainerName name, String kind)
             throws ObjectStoreException {
         return Optional.ofNullable(
-                directory.documents().documents(access.resolveAndAuthorise(context, Action.STAT_CONTAINER, name).ref()).get(kind));
+                directory.documents().documents(access.resolveAndAuthorise(context, Action.STAT_CONTAINER, name).ref())
+                        .get(kind));
     }
 
     @Override

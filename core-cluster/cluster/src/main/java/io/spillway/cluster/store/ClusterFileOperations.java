@@ -44,8 +44,8 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 
 /**
- * Renames, metadata updates and detailed listings. A change reads its objects, checks permissions and conditions on them, and proposes a
- * command that names their versions. If one has changed meanwhile, it starts again.
+ * Renames, metadata updates and detailed listings. A change reads its objects, checks permissions and conditions on
+ * them, and proposes a command that names their versions. If one has changed meanwhile, it starts again.
  */
 final class ClusterFileOperations implements FileOperations {
     /** Each failed attempt means that another client's change succeeded. */
@@ -115,7 +115,8 @@ final class ClusterFileOperations implements FileOperations {
         RequestContext listing = context.withRequiredPermissions("s3:ListBucket")
                 .with(keys -> keys.replace(Map.of("s3:prefix", List.of(prefix))));
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            ContainerEntry container = access.resolveAndAuthorise(listing, Action.LIST_OBJECTS, request.container(), prefix);
+            ContainerEntry container = access.resolveAndAuthorise(listing, Action.LIST_OBJECTS, request.container(),
+                    prefix);
             ObjectReader.Listing page = node.directory()
                     .listDetails(container.ref(), new ListRequest(prefix, "", prefix, ListRequest.MAX_LIMIT - 1))
                     .listing();
@@ -158,7 +159,8 @@ final class ClusterFileOperations implements FileOperations {
     }
 
     /** A Swift large object as clients see it; any other object as it is. */
-    private Optional<ObjectStat> resolveLargeObject(RequestContext context, ObjectStat stored) throws ObjectStoreException {
+    private Optional<ObjectStat> resolveLargeObject(RequestContext context, ObjectStat stored)
+            throws ObjectStoreException {
         return JoinedETags.find(store, context, ObjectRef.current(stored.ref().container(), stored.ref().key()))
                 .filter(found -> found.version().equals(stored.version())).or(() -> Optional.of(stored));
     }
@@ -170,7 +172,8 @@ final class ClusterFileOperations implements FileOperations {
         if (!source.container().equals(request.container()) || source.key().equals(request.key())) {
             throw new ObjectStoreException.CopyRequired("a move needs two different keys of one bucket");
         }
-        ContainerEntry container = access.resolveAndAuthorise(context.withRequiredPermissions("s3:DeleteObject"), Action.DELETE_OBJECT,
+        ContainerEntry container = access.resolveAndAuthorise(context.withRequiredPermissions("s3:DeleteObject"),
+                Action.DELETE_OBJECT,
                 ObjectRef.current(source.container(), source.key())).container();
         if (!node.directory().levels().current().isAtLeast(FormatLevel.V24)) {
             throw new ObjectStoreException.CopyRequired(
@@ -190,7 +193,8 @@ final class ClusterFileOperations implements FileOperations {
             AttributeEdit<E> edit) throws ObjectStoreException, E {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             // It adds no bytes, so no quota applies, as for tags.
-            ContainerEntry container = access.resolveAndAuthorise(context.withRequiredPermissions("s3:PutObject"), Action.TAG_OBJECT, name, key);
+            ContainerEntry container = access.resolveAndAuthorise(context.withRequiredPermissions("s3:PutObject"),
+                    Action.TAG_OBJECT, name, key);
             ObjectStat old = requireReadable(context, container, key, current(container, key));
             requireUnfilteredRead(context, container, old);
             ObjectAttributes attributes = old.attributes().withVisible(edit.apply(old));
@@ -251,13 +255,15 @@ final class ClusterFileOperations implements FileOperations {
         access.authorise(context.withRequiredPermissions("s3:DeleteObject"), Action.DELETE_OBJECT, container, from,
                 Optional.of(source));
         if (!source.tags().equals(Tags.NONE)) {
-            access.authorise(context.withRequiredPermissions("s3:GetObjectTagging"), Action.READ_OBJECT, container, from,
+            access.authorise(context.withRequiredPermissions("s3:GetObjectTagging"), Action.READ_OBJECT, container,
+                    from,
                     Optional.of(source));
             authoriseWrite(context.withRequiredPermissions("s3:PutObject", "s3:PutObjectTagging")
                     .with(keys -> keys.addRequestTags(source.tags().pairs())), container, to);
         }
         Optional<String> acl = source.attributes().system(Acl.NAME);
-        if (acl.isPresent() && access.stored(container).bucket().effectiveAcl(acl, container.account()).grantsToOthers()) {
+        if (acl.isPresent() && access.stored(container).bucket().effectiveAcl(acl, container.account())
+                .grantsToOthers()) {
             authoriseWrite(context.withRequiredPermissions("s3:PutObjectAcl"), container, to);
         }
         requireUnfilteredRead(context, container, source);

@@ -52,7 +52,8 @@ public final class ClusterObjectStore extends ClusterReads implements ObjectStor
     private final Uploads uploads;
     private final ClusterFileOperations files;
 
-    public ClusterObjectStore(LocalNode node, Authoriser authoriser, ReadTracker readNotes, ObjectEncryption encryption) {
+    public ClusterObjectStore(LocalNode node, Authoriser authoriser, ReadTracker readNotes,
+            ObjectEncryption encryption) {
         super(node, authoriser, readNotes, encryption);
         writes = new VersionWrites(node, access, this, encryption);
         imports = new VersionImports(node, access, encryption);
@@ -82,7 +83,8 @@ public final class ClusterObjectStore extends ClusterReads implements ObjectStor
 
     @Override
     public void setTags(RequestContext context, ObjectRef ref, Tags tags) throws ObjectStoreException {
-        StoredAccess target = access.resolveAndAuthorise(context.with(keys -> keys.addRequestTags(tags.pairs())), Action.TAG_OBJECT,
+        StoredAccess target = access.resolveAndAuthorise(context.with(keys -> keys.addRequestTags(tags.pairs())),
+                Action.TAG_OBJECT,
                 ref);
         ContainerEntry container = target.container();
         Outcome outcome = node.proposals().propose(context,
@@ -123,7 +125,8 @@ public final class ClusterObjectStore extends ClusterReads implements ObjectStor
     @Override
     public void changeLock(RequestContext context, ObjectRef ref, ObjectLock.Change change, Bypass bypass)
             throws ObjectStoreException {
-        StoredAccess target = access.resolveAndAuthorise(context.with(keys -> addKeys(change, keys)), Action.LOCK_OBJECT, ref);
+        StoredAccess target = access.resolveAndAuthorise(context.with(keys -> addKeys(change, keys)),
+                Action.LOCK_OBJECT, ref);
         ContainerEntry container = target.container();
         if (change instanceof ObjectLock.Change.Retain(Optional<ObjectLock.Retention> retention)) {
             node.requireRetentionWithinLimit(retention);

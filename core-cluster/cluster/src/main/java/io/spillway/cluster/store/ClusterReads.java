@@ -126,7 +126,8 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
         ObjectStat stat = resolve(target, ref).stat(ref.container());
         if ((context.access().readsContent() || context.access().source().isPresent())
                 && filters.onRead(context, container.account(), stat).isPresent()) {
-            // Clients size their range requests by HEAD, so it must describe the function's output. A copy is refused here.
+            // Clients size their range requests by HEAD, so it must describe the function's output. A copy is refused
+            // here.
             try (ObjectContent filtered = get(context, ref)) {
                 return filtered.stat();
             }
@@ -154,7 +155,8 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
         ContainerEntry container = access.resolveAndAuthorise(context, Action.LIST_OBJECTS, name, request.prefix());
         VersionPage page = directory.list(container.ref(), request);
         return new Listing(
-                page.versions().stream().map(version -> filters.describeInListing(context, version.stat(name))).toList(),
+                page.versions().stream().map(version -> filters.describeInListing(context, version.stat(name)))
+                        .toList(),
                 page.prefixes(),
                 page.next());
     }
@@ -162,7 +164,8 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
     @Override
     public VersionListing listVersions(RequestContext context, ContainerName name, VersionListRequest request)
             throws ObjectStoreException {
-        return directory.versions(access.resolveAndAuthorise(context, Action.LIST_OBJECTS, name, request.prefix()).ref(), request);
+        return directory.versions(access.resolveAndAuthorise(context, Action.LIST_OBJECTS, name, request.prefix())
+                .ref(), request);
     }
 
     @Override
@@ -198,7 +201,8 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
      * Returns the remote location of a version without local data. Any metachunk will do, since all are in one remote
      * object.
      */
-    private Optional<RemoteCopy> findRemoteCopy(ContainerEntry container, ObjectVersion version) throws ObjectStoreException {
+    private Optional<RemoteCopy> findRemoteCopy(ContainerEntry container, ObjectVersion version)
+            throws ObjectStoreException {
         return directory.metachunks(container.ref(), version.version(), 0, 1).stream().map(Metachunk::location)
                 .filter(Location.Remote.class::isInstance).map(location -> ((Location.Remote) location).copy())
                 .findFirst();

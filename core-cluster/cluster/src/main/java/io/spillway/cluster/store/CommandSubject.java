@@ -19,7 +19,8 @@ record CommandSubject(ContainerName container, Optional<ObjectKey> key, Optional
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     static CommandSubject of(ContainerName container) {
-        return new CommandSubject(container, Optional.empty(), Optional.empty(), Optional.empty(), WriteCondition.ALWAYS);
+        return new CommandSubject(container, Optional.empty(), Optional.empty(), Optional.empty(),
+                WriteCondition.ALWAYS);
     }
 
     static CommandSubject of(ContainerName container, ObjectKey key, WriteCondition condition) {
@@ -31,7 +32,8 @@ record CommandSubject(ContainerName container, Optional<ObjectKey> key, Optional
     }
 
     static CommandSubject of(MultipartUploads.UploadRef upload, WriteCondition condition) {
-        return new CommandSubject(upload.container(), Optional.of(upload.key()), Optional.empty(), Optional.of(upload.id()),
+        return new CommandSubject(upload.container(), Optional.of(upload.key()), Optional.empty(),
+                Optional.of(upload.id()),
                 condition);
     }
 
@@ -51,7 +53,8 @@ record CommandSubject(ContainerName container, Optional<ObjectKey> key, Optional
             case Refusal.NoSuchVersion _ ->
                 new ObjectStoreException.NoSuchVersion(new ObjectRef(container, key.orElseThrow(), version));
             case Refusal.VersionStays _ ->
-                throw new IllegalStateException("the caller must write a new version instead of replacing attributes: " + this);
+                throw new IllegalStateException("the caller must write a new version instead of replacing attributes: "
+                        + this);
             case Refusal.Locked locked ->
                 new ObjectStoreException.Locked(new ObjectRef(container, key.orElseThrow(), version), locked.reason());
             case Refusal.TokenReused _ -> new ObjectStoreException.TokenReused();
@@ -60,7 +63,8 @@ record CommandSubject(ContainerName container, Optional<ObjectKey> key, Optional
             case Refusal.WrongVersioning wrong -> new ObjectStoreException.WrongVersioning(wrong.reason());
             case Refusal.NoSuchUpload _ -> new ObjectStoreException.NoSuchUpload(upload.orElseThrow());
             case Refusal.WriteAbandoned _ -> new ObjectStoreException.Unavailable(
-                    "the write of " + this.key.map(ObjectKey::value).orElse("") + " took too long and was aborted; write it again",
+                    "the write of " + this.key.map(ObjectKey::value).orElse("")
+                            + " took too long and was aborted; write it again",
                     RETRY_AFTER);
             case Refusal.PartsChanged changed -> new ObjectStoreException.Unavailable(
                     "parts changed while the upload was completed (" + changed.reason() + "); complete it again",
@@ -72,11 +76,14 @@ record CommandSubject(ContainerName container, Optional<ObjectKey> key, Optional
             case Refusal.LevelTooLow low ->
                 new ObjectStoreException.UpgradeUnfinished("this write to " + container, low.level());
             case Refusal.NoRoom full -> new ObjectStoreException.InsufficientStorage(full.reason());
-            case Refusal.Moved _ -> new ObjectStoreException.Unavailable("the bucket is moving to another group", RETRY_AFTER);
+            case Refusal.Moved _ -> new ObjectStoreException.Unavailable("the bucket is moving to another group",
+                    RETRY_AFTER);
             case Refusal.Busy busy -> new ObjectStoreException.Unavailable(busy.reason(), RETRY_AFTER);
             case Refusal.Damaged damaged -> new ObjectStoreException.Damaged(
                     "the file of bucket " + container + " is damaged: " + damaged.reason());
-            case Refusal.WriteCommitted _,Refusal.WriteMismatch _,Refusal.AccessKeyTaken _,Refusal.NoSuchAccessKey _,Refusal.NoSuchAccount _,Refusal.AccountNotEmpty _,Refusal.TargetTaken _,Refusal.OwnerSuperseded _,Refusal.Defect _ ->
+            case Refusal.WriteCommitted _,Refusal.WriteMismatch _,Refusal.AccessKeyTaken _,Refusal.NoSuchAccessKey _,
+                    Refusal.NoSuchAccount _,Refusal.AccountNotEmpty _,Refusal.TargetTaken _,Refusal.OwnerSuperseded _,
+                    Refusal.Defect _ ->
                 throw new IllegalStateException("the directory refused a command on " + this + ": " + refusal);
         };
     }

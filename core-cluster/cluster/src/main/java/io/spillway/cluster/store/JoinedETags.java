@@ -10,11 +10,16 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
-/** Clients know a Swift large object by the ETag of its joined segments, but the directory holds that of its manifest. */
+/**
+ * Clients know a Swift large object by the ETag of its joined segments, but the directory holds that of its manifest.
+ */
 final class JoinedETags {
     private JoinedETags() {}
 
-    /** Turns an If-Match on the joined ETag into a condition on the manifest's version. Returns any other condition unchanged. */
+    /**
+     * Turns an If-Match on the joined ETag into a condition on the manifest's version. Returns any other condition
+     * unchanged.
+     */
     static WriteCondition translate(ObjectReader store, RequestContext context, ObjectRef ref, WriteCondition condition)
             throws ObjectStoreException {
         // A joined ETag ends in a dash and the number of segments, so most writes need no lookup.

@@ -55,7 +55,8 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
     /**
      * Returns a stored object's policy, or the default if the object came from another site with a policy unknown here.
      */
-    StoragePolicies.NamedPolicy storagePolicy(ContainerName bucket, StoragePolicyName name) throws ObjectStoreException {
+    StoragePolicies.NamedPolicy storagePolicy(ContainerName bucket, StoragePolicyName name)
+            throws ObjectStoreException {
         StoragePolicies policies = policies(bucket);
         return policies.get(policies.policies().containsKey(name) ? name : policies.standard(conscience.nodeCount()));
     }

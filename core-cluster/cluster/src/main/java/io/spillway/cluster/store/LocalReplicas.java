@@ -60,7 +60,8 @@ public final class LocalReplicas {
                 .forEach(replica -> byVolume.computeIfAbsent(replica.volume(), _ -> new ArrayList<>()).add(replica));
         List<ChunkReplica> left = new ArrayList<>();
         byVolume.forEach((volume, chunks) -> {
-            if (!conscience.isLost(volume) && !conscience.isRemoved(conscience.withCurrentNode(chunks.getFirst()).node())
+            if (!conscience.isLost(volume) && !conscience.isRemoved(conscience.withCurrentNode(chunks.getFirst())
+                    .node())
                     && !delete(conscience.volume(volume), chunks.stream().map(ChunkReplica::chunk).toList())) {
                 left.addAll(chunks);
             }

@@ -70,7 +70,8 @@ final class MetachunkReader implements TieredRead.DirectReader {
         Optional<ErasureCode> code = files.isEmpty() ? Optional.empty() : new Location.Local(files).code();
         untried = new ArrayDeque<>(code.isPresent() ? List.of() : node.conscience().nearestFirst(files));
         if (code.isPresent()) {
-            local = new FragmentReader(code.get(), files, digest, node.settings().stripeBuffers(), new FragmentAccess());
+            local = new FragmentReader(code.get(), files, digest, node.settings().stripeBuffers(),
+                    new FragmentAccess());
         }
         remote = LocalReplicas.remoteOf(metachunk.location());
     }

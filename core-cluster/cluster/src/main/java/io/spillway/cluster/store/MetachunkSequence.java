@@ -113,7 +113,8 @@ final class MetachunkSequence implements AutoCloseable {
     private MetachunkWriter.MetachunkDescriptor nextDescriptor(MetachunkWriter metachunk) {
         ChunkOwner owner = new ChunkOwner(write.container().account(), write.container().name(),
                 write.container().ref(), write.key(), write.id());
-        MetachunkWriter.MetachunkDescriptor descriptor = new MetachunkWriter.MetachunkDescriptor(owner, new ChunkPosition(options.part(), index),
+        MetachunkWriter.MetachunkDescriptor descriptor = new MetachunkWriter.MetachunkDescriptor(owner,
+                new ChunkPosition(options.part(), index),
                 options.policy().name(), offset, provenance);
         index++;
         offset += metachunk.length();

@@ -79,7 +79,8 @@ final class MetachunkWriter implements AutoCloseable {
             Provenance provenance) {}
 
     /**
-     * Chooses volumes and begins a chunk on each; a volume that refuses is replaced by another. Writes copies if too few volumes take fragments.
+     * Chooses volumes and begins a chunk on each; a volume that refuses is replaced by another. Writes copies if too
+     * few volumes take fragments.
      *
      * @param length of the metachunk, at most
      */
@@ -128,7 +129,8 @@ final class MetachunkWriter implements AutoCloseable {
 
         }
         volumes.forEach(volume -> outputs
-                .add(new ChunkOutput(outputs.size(), volume, ChunkIdGenerator.nextId(node.clock().millis(), node.random()))));
+                .add(new ChunkOutput(outputs.size(), volume, ChunkIdGenerator.nextId(node.clock().millis(),
+                        node.random()))));
         inParallel(output -> output.writer = Optional.of(output.volume.create(output.file.chunk(), urgency)));
         List<ChunkOutput> failed = removeFailed();
         failed.forEach(output -> avoided.add(output.volume.id()));
@@ -151,7 +153,9 @@ final class MetachunkWriter implements AutoCloseable {
         }
     }
 
-    /** Writes in turn: the bytes only enter a buffer of the disk or of a socket, and the transfers overlap from there. */
+    /**
+     * Writes in turn: the bytes only enter a buffer of the disk or of a socket, and the transfers overlap from there.
+     */
     private void send(Predicate<ChunkOutput> receives, ByteBuffer bytes) throws ObjectStoreException {
         for (ChunkOutput output : outputs) {
             if (receives.test(output)) {
@@ -168,7 +172,8 @@ final class MetachunkWriter implements AutoCloseable {
             outputs.forEach(output -> output.file = output.file.asFragment(fragments.get(output.index)));
         }
         ChunkDigest digest = digester.finish();
-        ChunkDescription description = new ChunkDescription(descriptor.owner(), descriptor.position(), descriptor.policy(), digest,
+        ChunkDescription description = new ChunkDescription(descriptor.owner(), descriptor.position(),
+                descriptor.policy(), digest,
                 descriptor.provenance());
         List<ChunkReplica> all = outputs.stream().map(output -> output.file).toList();
         try {

@@ -32,7 +32,8 @@ public final class OpenReads {
         Map<ChunkReplica, Long> files = new HashMap<>();
         for (StoredContent content : open) {
             for (Metachunk metachunk : content.pinnedMetachunks()) {
-                LocalReplicas.of(metachunk.location()).forEach(file -> files.put(file.withoutFragment(), metachunk.length()));
+                LocalReplicas.of(metachunk.location()).forEach(file -> files.put(file.withoutFragment(),
+                        metachunk.length()));
             }
         }
         return files;

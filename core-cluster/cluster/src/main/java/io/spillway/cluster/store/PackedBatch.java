@@ -128,7 +128,8 @@ final class PackedBatch implements ObjectImports.Batch {
             commitRange(uploaded, from, from + objects.size() / 2);
             commitRange(uploaded, from + objects.size() / 2, to);
         } else if (!PendingWrite.isPermanentlyRefused(outcome)) {
-            List<Outcome> each = ((Outcome.Each) Proposals.requireApplied(outcome, CommandSubject.of(container.name()))).outcomes();
+            List<Outcome> each = ((Outcome.Each) Proposals.requireApplied(outcome, CommandSubject.of(container.name())))
+                    .outcomes();
             IntStream.range(0, each.size()).filter(i -> each.get(i) instanceof Outcome.Written)
                     .forEach(i -> stored.add(objects.get(i).head().key()));
         }

@@ -62,9 +62,9 @@ final class PartChecksums {
     }
 
     /**
-     * Makes the CRC of two byte strings put together from the CRC of each and the length of the second. A reflected CRC is
-     * a polynomial over GF(2) modulo the generator: appending n bytes multiplies it by x to the 8n, and the bits that a
-     * CRC adds before and after cancel out (as in zlib's crc32_combine).
+     * Makes the CRC of two byte strings put together from the CRC of each and the length of the second. A reflected CRC
+     * is a polynomial over GF(2) modulo the generator: appending n bytes multiplies it by x to the 8n, and the bits
+     * that a CRC adds before and after cancel out (as in zlib's crc32_combine).
      *
      * @param width of the CRC in bits, at most 64
      * @param reflectedPolynomial of the CRC, its bits reversed

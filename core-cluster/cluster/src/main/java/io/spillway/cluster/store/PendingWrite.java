@@ -148,7 +148,8 @@ final class PendingWrite implements AutoCloseable {
      * Commits the write, handing its chunk files to the directory unless the commit is definitely refused. The files
      * are kept after any other failure, since the log entry may still be applied.
      */
-    Outcome.Applied commit(Origin.Way way, ContainerCommand command, CommandSubject subject) throws ObjectStoreException {
+    Outcome.Applied commit(Origin.Way way, ContainerCommand command, CommandSubject subject)
+            throws ObjectStoreException {
         beginCommit();
         Outcome outcome = node.proposals().propose(context, way, command);
         endCommit(outcome);
@@ -190,7 +191,8 @@ final class PendingWrite implements AutoCloseable {
             return;
         }
         List<ChunkReplica> left = new LocalReplicas(node.conscience())
-                .delete(metachunks.stream().flatMap(metachunk -> LocalReplicas.of(metachunk.location()).stream()).toList());
+                .delete(metachunks.stream().flatMap(metachunk -> LocalReplicas.of(metachunk.location()).stream())
+                        .toList());
         if (!left.isEmpty()) {
             LOG.warn("Chunks {} of an aborted write remain until the orphan sweep", left);
         }

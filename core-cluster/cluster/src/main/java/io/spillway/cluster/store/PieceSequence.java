@@ -35,7 +35,8 @@ final class PieceSequence implements AutoCloseable {
     boolean add(long at, ByteBuffer bytes, TransferMemory memory) throws ObjectStoreException {
         if (at > length) {
             if (!outOfOrder.containsKey(at)) {
-                memory.reserve(bytes.remaining()).ifPresent(lease -> outOfOrder.put(at, new OutOfOrderPiece(bytes, lease)));
+                memory.reserve(bytes.remaining()).ifPresent(lease -> outOfOrder.put(at, new OutOfOrderPiece(bytes,
+                        lease)));
             }
             return outOfOrder.containsKey(at);
         }

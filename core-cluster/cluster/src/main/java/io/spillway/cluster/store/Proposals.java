@@ -64,7 +64,8 @@ final class Proposals {
             case Outcome.Refused refused -> throw subject.toException(refused.refusal());
             case Outcome.Unknown unknown -> throw new ObjectStoreException.OutcomeUnknown(
                     "the write to " + subject.container() + subject.key().map(key -> "/" + key).orElse("")
-                            + " was not confirmed in time (" + unknown.reason() + "); check whether it succeeded before you retry");
+                            + " was not confirmed in time (" + unknown.reason()
+                            + "); check whether it succeeded before you retry");
         };
     }
 

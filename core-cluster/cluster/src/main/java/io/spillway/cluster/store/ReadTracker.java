@@ -56,7 +56,10 @@ public final class ReadTracker {
         return scanners;
     }
 
-    /** Requests since the start that were not counted, because too many different versions were read between two flushes. */
+    /**
+     * Requests since the start that were not counted, because too many different versions were read between two
+     * flushes.
+     */
     public long uncountedReads() {
         return uncounted.sum();
     }
@@ -68,7 +71,8 @@ public final class ReadTracker {
         }
         Instant now = clock.instant();
         VersionKey read = new VersionKey(container, version.version());
-        if (version.lastRead().filter(now.minus(LAST_READ_RESOLUTION)::isBefore).isEmpty() && lastReads.size() < MAX_BUFFERED_VERSIONS) {
+        if (version.lastRead().filter(now.minus(LAST_READ_RESOLUTION)::isBefore).isEmpty()
+                && lastReads.size() < MAX_BUFFERED_VERSIONS) {
             lastReads.putIfAbsent(read, new ReadNote(version.key(), version.version(), now));
         }
         content.onFirstRead(

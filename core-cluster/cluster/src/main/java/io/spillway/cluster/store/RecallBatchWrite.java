@@ -68,8 +68,10 @@ final class RecallBatchWrite implements LocalChunks.BatchWrite {
             }
             var owner = new ChunkOwner(container.account(), container.name(), container.ref(), version.key(),
                     new WriteId(write));
-            var descriptor = new MetachunkWriter.MetachunkDescriptor(owner, new ChunkPosition(0, 0), policy.name(), 0, Provenance
-                    .of(version.version()).withSize(head.storedSize()).ofStored(version.key(), head.attributes()));
+            var descriptor = new MetachunkWriter.MetachunkDescriptor(owner, new ChunkPosition(0, 0), policy.name(), 0,
+                    Provenance
+                            .of(version.version()).withSize(head.storedSize())
+                            .ofStored(version.key(), head.attributes()));
             MetachunkWriter writer = MetachunkWriter.open(node, policy.policy(), length, ChunkVolume.Urgency.BULK);
             try {
                 byte[] _ = copyVerified(version, bytes, length, Optional.of(writer));

@@ -93,7 +93,8 @@ public final class RecalledChunks implements LocalChunks {
         }
         try {
             Map<Generation, byte[]> found = new HashMap<>();
-            var rows = directory.singleMetachunks(container, versions.stream().map(Generation::version).toList()).iterator();
+            var rows = directory.singleMetachunks(container, versions.stream().map(Generation::version).toList())
+                    .iterator();
             versions.forEach(version -> rows.next().flatMap(this::read).ifPresent(bytes -> found.put(version, bytes)));
             return found;
         } catch (ObjectStoreException _) {
@@ -127,7 +128,8 @@ public final class RecalledChunks implements LocalChunks {
 
     private byte[] readStart(Metachunk metachunk, long length) throws ObjectStoreException {
         ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(length));
-        try (MetachunkReader reader = new MetachunkReader(node.withRemote(NO_REMOTE_READS), metachunk, ChunkVolume::openUncached)) {
+        try (MetachunkReader reader = new MetachunkReader(node.withRemote(NO_REMOTE_READS), metachunk,
+                ChunkVolume::openUncached)) {
             while (bytes.hasRemaining()) {
                 int _ = reader.read(bytes.position(), bytes.remaining(), bytes.limit(), bytes);
             }
@@ -172,12 +174,16 @@ public final class RecalledChunks implements LocalChunks {
         Map<VersionId, LocalChunks.Fault> faults = new HashMap<>();
         Set<String> scrubbed = damaged.get();
         for (List<Generation> page : versions.stream().gather(Gatherers.windowFixed(PAGE_SIZE)).toList()) {
-            var rows = directory.singleMetachunks(container, page.stream().map(Generation::version).toList()).iterator();
+            var rows = directory.singleMetachunks(container, page.stream().map(Generation::version).toList())
+                    .iterator();
             for (Generation version : page) {
                 Optional<Metachunk> only = rows.next();
                 if (scrubbed.contains(version.version().value())) {
                     faults.put(version.version(), LocalChunks.Fault.DAMAGED);
-                } else if (only.isPresent() ? isGone(only.get().location()) : anyLocationMatches(container, version, this::isGone)) {
+                } else if (only.isPresent()
+                        ? isGone(only.get().location())
+                        : anyLocationMatches(container, version,
+                                this::isGone)) {
                     faults.put(version.version(), LocalChunks.Fault.GONE);
                 }
             }
@@ -240,7 +246,8 @@ public final class RecalledChunks implements LocalChunks {
                 ChunkVolume.Urgency.BULK)) {
             copy(bytes, writer, known.length());
             Metachunk stored = writer.seal(
-                    new MetachunkWriter.MetachunkDescriptor(owner, new ChunkPosition(0, metachunk), policy.name(), known.offset(),
+                    new MetachunkWriter.MetachunkDescriptor(owner, new ChunkPosition(0, metachunk), policy.name(),
+                            known.offset(),
                             Provenance.of(generation.version()).withSize(version.head().storedSize()).ofStored(
                                     generation.key(),
                                     version.head().attributes())));
@@ -288,7 +295,8 @@ public final class RecalledChunks implements LocalChunks {
     }
 
     /** Finds a metachunk's row. Equal lengths allow a direct lookup; multipart objects may need a scan. */
-    private Metachunk findMetachunk(ContainerEntry container, Generation generation, int index) throws ObjectStoreException {
+    private Metachunk findMetachunk(ContainerEntry container, Generation generation, int index)
+            throws ObjectStoreException {
         List<Metachunk> page = directory.metachunks(container.ref(), generation.version(), 0, 1);
         if (!page.isEmpty() && index > 0) {
             page = directory.metachunks(container.ref(), generation.version(), index * page.getFirst().length(), 1);

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the events of RestoreObject. Targets restore whole packs, so the versions that clients asked for are remembered here, and
- * only if a notification rule wants their completion.
+ * Raises the events of RestoreObject. Targets restore whole packs, so the versions that clients asked for are
+ * remembered here, and only if a notification rule wants their completion.
  */
 public final class RestoreEvents {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreEvents.class);
@@ -54,7 +54,10 @@ public final class RestoreEvents {
         this.requests = ROW_PREFIX.in(texts);
     }
 
-    /** Call it before the target is asked, since a restore costs money. Concurrent requests may pass the limit by their number. */
+    /**
+     * Call it before the target is asked, since a restore costs money. Concurrent requests may pass the limit by their
+     * number.
+     */
     void requireCapacity(ContainerEntry bucket, ObjectVersion version) throws ObjectStoreException {
         if (waiting.get() >= MAX_WAITING && hasMatchingRule(bucket, version, ObjectEvent.RESTORED)
                 && !requests.contains(row(bucket, version))) {
@@ -65,7 +68,8 @@ public final class RestoreEvents {
     }
 
     /** Records a restore request, after the target has accepted it. */
-    void recordRequest(RequestContext context, ContainerEntry bucket, ObjectVersion version) throws ObjectStoreException {
+    void recordRequest(RequestContext context, ContainerEntry bucket, ObjectVersion version)
+            throws ObjectStoreException {
         if (hasMatchingRule(bucket, version, ObjectEvent.RESTORING)) {
             Outcome.Applied _ = node.proposals()
                     .propose(context,

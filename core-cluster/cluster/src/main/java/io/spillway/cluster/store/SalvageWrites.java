@@ -26,7 +26,10 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.placement.StoragePolicies;
 
-/** Stores salvaged versions under their former ids, and their bytes as they were stored. No account quota applies, and no key is needed. */
+/**
+ * Stores salvaged versions under their former ids, and their bytes as they were stored. No account quota applies, and
+ * no key is needed.
+ */
 public record SalvageWrites(LocalNode node) {
     private RequestContext context() {
         return new RequestContext(new RequestContext.Principal.SystemPrincipal("salvage"), "salvage",
@@ -67,7 +70,8 @@ public record SalvageWrites(LocalNode node) {
         }
     }
 
-    public void putDeleteMarker(ContainerEntry bucket, ObjectKey key, VersionId marker, Instant modified, WriteCondition condition)
+    public void putDeleteMarker(ContainerEntry bucket, ObjectKey key, VersionId marker, Instant modified,
+            WriteCondition condition)
             throws ObjectStoreException {
         node.proposals().apply(context(),
                 new ObjectCommand.ImportMarker(bucket.ref(), key, marker, modified, condition,

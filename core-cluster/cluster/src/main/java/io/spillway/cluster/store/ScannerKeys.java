@@ -12,7 +12,10 @@ import io.spillway.cluster.api.state.StateKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The access keys of backup tools, virus scanners and indexers, whose reads neither heat an object nor end its idle time. */
+/**
+ * The access keys of backup tools, virus scanners and indexers, whose reads neither heat an object nor end its idle
+ * time.
+ */
 public final class ScannerKeys {
     private static final Logger LOG = LoggerFactory.getLogger(ScannerKeys.class);
 

@@ -38,7 +38,8 @@ final class SealBatch implements AutoCloseable {
     }
 
     /** Seals and closes one writer on another thread. */
-    static CompletableFuture<Metachunk> start(LocalNode node, MetachunkWriter writer, MetachunkWriter.MetachunkDescriptor descriptor) {
+    static CompletableFuture<Metachunk> start(LocalNode node, MetachunkWriter writer,
+            MetachunkWriter.MetachunkDescriptor descriptor) {
         try {
             return CompletableFuture.supplyAsync(() -> {
                 try (writer) {

@@ -31,7 +31,8 @@ public record StoreSettings(NodeId node, int metachunkBytes, int inlineBytes, St
         if (inlineBytes < 0 || inlineBytes > MAX_INLINE_BYTES) {
             throw new IllegalArgumentException("store.inline-max is 0 to 16 KiB, not " + inlineBytes + " bytes");
         }
-        if (metachunkBytes < METACHUNK_UNIT_BYTES || metachunkBytes > ChunkVolume.MAX_CHUNK_BYTES || metachunkBytes % METACHUNK_UNIT_BYTES != 0) {
+        if (metachunkBytes < METACHUNK_UNIT_BYTES || metachunkBytes > ChunkVolume.MAX_CHUNK_BYTES
+                || metachunkBytes % METACHUNK_UNIT_BYTES != 0) {
             throw new IllegalArgumentException("metachunk.size is a multiple of 64 KiB, at most 64 MiB, not "
                     + metachunkBytes + " bytes");
         }

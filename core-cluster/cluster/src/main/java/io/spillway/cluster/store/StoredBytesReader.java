@@ -8,7 +8,10 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 
-/** Reads objects without decrypting them, for the components that move stored bytes. Ranges reach to {@code Envelope.storedSize}. */
+/**
+ * Reads objects without decrypting them, for the components that move stored bytes. Ranges reach to
+ * {@code Envelope.storedSize}.
+ */
 record StoredBytesReader(ClusterReads store) implements ObjectReader {
     @Override
     public ObjectContent get(RequestContext context, ObjectRef ref) throws ObjectStoreException {

@@ -250,7 +250,8 @@ final class StoredContent implements ObjectContent {
     private boolean loadNextPage() throws ObjectStoreException {
         upcoming.clear();
         upcoming.addAll(queryMetachunks());
-        if (upcoming.isEmpty() && node.directory().findIncludingExpired(container, stat.ref().key(), stat.version()).isPresent()) {
+        if (upcoming.isEmpty() && node.directory().findIncludingExpired(container, stat.ref().key(), stat.version())
+                .isPresent()) {
             throw new ObjectStoreException.Damaged("the file of bucket " + container
                     + " is damaged: it has lost where the bytes of " + stat.ref() + " are");
         }

@@ -161,7 +161,8 @@ final class UploadCompletion {
 
     private static void requireChecksum(ChecksumAlgorithm algorithm, byte[] claimed, ObjectHead assembled)
             throws ObjectStoreException {
-        Optional<Checksum> kept = assembled.checksums().stream().filter(one -> one.algorithm() == algorithm).findFirst();
+        Optional<Checksum> kept = assembled.checksums().stream().filter(one -> one.algorithm() == algorithm)
+                .findFirst();
         if (kept.isEmpty()) {
             throw new ObjectStoreException.WrongClaim(
                     "the upload was not created with the " + algorithm + " checksum algorithm");

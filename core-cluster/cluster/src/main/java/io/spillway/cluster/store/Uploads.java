@@ -81,7 +81,8 @@ final class Uploads implements MultipartUploads {
     @Override
     public UploadId createUpload(RequestContext context, PutRequest request, Checksum.Kind kind)
             throws ObjectStoreException {
-        ContainerEntry container = access.resolveAndAuthorise(context, Action.BEGIN_UPLOAD, request.container(), request.key());
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.BEGIN_UPLOAD, request.container(),
+                request.key());
         filters.get().requireUnfiltered(context, container.account(), request, OptionalLong.empty());
         StoragePolicies.NamedPolicy policy = node.choosePolicy(container, request.storagePolicy());
         node.requireRetentionWithinLimit(request.changeLock().retention());
@@ -135,7 +136,8 @@ final class Uploads implements MultipartUploads {
         }
     }
 
-    private PendingPart beginPart(RequestContext context, UploadRef ref, int number, Optional<ChecksumAlgorithm> announced)
+    private PendingPart beginPart(RequestContext context, UploadRef ref, int number,
+            Optional<ChecksumAlgorithm> announced)
             throws ObjectStoreException {
         if (number < 1 || number > MAX_PART_NUMBER) {
             throw new IllegalArgumentException("a part's number is 1 to " + MAX_PART_NUMBER + ", not " + number);
@@ -144,7 +146,8 @@ final class Uploads implements MultipartUploads {
         UploadHead head = requireOpenUpload(container, ref).head();
         Set<ChecksumAlgorithm> checksums = EnumSet.noneOf(ChecksumAlgorithm.class);
         head.checksum().or(() -> announced).ifPresent(checksums::add);
-        BodyWriter.WriteOptions options = new BodyWriter.WriteOptions(node.settings().policies().get(head.storagePolicy()), number,
+        BodyWriter.WriteOptions options = new BodyWriter.WriteOptions(node.settings().policies()
+                .get(head.storagePolicy()), number,
                 checksums,
                 ObjectWriter.MAX_PUT_BYTES, Provenance.of(ref.id()),
                 encryption.partKey(head.attributes(), number, context.encryption().key()));

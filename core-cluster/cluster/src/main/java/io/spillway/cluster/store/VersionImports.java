@@ -68,14 +68,16 @@ final class VersionImports implements ObjectImports {
     @Override
     public ObjectStat importObject(RequestContext context, PutRequest request, SourceHistory history,
             ObjectSource source) throws ObjectStoreException, IOException {
-        ContainerEntry container = access.resolveAndAuthorise(context, Action.WRITE_OBJECT, request.container(), request.key());
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.WRITE_OBJECT, request.container(),
+                request.key());
         VersionId version = node.newVersion();
         try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key())) {
             return commitSingle(context, writeBody(context, write, version, request, history, source));
         }
     }
 
-    private UncommittedVersion writeBody(RequestContext context, PendingWrite write, VersionId version, PutRequest request,
+    private UncommittedVersion writeBody(RequestContext context, PendingWrite write, VersionId version,
+            PutRequest request,
             SourceHistory history, ObjectSource source) throws ObjectStoreException, IOException {
         ContainerEntry container = write.container();
         StoragePolicies.NamedPolicy policy = node.choosePolicy(container, request.storagePolicy());
@@ -115,7 +117,8 @@ final class VersionImports implements ObjectImports {
     private ObjectStat commitSingle(RequestContext context, UncommittedVersion object) throws ObjectStoreException {
         ContainerName bucket = object.write().container().name();
         ImportObject command = prepareCommit(object);
-        ObjectStat stat = object.head().stat(bucket, Proposals.requireWritten(object.write().commit(Origin.Way.DIRECT, command,
+        ObjectStat stat = object.head().stat(bucket, Proposals.requireWritten(object.write().commit(Origin.Way.DIRECT,
+                command,
                 CommandSubject.of(bucket, object.head().key(), object.condition()))));
         if (command.lastRead().isEmpty() && object.history().lastRead().isPresent()) {
             importRead(context, stat.ref(), object.history().lastRead().get());
@@ -131,7 +134,8 @@ final class VersionImports implements ObjectImports {
     @Override
     public Batch beginPack(RequestContext context, ContainerName container, DirectPack pack)
             throws ObjectStoreException {
-        return new PackedBatch(node, encryption, context, access.resolveAndAuthorise(context, Action.WRITE_OBJECT, container, ""),
+        return new PackedBatch(node, encryption, context, access.resolveAndAuthorise(context, Action.WRITE_OBJECT,
+                container, ""),
                 pack, this::clampTime);
     }
 
@@ -217,7 +221,8 @@ final class VersionImports implements ObjectImports {
                 .filter(found -> found.lastRead().orElse(Instant.EPOCH).isBefore(read.minus(READ_STEP)))
                 .isPresent()) {
             node.proposals().apply(context, new TieringCommand.NoteReads(container.ref(),
-                    List.of(new TieringCommand.ReadNote(ref.key(), version, read))), CommandSubject.of(container.name()));
+                    List.of(new TieringCommand.ReadNote(ref.key(), version, read))),
+                    CommandSubject.of(container.name()));
         }
     }
 

@@ -44,10 +44,13 @@ public final class VersionRewrites {
         bodies = new BodyWriter(node);
     }
 
-    /** Stores a version from its stored bytes. Ciphertext needs no key; plaintext gets the bucket's default encryption. */
+    /**
+     * Stores a version from its stored bytes. Ciphertext needs no key; plaintext gets the bucket's default encryption.
+     */
     public void putStored(RequestContext context, ContainerName bucket, ObjectHead head, WriteCondition condition,
             ObjectSource stored) throws ObjectStoreException, IOException {
-        ContainerEntry container = access.resolveAndAuthorise(context, Authoriser.Action.WRITE_OBJECT, bucket, head.key());
+        ContainerEntry container = access.resolveAndAuthorise(context, Authoriser.Action.WRITE_OBJECT, bucket,
+                head.key());
         VersionId version = node.newVersion();
         Optional<BodyKey> key = Envelope.isIn(head.attributes())
                 ? Optional.empty()
@@ -55,7 +58,10 @@ public final class VersionRewrites {
         BodyWriter.WriteOptions options = writeOptions(container.name(), head, version, key);
         try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), head.key())) {
             BodyWriter.StoredBody _ = bodies.write(context, stored, options, write);
-            ObjectHead written = key.isEmpty() ? head : head.withKeyAndAttributes(head.key(), options.withEnvelope(head.attributes()));
+            ObjectHead written = key.isEmpty()
+                    ? head
+                    : head.withKeyAndAttributes(head.key(),
+                            options.withEnvelope(head.attributes()));
             // The compact encoding of a plain commit has no room for the nonces of 10,000 parts.
             Outcome.Applied _ = write.commit(Origin.Way.DIRECT,
                     new ObjectCommand.ImportObject(commitCommand(write, version, written, condition),
@@ -74,12 +80,14 @@ public final class VersionRewrites {
                 node.clock().instant().plus(Duration.ofDays(1)));
         VersionId version = node.newVersion();
         ObjectHead head = plain.head();
-        BodyKey key = encryption.newKey(container, Encryption.Request.NONE).orElseThrow(VersionRewrites::objectChangedError);
+        BodyKey key = encryption.newKey(container, Encryption.Request.NONE)
+                .orElseThrow(VersionRewrites::objectChangedError);
         BodyWriter.WriteOptions options = writeOptions(container.name(), head, version, Optional.of(key));
         try (ObjectContent content = StoredContent.open(node, container.ref(), plain.stat(container.name()))
                 .orElseThrow(VersionRewrites::objectChangedError);
                 PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), head.key())) {
-            BodyWriter.StoredBody _ = bodies.copy(context, content, new ObjectContent.ByteRange(0, head.storedSize()), options,
+            BodyWriter.StoredBody _ = bodies.copy(context, content, new ObjectContent.ByteRange(0, head.storedSize()),
+                    options,
                     write);
             ObjectHead encrypted = head.withKeyAndAttributes(head.key(), options.withEnvelope(head.attributes()));
             Outcome.Applied _ = write.commit(Origin.Way.COPY,
@@ -95,8 +103,10 @@ public final class VersionRewrites {
         RequestContext context = new RequestContext(new RequestContext.Principal.SystemPrincipal("rollback"),
                 "rollback",
                 node.clock().instant().plus(Duration.ofDays(1)));
-        ContainerEntry container = node.directory().findContainer(bucket).orElseThrow(VersionRewrites::objectChangedError);
-        ObjectVersion old = node.directory().exact(bucket, key, source).orElseThrow(VersionRewrites::objectChangedError);
+        ContainerEntry container = node.directory().findContainer(bucket)
+                .orElseThrow(VersionRewrites::objectChangedError);
+        ObjectVersion old = node.directory().exact(bucket, key,
+                source).orElseThrow(VersionRewrites::objectChangedError);
         WriteCondition unchanged = node.directory().current(bucket, key)
                 .<WriteCondition>map(current -> new WriteCondition.IfVersion(current.version()))
                 .orElse(WriteCondition.IF_ABSENT);
@@ -126,9 +136,11 @@ public final class VersionRewrites {
         return new ObjectStoreException.PreconditionFailed("that the object is unchanged");
     }
 
-    private BodyWriter.WriteOptions writeOptions(ContainerName bucket, ObjectHead head, VersionId version, Optional<BodyKey> key)
+    private BodyWriter.WriteOptions writeOptions(ContainerName bucket, ObjectHead head, VersionId version,
+            Optional<BodyKey> key)
             throws ObjectStoreException {
-        return new BodyWriter.WriteOptions(node.storagePolicy(bucket, head.storagePolicy()), 0, Set.of(), Long.MAX_VALUE,
+        return new BodyWriter.WriteOptions(node.storagePolicy(bucket, head.storagePolicy()), 0, Set.of(),
+                Long.MAX_VALUE,
                 Provenance.of(version).ofStored(head.key(), head.attributes()), key);
     }
 

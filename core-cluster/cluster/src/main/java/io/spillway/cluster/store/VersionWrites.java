@@ -87,7 +87,8 @@ final class VersionWrites {
                     Provenance.of(version),
                     encryption.newKey(container, context.encryption()));
             BodyWriter.StoredBody body = bodies.write(context, source, options, write);
-            ObjectHead head = new ObjectHead(request.key(), body.length(), body.etag(), options.withEnvelope(attributes),
+            ObjectHead head = new ObjectHead(request.key(), body.length(), body.etag(),
+                    options.withEnvelope(attributes),
                     request.tags(), body.checksums(), policy.name(), List.of(), request.changeLock());
             return commit(write, way, version, head, JoinedETags.translate(reads, context,
                     ObjectRef.current(container.name(), request.key()), request.condition()), commit -> commit);
@@ -119,14 +120,16 @@ final class VersionWrites {
         Outcome.Applied written = write.commit(way, command.apply(new CommitObject(container.ref(), write.id(),
                 version, head, write.unstaged(), condition, node.settings().graces())),
                 CommandSubject.of(container.name(), head.key(), condition));
-        return ClusterReads.withExpiration(directory, container, head.stat(container.name(), Proposals.requireWritten(written)));
+        return ClusterReads.withExpiration(directory, container, head.stat(container.name(),
+                Proposals.requireWritten(written)));
     }
 
     ObjectStat copy(RequestContext context, CopyRequest request,
             BiFunction<CommitObject, VersionId, ContainerCommand> command) throws ObjectStoreException {
         StoredAccess origin = access.resolveAndAuthorise(context, Action.READ_OBJECT, request.source());
         ContainerEntry from = origin.container();
-        ContainerEntry to = access.resolveAndAuthorise(context, Action.WRITE_OBJECT, request.container(), request.key());
+        ContainerEntry to = access.resolveAndAuthorise(context, Action.WRITE_OBJECT, request.container(),
+                request.key());
         StoragePolicies.NamedPolicy policy = node.choosePolicy(to, request.storagePolicy());
         node.requireRetentionWithinLimit(request.changeLock().retention());
         ObjectVersion source = reads.resolve(origin, request.source());
@@ -146,14 +149,16 @@ final class VersionWrites {
                 && replaceAttributes(context, to, source, request)) {
             ObjectRef replaced = ObjectRef.current(to.name(), source.key());
             return ClusterReads.withExpiration(directory, to,
-                    reads.resolve(access.resolveAndAuthorise(context, Action.READ_OBJECT, replaced), replaced).stat(to.name()));
+                    reads.resolve(access.resolveAndAuthorise(context, Action.READ_OBJECT, replaced),
+                            replaced).stat(to.name()));
         }
         return copyBytes(context, to, source, policy, request, commit -> command.apply(commit, source.version()));
     }
 
     private ObjectAttributes attributesOfCopy(RequestContext context, CopyRequest request, ObjectVersion source) {
         ObjectAttributes original = source.head().attributes();
-        return StoredPartChecksums.inherit(reads.filters().attributesForCopy(context, request.replacement().orElse(original)),
+        return StoredPartChecksums.inherit(reads.filters().attributesForCopy(context,
+                request.replacement().orElse(original)),
                 original);
     }
 
@@ -189,9 +194,11 @@ final class VersionWrites {
         try (ObjectContent content = reads.get(context.ofCopySource(),
                 new ObjectRef(request.source().container(), source.key(), Optional.of(source.version())));
                 PendingWrite write = new PendingWrite(node, context, to, WriteId.of(version), request.key())) {
-            var options = new BodyWriter.WriteOptions(policy, 0, request.checksums(), Long.MAX_VALUE, Provenance.of(version),
+            var options = new BodyWriter.WriteOptions(policy, 0, request.checksums(), Long.MAX_VALUE,
+                    Provenance.of(version),
                     encryption.newKey(to, context.encryption()));
-            BodyWriter.StoredBody body = bodies.copy(context, content, new ByteRange(0, content.stat().size()), options, write);
+            BodyWriter.StoredBody body = bodies.copy(context, content, new ByteRange(0, content.stat().size()), options,
+                    write);
             ObjectHead head = new ObjectHead(request.key(), body.length(),
                     copiesJoinedContent(context, source) ? content.stat().etag() : source.head().etag(),
                     options.withEnvelope(attributes), request.tags().orElse(source.head().tags()),

@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the cache holds, as a segmented LRU list. A segment is on probation until the same bytes are read again, and those on
- * probation are evicted first, so a scan displaces only other scans. Not thread-safe.
+ * What the cache holds, as a segmented LRU list. A segment is on probation until the same bytes are read again, and
+ * those on probation are evicted first, so a scan displaces only other scans. Not thread-safe.
  */
 final class CacheIndex {
     /** The unit of eviction: the extents of an object that begin within so many bytes share a file. */

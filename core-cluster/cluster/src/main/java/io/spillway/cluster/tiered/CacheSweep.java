@@ -17,7 +17,10 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerRows;
 
-/** Finds the cached objects that were deleted, overwritten or expired, through any node. A bucket without changes costs one query. */
+/**
+ * Finds the cached objects that were deleted, overwritten or expired, through any node. A bucket without changes costs
+ * one query.
+ */
 final class CacheSweep {
     /**
      * A busy bucket's cached objects are all checked within this many one-second steps, which matches chunk garbage
@@ -64,7 +67,10 @@ final class CacheSweep {
             all.stream().filter(object -> changed.contains(object.bucket())).forEach(due::add);
             checked.keySet().retainAll(all.stream().map(TieredObject::bucket).collect(Collectors.toSet()));
         }
-        lookupsPerStep = due.isEmpty() ? MIN_LOOKUPS : Math.max(lookupsPerStep, Math.ceilDiv(due.size(), STEPS_PER_SWEEP));
+        lookupsPerStep = due.isEmpty()
+                ? MIN_LOOKUPS
+                : Math.max(lookupsPerStep, Math.ceilDiv(due.size(),
+                        STEPS_PER_SWEEP));
         for (int i = 0; i < lookupsPerStep && !due.isEmpty(); i++) {
             TieredObject object = due.removeFirst();
             if (checked.getOrDefault(object.bucket(), UNKNOWN) == UNKNOWN || !exists(object)) {

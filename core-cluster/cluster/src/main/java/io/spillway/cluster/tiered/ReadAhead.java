@@ -22,11 +22,13 @@ import io.spillway.line.Lane;
 import io.spillway.line.ReadAheadWindow;
 
 /**
- * One sequence of reads through a bucket, and what was fetched for its next ones. The tiered objects lie end to end in the order of
- * their keys, so ranges in order and objects in order are the same case. Positions count from the first object.
+ * One sequence of reads through a bucket, and what was fetched for its next ones. The tiered objects lie end to end in
+ * the order of their keys, so ranges in order and objects in order are the same case. Positions count from the first
+ * object.
  *
- * <p>Egress costs money. A client's sequence therefore runs ahead by at most an eleventh of what it has read, less what it has
- * skipped, and stays in the folder that holds all its reads. That keeps undelivered bytes under a tenth whenever it stops.
+ * <p>Egress costs money. A client's sequence therefore runs ahead by at most an eleventh of what it has read, less what
+ * it has skipped, and stays in the folder that holds all its reads. That keeps undelivered bytes under a tenth whenever
+ * it stops.
  */
 final class ReadAhead {
     private static final int CLIENT_PREFETCH_DIVISOR = 11;
@@ -92,7 +94,8 @@ final class ReadAhead {
         }
         synchronized (this) {
             for (int listed = 0; !positions.containsKey(object) && listed < 4 * PAGE_SIZE
-                    && objects.tailMap(frontier).size() < MAX_REORDERED_REQUESTS && listNextPage(); listed += PAGE_SIZE) {
+                    && objects.tailMap(frontier).size() < MAX_REORDERED_REQUESTS
+                    && listNextPage(); listed += PAGE_SIZE) {
                 // Keep listing until the next objects are known.
             }
             Long position = positions.get(object);
@@ -114,7 +117,9 @@ final class ReadAhead {
         long gap = end - range.length() - frontier;
         // Small ranges get the rest of a fetched block from the cache, unseen here.
         if (gap > 0 && gap < BlockCursor.BLOCK_BYTES && reads.cache(reader)
-                .filter(cache -> cache.contains(object, range.offset() - BlockCursor.BLOCK_BYTES, BlockCursor.BLOCK_BYTES)).isPresent()) {
+                .filter(cache -> cache.contains(object, range.offset() - BlockCursor.BLOCK_BYTES,
+                        BlockCursor.BLOCK_BYTES))
+                .isPresent()) {
             requested += gap;
         }
         advances += end > frontier ? 1 : 0;

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps what clients have read from far targets on this node's disk, in the form that chunks have. Its index and checksums are in
- * memory only, so it is empty after a restart, and cannot miss a delete or a shred while the node is down. No failure of the cache
- * fails a read.
+ * Keeps what clients have read from far targets on this node's disk, in the form that chunks have. Its index and
+ * checksums are in memory only, so it is empty after a restart, and cannot miss a delete or a shred while the node is
+ * down. No failure of the cache fails a read.
  */
 public final class ReadCache implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReadCache.class);
@@ -237,7 +237,8 @@ public final class ReadCache implements AutoCloseable {
             }
             statistics.merge(target,
                     hit
-                            ? new HitStatistics(hasHit ? 0 : 1, to - from, 0, 0, (to - from) * copy.stored() / copy.length())
+                            ? new HitStatistics(hasHit ? 0 : 1, to - from, 0, 0,
+                                    (to - from) * copy.stored() / copy.length())
                             : new HitStatistics(0, 0, hasMissed ? 0 : 1, to - from, 0),
                     HitStatistics::plus);
             hasHit |= hit;
@@ -274,7 +275,8 @@ public final class ReadCache implements AutoCloseable {
         if (!warned) {
             warned = true;
             LOG.warn(
-                    "The read cache cannot write to {}, so reads go to their targets; check the folder and its disk: {}",
+                    "The read cache cannot write to {}, so reads go to their targets; check the folder and"
+                            + " its disk: {}",
                     folder,
                     e.toString());
         }

@@ -13,7 +13,10 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.tiered.BlockCursor.Block;
 import io.spillway.line.BulkInput;
 
-/** The blocks of one request, decrypted and decompressed. A failure of the target is the cause of the {@link IOException}. */
+/**
+ * The blocks of one request, decrypted and decompressed. A failure of the target is the cause of the
+ * {@link IOException}.
+ */
 final class RequestStream extends BulkInput {
     private final RemoteChunks.Span remote;
     private final LinkedHashMap<RemoteCopy, ByteRange> ranges = new LinkedHashMap<>();

@@ -18,14 +18,14 @@ import io.spillway.cluster.tiered.BlockCursor.Block;
 import io.spillway.cluster.tiered.Downloads.Claim;
 import io.spillway.line.Download;
 import io.spillway.line.Lane;
+import io.spillway.line.ReadAheadWindow;
 import io.spillway.line.SingleStream;
 import io.spillway.line.TransferMemory;
-import io.spillway.line.ReadAheadWindow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read of a range of a tiered object. Each block comes from the cache, from a download that was started ahead, or else directly
- * from the target. No byte is given out unverified. For one thread.
+ * One read of a range of a tiered object. Each block comes from the cache, from a download that was started ahead, or
+ * else directly from the target. No byte is given out unverified. For one thread.
  */
 public final class TieredRead implements AutoCloseable {
     /** A direct request ends after this many bytes, and then prefetching is tried again. */
@@ -66,7 +66,8 @@ public final class TieredRead implements AutoCloseable {
      * @param split whether it is worth several requests
      * @param mayStream whether it uses a {@link SingleStream} if the target is near
      */
-    private record FetchState(ReadAhead sequence, long sequenceEnd, BlockCursor blocks, boolean split, boolean mayStream) {}
+    private record FetchState(ReadAhead sequence, long sequenceEnd, BlockCursor blocks, boolean split,
+            boolean mayStream) {}
 
     TieredRead(TieredReads reads, TieredReads.ReaderKind reader, TieredObject object, long end, Lane lane,
             Optional<ReadCache.Access> cache, Function<Metachunk, DirectReader> directReads) {
@@ -99,7 +100,8 @@ public final class TieredRead implements AutoCloseable {
     }
 
     private void loadBlock(Metachunk at, Block block, long position, ByteBuffer buffer) throws ObjectStoreException {
-        boolean isShort = end - position < Math.min(BlockCursor.BLOCK_BYTES, at.length()) && end <= at.offset() + at.length()
+        boolean isShort = end - position < Math.min(BlockCursor.BLOCK_BYTES, at.length()) && end <= at.offset()
+                + at.length()
                 && direct == null;
         bufferWasCached = direct == null && !claims.containsKey(block.start())
                 && (readFromCache(block.start(), block.length(), buffer)
@@ -207,7 +209,8 @@ public final class TieredRead implements AutoCloseable {
         }
         try {
             claim.read(buffer);
-            return BlockChecksums.fromBytes(at.blocks().bytes()).matches((int) (claim.block().offset() / BlockCursor.BLOCK_BYTES),
+            return BlockChecksums.fromBytes(at.blocks().bytes()).matches((int) (claim.block()
+                    .offset() / BlockCursor.BLOCK_BYTES),
                     buffer.flip());
         } catch (IOException e) {
             // Asking again would double the client's wait for a target that is down. An older failure may be over.

@@ -119,12 +119,16 @@ public final class TieredReads {
         TransferMemory memory = reader == ReaderKind.CLIENT ? TransferMemory.NODE : TransferMemory.NODE.forBulk();
         boolean all = downloads.claim(blocks, lane, memory, block -> isCached(reader, block), claimed);
         if (!all) {
-            sequences.stream().filter(each -> each.idleNanos() > IDLE_RELEASE_DELAY.toNanos()).forEach(ReadAhead::releaseAll);
+            sequences.stream().filter(each -> each.idleNanos() > IDLE_RELEASE_DELAY.toNanos())
+                    .forEach(ReadAhead::releaseAll);
         }
         return all;
     }
 
-    /** The sequence that a request continues, or a new one. The longest wins, or concurrent requests would keep two alive. */
+    /**
+     * The sequence that a request continues, or a new one. The longest wins, or concurrent requests would keep two
+     * alive.
+     */
     ReadAhead sequenceOf(ReaderKind reader, TieredObject object, ByteRange range) {
         ReadAhead best = null;
         long longest = -1;

@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves chunks from this node's fuller volumes to emptier ones with the same slots, until their utilisation differs by less than five
- * points. Utilisation comes from the reverse directory, since free space lags behind a move until garbage is collected.
+ * Moves chunks from this node's fuller volumes to emptier ones with the same slots, until their utilisation differs by
+ * less than five points. Utilisation comes from the reverse directory, since free space lags behind a move until
+ * garbage is collected.
  */
 public final class Balancer {
     /** The job name that operators see. */
@@ -79,9 +80,12 @@ public final class Balancer {
         topology = conscience.topologyFingerprint();
         BalancePass pass = new BalancePass();
         nextRunAt = begun.plus(Duration.between(begun, planner.clock().instant()).multipliedBy(100));
-        if (!pass.sources().isEmpty() || (job.currentProgress().ended().isEmpty() && !job.currentProgress().reason().isEmpty())) {
+        if (!pass.sources().isEmpty() || (job.currentProgress().ended().isEmpty() && !job.currentProgress().reason()
+                .isEmpty())) {
             boolean ended = job.run("uneven", pass);
-            nextRunAt = ended && job.currentProgress().count(BYTES) == 0 ? planner.clock().instant().plus(STUCK_PAUSE) : Instant.MIN;
+            nextRunAt = ended && job.currentProgress().count(BYTES) == 0
+                    ? planner.clock().instant().plus(STUCK_PAUSE)
+                    : Instant.MIN;
         }
     }
 
@@ -147,7 +151,10 @@ public final class Balancer {
             awaitPending();
             container = ref;
             Set<VolumeId> sources = sources();
-            return sources.isEmpty() ? List.of() : directory.reverse().pageOnVolumes(sources, ref, owner, index, Job.PAGE_SIZE);
+            return sources.isEmpty()
+                    ? List.of()
+                    : directory.reverse().pageOnVolumes(sources, ref, owner, index,
+                            Job.PAGE_SIZE);
         }
 
         @Override

@@ -40,7 +40,9 @@ import org.slf4j.LoggerFactory;
 final class ChunkRepairer {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkRepairer.class);
     private static final Duration BATCH_TIMEOUT = Duration.ofHours(1);
-    /** Cells in each pool for each thread. Sixteen threads get eight stripes of erasure(4+2), or two of the widest code. */
+    /**
+     * Cells in each pool for each thread. Sixteen threads get eight stripes of erasure(4+2), or two of the widest code.
+     */
     private static final int STRIPE_CELLS_PER_THREAD = 3;
 
     private final RepairPlanner planner;
@@ -63,7 +65,9 @@ final class ChunkRepairer {
         blocks = new BlockBuffers(concurrency, BATCH_TIMEOUT);
         // Above its minimum size, each pool stays within a sixteenth of the heap size.
         stripes = new StripeBuffers(
-                Math.clamp(Runtime.getRuntime().maxMemory() >> 22, 16 * STRIPE_CELLS_PER_THREAD, concurrency * STRIPE_CELLS_PER_THREAD), BATCH_TIMEOUT);
+                Math.clamp(Runtime.getRuntime().maxMemory() >> 22, 16 * STRIPE_CELLS_PER_THREAD,
+                        concurrency * STRIPE_CELLS_PER_THREAD),
+                BATCH_TIMEOUT);
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -140,7 +144,8 @@ final class ChunkRepairer {
                 // Do not queue a failed replacement again, which would loop.
                 if (rewriter.foundDamage()
                         && (written.isPresent() || goal.good().equals(planner.goal(goal.copies(), 1).good()))) {
-                    conscience.reportSuspect(new Conscience.SuspectMetachunk(container, goal.copies().owner(), goal.copies().index()));
+                    conscience.reportSuspect(new Conscience.SuspectMetachunk(container, goal.copies().owner(),
+                            goal.copies().index()));
                 }
             }
         }
@@ -160,7 +165,8 @@ final class ChunkRepairer {
         List<Task> planned = all.stream().filter(task -> task.plan.isPresent()).toList();
         if (!planned.isEmpty()) {
             long note = ((Outcome.Drawn) directory
-                    .propose(new ExpectCopies(container, newFiles(planned), planner.clock().instant().plus(BATCH_TIMEOUT)))
+                    .propose(new ExpectCopies(container, newFiles(planned), planner.clock().instant()
+                            .plus(BATCH_TIMEOUT)))
                     .applied()).number();
             inParallel(planned, Task::write);
             commit(container, planned.stream().filter(task -> task.written.isPresent()).toList(), note);
@@ -169,7 +175,8 @@ final class ChunkRepairer {
     }
 
     private static List<ChunkReplica> newFiles(List<Task> tasks) {
-        return tasks.stream().flatMap(task -> task.plan.orElseThrow().newFiles().stream()).map(ChunkReplica::withoutFragment)
+        return tasks.stream().flatMap(task -> task.plan.orElseThrow().newFiles().stream())
+                .map(ChunkReplica::withoutFragment)
                 .toList();
     }
 

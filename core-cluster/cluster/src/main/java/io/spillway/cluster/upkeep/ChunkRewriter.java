@@ -22,7 +22,10 @@ import io.spillway.cluster.erasure.StripeBuffers;
 import io.spillway.cluster.erasure.StripeEncoder;
 import io.spillway.cluster.placement.DataSecurity;
 
-/** Writes the new files of one metachunk from its old ones. Every byte is checked against the directory's checksums on the way. */
+/**
+ * Writes the new files of one metachunk from its old ones. Every byte is checked against the directory's checksums on
+ * the way.
+ */
 final class ChunkRewriter implements FragmentReader.Access {
     private final Conscience conscience;
     private final StripeBuffers stripes;
@@ -162,7 +165,8 @@ final class ChunkRewriter implements FragmentReader.Access {
                 })) {
             copyThrottled(reader, description.digest(), encoder::write);
             List<Fragment> fragments = encoder.finish();
-            return targets.stream().map(to -> to.asFragment(fragments.get(to.fragment().orElseThrow().index()))).toList();
+            return targets.stream().map(to -> to.asFragment(fragments.get(to.fragment().orElseThrow().index())))
+                    .toList();
         }
     }
 
@@ -181,7 +185,8 @@ final class ChunkRewriter implements FragmentReader.Access {
         void write(ByteBuffer bytes) throws ChunkException;
     }
 
-    private void copyThrottled(ChunkReader reader, ChunkDigest digest, Sink sink) throws ChunkException, InterruptedException {
+    private void copyThrottled(ChunkReader reader, ChunkDigest digest, Sink sink) throws ChunkException,
+            InterruptedException {
         for (int at = 0; at < digest.length();) {
             int read = reader.read(at, digest.length() - at, buffer.clear());
             at += read;

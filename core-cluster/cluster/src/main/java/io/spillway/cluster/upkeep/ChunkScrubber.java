@@ -120,7 +120,8 @@ public final class ChunkScrubber {
         job.setDefaultRateLimit(0);
         try (Scrub scrub = new Scrub(revert)) {
             if (job.run("reverted at " + revert.orElseThrow(), scrub) && scrub.shouldContinue()
-                    && job.currentProgress().count(Repair.DEGRADED) + job.currentProgress().count(Job.UNREADABLE_BUCKETS) == 0) {
+                    && job.currentProgress().count(Repair.DEGRADED) + job.currentProgress()
+                            .count(Job.UNREADABLE_BUCKETS) == 0) {
                 generation.markChecked();
             }
         }
@@ -136,7 +137,10 @@ public final class ChunkScrubber {
 
     /** Reads this node's volumes in parallel, with one thread for each. */
     private final class Scrub implements Job.Visitor, AutoCloseable {
-        /** Queued files for each volume on average: enough to keep most disks busy although their chunks come in random order. */
+        /**
+         * Queued files for each volume on average: enough to keep most disks busy although their chunks come in random
+         * order.
+         */
         private static final int QUEUED_FILES_PER_VOLUME = 4;
 
         private final Set<String> damaged = Set.copyOf(ROWS.in(directory.stateStore()).ids());
@@ -219,7 +223,8 @@ public final class ChunkScrubber {
             if (suspect.index() == SuspectMetachunk.TAMPERED) {
                 recordDamage(suspect.container(), suspect.owner(), suspect.index(),
                         "fails authentication: its stored bytes or encryption metadata were altered;"
-                                + " put the object again or delete it, and find out who can write to the disks and targets");
+                                + " put the object again or delete it, and find out who can write to the disks"
+                                + " and targets");
                 continue;
             }
             Optional<Copies> copies = findRow(suspect.container(), suspect.owner(), suspect.index());
@@ -272,7 +277,8 @@ public final class ChunkScrubber {
     }
 
     /** Verifies a replica, repairs it if needed, and returns whether it was intact. */
-    private boolean verifyReplica(ContainerRef container, Copies copies, ChunkReplica copy) throws InterruptedException {
+    private boolean verifyReplica(ContainerRef container, Copies copies, ChunkReplica copy)
+            throws InterruptedException {
         Optional<ChunkVolume> volume = conscience.volume(copy.volume());
         if (volume.isEmpty()) {
             return false;
@@ -315,7 +321,8 @@ public final class ChunkScrubber {
         return switch (failure) {
             case ChunkException.NoSuchChunk _ -> Optional.of(VolumeFault.MISSING_CHUNK);
             case ChunkException.CorruptChunk _ -> Optional.of(VolumeFault.DAMAGED_CHUNK);
-            case ChunkException.VolumeFailed _ when isLocalVolume(volume.id()) && !Thread.currentThread().isInterrupted()
+            case ChunkException.VolumeFailed _ when isLocalVolume(volume.id()) && !Thread.currentThread()
+                    .isInterrupted()
                     && volume.status().state() instanceof ChunkVolume.VolumeStatus.State.Serving ->
                 Optional.of(VolumeFault.FAILED_ACCESS);
             default -> Optional.empty();
@@ -360,10 +367,13 @@ public final class ChunkScrubber {
                     job.addCount(DAMAGED, 1);
                     LOG.error("{}, and there is no other copy", why.getMessage());
                     recordDamage(container, copies.owner(), copies.index(), (why instanceof ChunkException.VolumeFailed
-                            ? "has %d bytes on volume %s that cannot be read, and there is no other copy; look at that disk."
+                            ? "has %d bytes on volume %s that cannot be read, and there is no other copy; look"
+                                    + " at that disk."
                                     + " The next run of verify tries again"
-                            : "has lost %d bytes on volume %s, and there is no other copy; put the object again, or delete it."
-                                    + " If the bucket has a history, this alarm lasts until the damaged version leaves it")
+                            : "has lost %d bytes on volume %s, and there is no other copy; put the object again,"
+                                    + " or delete it."
+                                    + " If the bucket has a history, this alarm lasts until the damaged"
+                                    + " version leaves it")
                             .formatted(copies.length(), copy.volume()));
                 } else {
                     refetch(container, copies.owner());

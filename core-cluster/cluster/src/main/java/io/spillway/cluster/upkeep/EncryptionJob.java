@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies each bucket's default encryption to its existing objects. It only counts versioned plaintext, because readers,
- * backups and the secondary site rely on the stored bytes of a version ID never changing. It only counts tiered plaintext,
- * because a recall costs money.
+ * Applies each bucket's default encryption to its existing objects. It only counts versioned plaintext, because
+ * readers, backups and the secondary site rely on the stored bytes of a version ID never changing. It only counts
+ * tiered plaintext, because a recall costs money.
  */
 public final class EncryptionJob {
     public static final String NAME = "encrypt";
@@ -83,7 +83,8 @@ public final class EncryptionJob {
                     if (!job.mayContinue(this)) {
                         // The next pass examines this bucket from its start.
                         Stream.of("examined", "waiting", VERSIONED, TIERED)
-                                .forEach(what -> job.addCount(what, before.count(what) - job.currentProgress().count(what)));
+                                .forEach(what -> job.addCount(what, before.count(what) - job.currentProgress()
+                                        .count(what)));
                         return false;
                     }
                     examine(container.get(), entry);

@@ -111,7 +111,9 @@ public final class Job implements AutoCloseable {
 
     /** Processes the metachunks that have chunk files. */
     public interface Visitor {
-        /** The next metachunks to visit, in order; none at the end of the container. The owner is empty at its start. */
+        /**
+         * The next metachunks to visit, in order; none at the end of the container. The owner is empty at its start.
+         */
         default List<Copies> nextPage(ContainerRef container, String owner, int index)
                 throws ObjectStoreException, InterruptedException {
             return List.of();
@@ -223,7 +225,8 @@ public final class Job implements AutoCloseable {
         Progress last = progress;
         progress = new Progress(last.reason, last.begun, Optional.of(now()), "", "", -1, Map.of());
         // Frequent runs that find nothing new leave the log of an idle cluster alone.
-        if (visitor.isResumable() || saved.ended.isEmpty() || !saved.reason.equals(reason) || !saved.counts.equals(counts)
+        if (visitor.isResumable() || saved.ended.isEmpty() || !saved.reason.equals(reason)
+                || !saved.counts.equals(counts)
                 || saved.begun.plus(Duration.ofHours(1)).isBefore(last.begun)) {
             saveCheckpoint();
         }

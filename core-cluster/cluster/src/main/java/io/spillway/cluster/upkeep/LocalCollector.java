@@ -152,7 +152,8 @@ public final class LocalCollector {
 
     /** The release of a pack frees thousands of files at once, and clients' syncs would wait behind their removal. */
     private boolean shouldThrottle(GarbageNote.LocalChunks note) {
-        return note.replicas().size() > ErasureCode.MAX_DATA + ErasureCode.MAX_PARITY && hasActiveClients.getAsBoolean();
+        return note.replicas().size() > ErasureCode.MAX_DATA + ErasureCode.MAX_PARITY
+                && hasActiveClients.getAsBoolean();
     }
 
     /** Deletes the notes' files, and returns those that remain. */
@@ -185,7 +186,8 @@ public final class LocalCollector {
                 done.add(note.id());
                 removed += note.replicas().size();
             } else {
-                garbage.defer(container, new GarbageNote.LocalChunks(note.id(), now.plus(RETRY_DELAY), note.replicas()));
+                garbage.defer(container, new GarbageNote.LocalChunks(note.id(), now.plus(RETRY_DELAY),
+                        note.replicas()));
             }
         }
         garbage.removeNotes(container, done);

@@ -62,7 +62,8 @@ public final class NodeGeneration {
                 // A node that replaces a lost one has no file.
                 if (shared > own && Files.exists(file)) {
                     LOG.warn(
-                            "This node was reverted to an earlier state. The job verify rebuilds the chunks that it lacks");
+                            "This node was reverted to an earlier state. The job verify rebuilds the chunks"
+                                    + " that it lacks");
                     REVERTS.in(directory.stateStore()).put(rowId, clock.instant());
                 }
                 long next = Math.max(own, shared) + 1;

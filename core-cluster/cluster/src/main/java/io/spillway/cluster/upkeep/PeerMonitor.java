@@ -72,7 +72,9 @@ public final class PeerMonitor implements AutoCloseable {
     private static final long UNREACHABLE_AFTER_NANOS = Duration.ofSeconds(3).toNanos();
     /** This allows for a restart or a cable change before the node's replicas are rebuilt elsewhere. */
     private static final long REBUILD_AFTER_NANOS = Duration.ofMinutes(10).toNanos();
-    /** Garbage collection waits so long for a node's open reads. After that, its readers of deleted objects may fail. */
+    /**
+     * Garbage collection waits so long for a node's open reads. After that, its readers of deleted objects may fail.
+     */
     private static final long READ_GRACE_NANOS = Duration.ofSeconds(20).toNanos();
     private static final int PROBES_PER_ROUND = 2;
     /** Gossip lasts enough rounds to reach a thousand nodes. */
@@ -111,7 +113,8 @@ public final class PeerMonitor implements AutoCloseable {
                 boolean hasJoined = hasProbed && !peers.containsKey(node);
                 MonitoredPeer peer = peers.compute(node, (_, known) -> peerAt(address, node, known));
                 if (due.contains(node) || peer.isSuspect) {
-                    // A node that has just joined is asked at once, or writes would lack its volumes until the next round.
+                    // A node that has just joined is asked at once, or writes would lack its volumes until the next
+                    // round.
                     peer.probeAsync(hasJoined ? FIRST_PROBE_WAIT : Duration.ZERO);
                 } else {
                     peer.lastHeardNanos = System.nanoTime();
@@ -152,7 +155,8 @@ public final class PeerMonitor implements AutoCloseable {
             Collections.shuffle(all);
             probeQueue.addAll(all);
         }
-        return Stream.generate(probeQueue::poll).limit(Math.min(PROBES_PER_ROUND, probeQueue.size())).collect(Collectors.toSet());
+        return Stream.generate(probeQueue::poll).limit(Math.min(PROBES_PER_ROUND, probeQueue.size()))
+                .collect(Collectors.toSet());
     }
 
     /** The nodes whose state has lately changed, each with a digest of that state. */
@@ -163,11 +167,13 @@ public final class PeerMonitor implements AutoCloseable {
 
     /** A firewall may let this node lead, since it reaches the others, while they cannot bring it their writes. */
     private void handOverIfUnreached(int members) {
-        long without = peers.values().stream().filter(peer -> peer.cannotReachThisNode && !peer.isSilent(UNREACHABLE_AFTER_NANOS))
+        long without = peers.values().stream().filter(peer -> peer.cannotReachThisNode
+                && !peer.isSilent(UNREACHABLE_AFTER_NANOS))
                 .count();
         if (directory.leadsAny() && 2 * without > members) {
             LOG.warn(
-                    "the other nodes cannot reach this node, so it gives up leadership. Check the network and firewalls");
+                    "the other nodes cannot reach this node, so it gives up leadership. Check the network"
+                            + " and firewalls");
             directory.handOverAll();
         }
     }
@@ -280,7 +286,8 @@ public final class PeerMonitor implements AutoCloseable {
         }
 
         NodeHealth health(long behind) {
-            return new NodeHealth(lastReport, behind, !isSilent(UNREACHABLE_AFTER_NANOS), isSilent(REBUILD_AFTER_NANOS));
+            return new NodeHealth(lastReport, behind, !isSilent(UNREACHABLE_AFTER_NANOS),
+                    isSilent(REBUILD_AFTER_NANOS));
         }
 
         private void disconnectIfSilent() {
@@ -315,7 +322,8 @@ public final class PeerMonitor implements AutoCloseable {
         long applied = directory.appliedIndex();
         Map<ChunkReplica, Long> all = new HashMap<>(own.pinnedFiles());
         try {
-            peers.values().stream().gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES, peer -> peer.fetchOpenReads(applied)))
+            peers.values().stream().gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES,
+                    peer -> peer.fetchOpenReads(applied)))
                     .flatMap(String::lines).map(line -> line.split(" ", 4))
                     .forEach(words -> all.merge(
                             new ChunkReplica(new ChunkId(words[0]), new NodeId(UUID.fromString(words[1])),
@@ -347,7 +355,8 @@ public final class PeerMonitor implements AutoCloseable {
             throw new RefusedCall(RefusedCall.BUSY, "this node is behind");
         }
         StringBuilder lines = new StringBuilder();
-        own.pinnedFiles().forEach((file, length) -> lines.append(file.chunk()).append(' ').append(file.node()).append(' ')
+        own.pinnedFiles().forEach((file, length) -> lines.append(file.chunk()).append(' ').append(file.node())
+                .append(' ')
                 .append(file.volume()).append(' ').append(length).append('\n'));
         call.respond(200, lines.toString().getBytes(StandardCharsets.US_ASCII));
     }

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebuilds missing copies and fragments, the most endangered first. Then it moves and converts what is on a draining volume or does not
- * match its storage policy. All nodes share the work. Each {@link RepairPass} ends after a time slice, so the counts stay fresh during a repair
- * of days, and new damage never waits long behind moves.
+ * Rebuilds missing copies and fragments, the most endangered first. Then it moves and converts what is on a draining
+ * volume or does not match its storage policy. All nodes share the work. Each {@link RepairPass} ends after a time
+ * slice, so the counts stay fresh during a repair of days, and new damage never waits long behind moves.
  */
 public final class Repair implements AutoCloseable {
     /** The job name that operators see. */
@@ -112,7 +112,8 @@ public final class Repair implements AutoCloseable {
     /** Returns the last completed pass; empty if nodes or volumes have changed since. */
     public Optional<Job.Progress> lastCompletedPass() {
         return Optional.of(lastPass)
-                .filter(last -> last.ended().isPresent() && last.reason().equals(reason(conscience.topologyFingerprint())));
+                .filter(last -> last.ended().isPresent() && last.reason()
+                        .equals(reason(conscience.topologyFingerprint())));
     }
 
     /** Returns the fault tolerance; empty until a pass has completed, or if no object has chunk files. */
@@ -122,11 +123,13 @@ public final class Repair implements AutoCloseable {
 
     /** Computes the fault tolerance, subtracting offline volumes and nodes that repair has not written off yet. */
     private FaultTolerance tolerance(Job.Progress pass) {
-        List<ChunkReplica> offline = conscience.volumes().stream().filter(volume -> pass.count(volumeCounter(volume.id())) > 0)
+        List<ChunkReplica> offline = conscience.volumes().stream()
+                .filter(volume -> pass.count(volumeCounter(volume.id())) > 0)
                 .map(volume -> ChunkReplica.anyOn(volume.node(), volume.id()))
                 .filter(file -> conscience.isGood(file) && !conscience.isReadable(file)).toList();
         long quorum = directory.groups().tolerance(conscience::isReachable);
-        long nodes = minFailuresSurvived(pass, SURVIVE_NODES) - offline.stream().map(ChunkReplica::node).distinct().count();
+        long nodes = minFailuresSurvived(pass, SURVIVE_NODES) - offline.stream().map(ChunkReplica::node).distinct()
+                .count();
         return new FaultTolerance(Math.max(0, minFailuresSurvived(pass, SURVIVE_VOLUMES) - offline.size()),
                 (int) Math.max(0, Math.min(nodes, quorum)),
                 pass.count(OBJECT_BYTES), pass.count(STORED_BYTES), pass.count(DEGRADED), pass.count(MISPLACED));
@@ -140,7 +143,9 @@ public final class Repair implements AutoCloseable {
     /** Whether a node is online and holds no file. Only a pass that moved nothing has exact totals. */
     public boolean isEmpty(NodeId node) {
         return conscience.isReachable(node) && lastCompletedPass()
-                .filter(last -> !last.counts().containsKey(nodeCounter(node)) && last.count(Job.UNREADABLE_BUCKETS) == 0).isPresent();
+                .filter(last -> !last.counts().containsKey(nodeCounter(node))
+                        && last.count(Job.UNREADABLE_BUCKETS) == 0)
+                .isPresent();
     }
 
     /** Returns the name of the counter of a volume's files. */
@@ -167,7 +172,9 @@ public final class Repair implements AutoCloseable {
         if (!now.equals(topology)) {
             backlog = Long.MAX_VALUE;
         }
-        if (!now.equals(topology) || !clock.instant().isBefore(workCounter() == knownWork ? nextRunAt : earliestRunAt)) {
+        if (!now.equals(topology) || !clock.instant().isBefore(workCounter() == knownWork
+                ? nextRunAt
+                : earliestRunAt)) {
             topology = now;
             run();
         }
@@ -206,12 +213,16 @@ public final class Repair implements AutoCloseable {
         boolean hasMade = lastPass.count(FILES_WRITTEN) > madeBefore;
         schedule(searched, hasMade);
         if (hasMade || lastPass.count(LOST) > lostBefore) {
-            LOG.info("repair: this node wrote {} chunks; {} are degraded, and {} are lost", lastPass.count(FILES_WRITTEN),
+            LOG.info("repair: this node wrote {} chunks; {} are degraded, and {} are lost",
+                    lastPass.count(FILES_WRITTEN),
                     lastPass.count(DEGRADED), lastPass.count(LOST));
         }
     }
 
-    /** Searching takes a fifth of the time while other nodes advance, a tenth while repair is stuck, and a hundredth otherwise. */
+    /**
+     * Searching takes a fifth of the time while other nodes advance, a tenth while repair is stuck, and a hundredth
+     * otherwise.
+     */
     private void schedule(Duration took, boolean hasMade) {
         long waits = lastPass.count(DEGRADED) + lastPass.count(MISPLACED) + lastPass.count(Job.UNREADABLE_BUCKETS);
         if (hasMade) {

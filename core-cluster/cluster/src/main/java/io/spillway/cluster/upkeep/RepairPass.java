@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One walk over the containers. It takes its totals from the reverse directory, and reads only the metachunks of holdings that may need
- * work. It repairs those up to a given urgency for one time slice, and counts the rest.
+ * One walk over the containers. It takes its totals from the reverse directory, and reads only the metachunks of
+ * holdings that may need work. It repairs those up to a given urgency for one time slice, and counts the rest.
  */
 final class RepairPass implements Job.Visitor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RepairPass.class);
@@ -148,7 +148,8 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
         job.addCount(Repair.OBJECT_BYTES, sign * holding.objectBytes());
         if (holding.anyFile().isMade()) {
             job.addCount(Repair.volumeCounter(holding.volume()), sign * holding.chunks());
-            job.addCount(Repair.nodeCounter(conscience.withCurrentNode(holding.anyFile()).node()), sign * holding.chunks());
+            job.addCount(Repair.nodeCounter(conscience.withCurrentNode(holding.anyFile()).node()),
+                    sign * holding.chunks());
             job.addCount(Repair.STORED_BYTES, sign * holding.bytes());
         }
         addToTotals(holding.shape().redundancy(), sign * holding.metachunks(), sign * holding.objectBytes());
@@ -208,7 +209,8 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
     /** Assigns each metachunk to one node with a readable file by rendezvous hashing, which spreads the work. */
     private boolean isAssignedHere(RepairGoal goal) {
         return goal.good().stream().filter(conscience::isReadable).map(file -> conscience.withCurrentNode(file).node())
-                .min(Comparator.comparingLong(node -> rendezvousHash(node, goal.copies()))).filter(conscience::isThisNode)
+                .min(Comparator.comparingLong(node -> rendezvousHash(node, goal.copies())))
+                .filter(conscience::isThisNode)
                 .isPresent();
     }
 

@@ -68,7 +68,8 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
     }
 
     boolean isMet(RepairGoal goal) {
-        return !goal.needsConversion() && goal.leaving().isEmpty() && goal.good().size() == goal.copies().replicas().size()
+        return !goal.needsConversion() && goal.leaving().isEmpty() && goal.good().size() == goal.copies().replicas()
+                .size()
                 && placement().satisfiesPolicy(goal.policy(), goal.good());
     }
 
@@ -100,7 +101,9 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
                 .filter(volume -> !policy.orElse(ANYWHERE).allows(volume.slots())).isPresent()) {
             return RequiredAction.MOVE;
         }
-        return isAdopted(holding) || policy.flatMap(StoragePolicy::spread).isPresent() ? RequiredAction.CHECK : RequiredAction.NOTHING;
+        return isAdopted(holding) || policy.flatMap(StoragePolicy::spread).isPresent()
+                ? RequiredAction.CHECK
+                : RequiredAction.NOTHING;
     }
 
     /** Whether its volume has moved to another node. Its shape may then overstate the redundancy. */
@@ -150,7 +153,8 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
         List<ChunkReplica> files = new ArrayList<>();
         for (ChunkVolume volume : volumes) {
             ChunkReplica file = newFile(volume);
-            files.add(security.code().map(code -> file.asFragment(new Fragment(code, files.size(), List.of()))).orElse(file));
+            files.add(security.code().map(code -> file.asFragment(new Fragment(code, files.size(), List.of())))
+                    .orElse(file));
         }
         return new Plan(files, files, true);
     }

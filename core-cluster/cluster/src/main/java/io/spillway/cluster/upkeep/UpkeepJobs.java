@@ -15,7 +15,9 @@ import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.line.pace.Throttle;
 
-/** Runs repair, scrubbing, balancing and encryption. Every node runs its own share, so each is the leader of these jobs. */
+/**
+ * Runs repair, scrubbing, balancing and encryption. Every node runs its own share, so each is the leader of these jobs.
+ */
 public final class UpkeepJobs extends RecurringJobs {
     /** A pass stops at its next file, which may take this long on a slow disk. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
@@ -33,9 +35,11 @@ public final class UpkeepJobs extends RecurringJobs {
         kinds.put(Repair.NAME, new JobDefinition(repair.job, Duration.ofSeconds(1), manyVolumes, repair::runIfDue));
         kinds.put(ChunkScrubber.NAME,
                 new JobDefinition(verification.job, Duration.ofMinutes(1), () -> true, verification::runIfDue));
-        kinds.put(Balancer.NAME, new JobDefinition(balancer.job, Duration.ofSeconds(30), manyVolumes, balancer::runIfDue));
+        kinds.put(Balancer.NAME, new JobDefinition(balancer.job, Duration.ofSeconds(30), manyVolumes,
+                balancer::runIfDue));
         kinds.put(EncryptionJob.NAME,
-                new JobDefinition(encryption.job, Duration.ofSeconds(10), () -> encryptsExisting, encryption::runIfDue));
+                new JobDefinition(encryption.job, Duration.ofSeconds(10), () -> encryptsExisting,
+                        encryption::runIfDue));
     }
 
     /** This node's progress, by job, in the order in which they are shown. */

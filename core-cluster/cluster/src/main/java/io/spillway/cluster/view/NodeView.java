@@ -47,9 +47,9 @@ import io.spillway.cluster.placement.Placement;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.placement.StoragePolicy;
 import io.spillway.cluster.salvage.SalvageStatus;
+import io.spillway.cluster.upkeep.ChunkScrubber;
 import io.spillway.cluster.upkeep.NodeGeneration;
 import io.spillway.cluster.upkeep.Repair;
-import io.spillway.cluster.upkeep.ChunkScrubber;
 
 /** The cluster as one of its nodes sees it. */
 public final class NodeView implements ClusterView {
@@ -87,14 +87,16 @@ public final class NodeView implements ClusterView {
                         .map(this::report).sorted(Comparator.comparing(volume -> volume.volume().value())).toList(),
                 conscience.nodeScores().stream()
                         .map(node -> new NodeReport(node.node(), node.writeScore(), node.readScore(), node.isSilent(),
-                                Stream.concat(nodeWarnings(node.facts()).stream(), emptySlotWarnings(node.node())).toList()))
+                                Stream.concat(nodeWarnings(node.facts()).stream(), emptySlotWarnings(node.node()))
+                                        .toList()))
                         .sorted(Comparator.comparing(node -> node.node().toString())).toList(),
                 standstill.isEmpty(), damageReports(standstill), repair.tolerance());
     }
 
     private Stream<String> emptySlotWarnings(NodeId node) {
         return policies.find(policies.standard(conscience.nodeCount())).stream()
-                .filter(policy -> conscience.isThisNode(node) && conscience.haveAllNodesReported() && !policy.slots().isEmpty()
+                .filter(policy -> conscience.isThisNode(node) && conscience.haveAllNodesReported() && !policy.slots()
+                        .isEmpty()
                         && conscience.scores().stream().noneMatch(volume -> policy.allows(volume.slots())))
                 .map(policy -> "writes fail, because no volume is in a slot of the default storage policy " + policy
                         + ". Correct \"slots\" or \"storage-policies\"");
@@ -107,7 +109,8 @@ public final class NodeView implements ClusterView {
         Stream<String> policies = node.policies().isEmpty() || node.policies().equals(this.policies.digest())
                 ? Stream.empty()
                 : Stream.of("its storage policies differ from those of node " + identity.node()
-                        + ". Give all nodes the same \"storage-policies\" and \"storage-policy.default\", and restart them");
+                        + ". Give all nodes the same \"storage-policies\" and \"storage-policy.default\", and"
+                        + " restart them");
         return Stream.concat(absent, policies).toList();
     }
 
@@ -126,13 +129,16 @@ public final class NodeView implements ClusterView {
                         .map(pass -> new DamageReport("objects without a copy",
                                 "%,d parts of objects were lost with a node or volume"
                                         .formatted(pass.count(Repair.LOST))
-                                        + ". \"spillway object lost\" names them. If the old disks still exist, bring them back first;"
+                                        + ". \"spillway object lost\" names them. If the old disks still exist, bring"
+                                        + " them back first;"
                                         + " otherwise put the objects again, or delete them",
                                 pass.begun(), 1)),
                 repair.lastCompletedPass().filter(pass -> pass.count(Repair.UNAVAILABLE) > 0).stream()
                         .map(pass -> new DamageReport("unavailable objects", Plural
                                 .count(pass.count(Repair.UNAVAILABLE), "chunk")
-                                + " cannot be read or rebuilt until a failed disk or node returns. If a disk is permanently lost, run \"spillway volume abandon VOLUME\"; then \"spillway object lost\" names the objects",
+                                + " cannot be read or rebuilt until a failed disk or node returns. If a disk is"
+                                + " permanently lost, run \"spillway volume abandon VOLUME\"; then \"spillway object"
+                                + " lost\" names the objects",
                                 pass.begun(), 1)),
                 SalvageStatus.list(directory.stateStore()).stream()
                         .filter(salvage -> directory.findContainer(salvage.ref()).isPresent())
@@ -146,7 +152,8 @@ public final class NodeView implements ClusterView {
     /** A volume that an operator has locked or drains has no alarm of its own, but too many of them stop all writes. */
     private Optional<DamageReport> stoppedWrites() {
         Optional<String> refusal = policies.find(policies.standard(conscience.nodeCount()))
-                .filter(_ -> conscience.scores().stream().anyMatch(volume -> volume.score() == 0 && hasOperatorMark(volume)))
+                .filter(_ -> conscience.scores().stream().anyMatch(volume -> volume.score() == 0
+                        && hasOperatorMark(volume)))
                 .flatMap(this::placementError);
         Instant since = writesStoppedSince.orElseGet(directory::time);
         writesStoppedSince = refusal.map(_ -> since);
@@ -169,7 +176,8 @@ public final class NodeView implements ClusterView {
                 .map(GroupMap.Group::id).toList();
         stoppedSince.keySet().retainAll(stopped);
         return stopped.stream().map(id -> new DamageReport("directory group " + id,
-                "it has no quorum, so its buckets are unavailable. Start its nodes, which \"spillway cluster groups\" names. If they are permanently lost: spillway cluster recover-group " + id,
+                "it has no quorum, so its buckets are unavailable. Start its nodes, which \"spillway cluster groups\""
+                        + " names. If they are permanently lost: spillway cluster recover-group " + id,
                 stoppedSince.computeIfAbsent(id, _ -> directory.time()), 1));
     }
 
@@ -188,7 +196,9 @@ public final class NodeView implements ClusterView {
     private VolumeReport report(VolumeScore volume) {
         VolumeStatus status = volume.status();
         return new VolumeReport(volume.volume().node(), volume.volume().id(), volume.score(), status.totalBytes(),
-                status.freeBytes(), hasOperatorMark(volume), hasOperatorMark(volume) ? volume.reason() : describeState(volume));
+                status.freeBytes(), hasOperatorMark(volume), hasOperatorMark(volume)
+                        ? volume.reason()
+                        : describeState(volume));
     }
 
     private boolean hasOperatorMark(VolumeScore volume) {
@@ -208,7 +218,8 @@ public final class NodeView implements ClusterView {
             case VolumeStatus.State.Fenced(String reason) when !conscience.isReachable(volume.volume().node()) ->
                 "fenced: " + reason + ". Start its node; after ten minutes, its chunks are rebuilt on other nodes";
             case VolumeStatus.State.Fenced(String reason) -> "fenced: " + reason
-                    + ". After a minute, its chunks are rebuilt on other volumes where possible. Repair the disk and restart, or"
+                    + ". After a minute, its chunks are rebuilt on other volumes where possible. Repair the disk and"
+                    + " restart, or"
                     + " if it is lost: spillway volume abandon " + volume.volume().id();
         };
     }

@@ -211,7 +211,8 @@ class InlineObjectsTest {
     }
 
     /** A source with other announcements. */
-    private record Announced(ObjectSource source, Map<ChecksumAlgorithm, byte[]> expectedChecksums) implements ObjectSource {
+    private record Announced(ObjectSource source,
+            Map<ChecksumAlgorithm, byte[]> expectedChecksums) implements ObjectSource {
         @Override
         public OptionalLong length() {
             return source.length();

@@ -149,7 +149,8 @@ class StoreFaultsTest {
 
         try (ObjectContent content = node.store().get(CONTEXT, REF)) {
             assertThatExceptionOfType(ObjectStoreException.Unavailable.class)
-                    .isThrownBy(() -> content.read(ByteBuffer.allocate(100))).withMessageContaining("too many concurrent reads");
+                    .isThrownBy(() -> content.read(ByteBuffer.allocate(100)))
+                    .withMessageContaining("too many concurrent reads");
         }
         assertThat(node.conscience().scores()).allSatisfy(score -> assertThat(score.faults()).isEmpty());
     }

@@ -76,7 +76,8 @@ final class StoreOnDisk implements AutoCloseable {
                 new LocalNode(settings, directory, conscience, new OpenReads(), remote, () -> inlineRoom, threads,
                         clock, new SecureRandom()),
                 authoriser,
-                new ReadTracker(clock, new ScannerKeys(new StateStore.InMemoryStateStore(), directory.levels(), Object::new)),
+                new ReadTracker(clock,
+                        new ScannerKeys(new StateStore.InMemoryStateStore(), directory.levels(), Object::new)),
                 new ObjectEncryption(directory, EncryptionSettings.NONE));
     }
 

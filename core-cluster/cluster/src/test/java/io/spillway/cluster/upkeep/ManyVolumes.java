@@ -151,7 +151,8 @@ abstract class ManyVolumes {
 
     void store(String key, String policy) throws Exception {
         Candidate object = node.directory().candidates().current(bucket, new ObjectKey(key)).orElseThrow();
-        assertThat(node.directory().transitions().setStoragePolicy(bucket, new StoragePolicyName(policy), List.of(object)))
+        assertThat(
+                node.directory().transitions().setStoragePolicy(bucket, new StoragePolicyName(policy), List.of(object)))
                 .isOne();
     }
 

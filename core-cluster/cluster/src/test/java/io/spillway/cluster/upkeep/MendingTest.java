@@ -454,7 +454,8 @@ class MendingTest {
                 node.conscience().localVolumes().getFirst().node(), () -> {
                     if (repair.get() != null && passes == Thread.currentThread()) {
                         repair.get().lastCompletedPass().ifPresent(
-                                pass -> counted.add(List.of(pass.count(Repair.DEGRADED), pass.count(Repair.MISPLACED))));
+                                pass -> counted
+                                        .add(List.of(pass.count(Repair.DEGRADED), pass.count(Repair.MISPLACED))));
                     }
                     return Instant.now().plus(Duration.ofMinutes(minutes.incrementAndGet()));
                 }, new Random()));

@@ -233,7 +233,8 @@ class OrphanSweepTest {
         node.store().put(CONTEXT, new PutRequest(CONTAINER, KEY, ObjectAttributes.NONE, Set.of(),
                 Optional.of(NodeOnDisk.TWO), WriteCondition.ALWAYS), new Zeros(3 << 20));
         leave(container());
-        ChunkVolume other = node.conscience().localVolumes().stream().filter(each -> !each.id().equals(volume.id())).findFirst()
+        ChunkVolume other = node.conscience().localVolumes().stream().filter(each -> !each.id().equals(volume.id()))
+                .findFirst()
                 .orElseThrow();
         OrphanSweep sweep = sweepAfter(Duration.ofDays(2));
         sweeper().run(List.of(failingAfterOneChunk(other), volume), sweep);

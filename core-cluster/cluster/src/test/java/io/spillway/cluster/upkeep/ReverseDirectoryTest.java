@@ -56,8 +56,10 @@ class ReverseDirectoryTest extends ManyVolumes {
         }
         List<Copies> found = new ArrayList<>();
         ReverseDirectory reverse = node.directory().reverse();
-        for (List<Copies> page = reverse.pageOnVolumes(Set.copyOf(volumes), bucket, "", -1, 64); !page.isEmpty(); page = reverse
-                .pageOnVolumes(Set.copyOf(volumes), bucket, page.getLast().owner(), page.getLast().index(), 64)) {
+        for (List<Copies> page = reverse.pageOnVolumes(Set.copyOf(volumes), bucket, "", -1, 64); !page
+                .isEmpty(); page = reverse
+                        .pageOnVolumes(Set.copyOf(volumes), bucket, page.getLast().owner(), page.getLast().index(),
+                                64)) {
             found.addAll(page);
         }
         assertThat(found).hasSize(90).isEqualTo(rows());

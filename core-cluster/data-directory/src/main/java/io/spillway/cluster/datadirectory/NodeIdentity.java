@@ -44,10 +44,12 @@ public record NodeIdentity(int format, ClusterId cluster, NodeId node, Instant c
             int format = Integer.parseInt(properties.getProperty("format", ""));
             if (format > FORMAT || (format < FormatLevel.BASE.number() && format != FIRST_FORMAT)) {
                 throw new DataDirectoryException(
-                        "the data directory of %s has format %d, and this build of Spillway reads format %d; nothing was changed. %s"
+                        ("the data directory of %s has format %d, and this build of Spillway reads format %d; nothing"
+                                + " was changed. %s")
                                 .formatted(file, format, FORMAT, format > FORMAT
                                         ? "A newer release wrote it: install that release (see: spillway node version)"
-                                        : "No release had that format: copy the objects out with the build that wrote it"));
+                                        : "No release had that format: copy the objects out with the build"
+                                                + " that wrote it"));
             }
             return new NodeIdentity(format, new ClusterId(UUID.fromString(properties.getProperty("cluster", ""))),
                     new NodeId(UUID.fromString(properties.getProperty("node", ""))),

@@ -1,7 +1,10 @@
 package io.spillway.cluster.datadirectory;
 
 import java.util.Optional;
-/** The names of the key files in a data directory, shared by the code that writes them and the code that replicates them. */
+/**
+ * The names of the key files in a data directory, shared by the code that writes them and the code that replicates
+ * them.
+ */
 public final class SecretFiles {
     public static final String ADMIN_KEYS = "admin-keys";
     /** The folder of the accounts' encryption keys. */

@@ -29,7 +29,10 @@ public interface ContainerEntries {
     /** The container that holds this name, active or closing; one that is still being created is not there yet. */
     Optional<ContainerEntry> findContainer(ContainerName name);
 
-    /** Finds a container for a request, whose later reads of it include everything that was acknowledged before this call. */
+    /**
+     * Finds a container for a request, whose later reads of it include everything that was acknowledged before this
+     * call.
+     */
     Optional<ContainerEntry> findCurrent(ContainerName name) throws ObjectStoreException;
 
     /** Like {@link #findCurrent}, but later reads may lack newly written objects and parts. */

@@ -49,7 +49,8 @@ public interface ContainerRows extends VersionRows {
      * Looks up the single metachunk of many small versions in one read. A result is empty if the version is deleted or
      * has several.
      */
-    List<Optional<Metachunk>> singleMetachunks(ContainerRef container, List<VersionId> versions) throws ObjectStoreException;
+    List<Optional<Metachunk>> singleMetachunks(ContainerRef container, List<VersionId> versions)
+            throws ObjectStoreException;
 
     /** A page of current versions in key order; keys folded by a delimiter are skipped by index, not scanned. */
     VersionPage list(ContainerRef container, ListRequest request) throws ObjectStoreException;
@@ -133,6 +134,9 @@ public interface ContainerRows extends VersionRows {
         ABANDONED
     }
 
-    /** Counts the divergent versions that a failover has set aside. They are not listed, but prevent the container's deletion. */
+    /**
+     * Counts the divergent versions that a failover has set aside. They are not listed, but prevent the container's
+     * deletion.
+     */
     long countDivergentVersions(ContainerRef container) throws ObjectStoreException;
 }

@@ -21,7 +21,9 @@ public interface Directory extends Proposer, ContainerEntries, ContainerRows {
     /** Returns a bucket's capacity as its quota and its account's quota limit it, regardless of disks. */
     Containers.Capacity capacityByQuota(ContainerEntry container) throws ObjectStoreException;
 
-    /** Names one operation across its retries: 32 lower-case hex digits. A repeat within a day gets the first answer. */
+    /**
+     * Names one operation across its retries: 32 lower-case hex digits. A repeat within a day gets the first answer.
+     */
     record OperationId(String value) {
         public OperationId {
             HexId.requireValid("operation id", value, 32);

@@ -19,7 +19,8 @@ import io.spillway.cluster.api.object.Tags;
  * @param head the version after a change of its lock, tags or attributes
  * @param settings the container's settings after the change
  * @param unmerged whether it has a lock that the primary has yet to merge with its own
- * @param stays the end of an operator's exemption. It travels as a {@link Kind#LOCK} without terms, which earlier releases can read.
+ * @param stays the end of an operator's exemption. It travels as a {@link Kind#LOCK} without terms, which earlier
+ *     releases can read.
  */
 public record DivergentChange(long id, Kind kind, long position, Instant time, Optional<ObjectKey> key,
         VersionId version, Optional<ObjectHead> head, Optional<Section.Settings> settings, boolean unmerged,

@@ -44,8 +44,9 @@ public sealed interface FileCommand extends ContainerCommand {
     record DropFile(ContainerRef container) implements FileCommand {}
 
     /**
-     * Gives up a file that no member has intact: each sets its remains aside, and keeps no log for it. The bucket then refuses all
-     * but {@link DropFile}. The leader answers {@link Refusal.ConditionFailed} unless all members have confirmed the loss.
+     * Gives up a file that no member has intact: each sets its remains aside, and keeps no log for it. The bucket then
+     * refuses all but {@link DropFile}. The leader answers {@link Refusal.ConditionFailed} unless all members have
+     * confirmed the loss.
      *
      * @param force whether to give up a damaged file that still opens
      */
@@ -55,7 +56,10 @@ public sealed interface FileCommand extends ContainerCommand {
         }
     }
 
-    /** Puts a file back in use after entry {@code from} has met a bad row on every member. None has applied its commands since. */
+    /**
+     * Puts a file back in use after entry {@code from} has met a bad row on every member. None has applied its commands
+     * since.
+     */
     record ResumeFile(ContainerRef container, long from) implements FileCommand, Level24 {}
 
     /**

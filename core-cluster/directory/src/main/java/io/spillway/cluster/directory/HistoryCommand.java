@@ -47,8 +47,8 @@ public sealed interface HistoryCommand extends ContainerCommand {
     record ReopenFile(ContainerRef container, boolean following) implements HistoryCommand {}
 
     /**
-     * Makes a following file for a bucket that was dropped here, and so refuses {@link FileCommand.CreateFile}. A rollback or a failover at
-     * the other site can bring such a bucket back. A file that is in use stays as it is.
+     * Makes a following file for a bucket that was dropped here, and so refuses {@link FileCommand.CreateFile}. A
+     * rollback or a failover at the other site can bring such a bucket back. A file that is in use stays as it is.
      */
     record RecreateFile(ContainerRef container, AccountName account, ContainerName name,
             ClusterId site) implements HistoryCommand {}

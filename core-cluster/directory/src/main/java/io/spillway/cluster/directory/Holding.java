@@ -12,8 +12,8 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VolumeId;
 /**
- * The chunks of one shape that a volume holds for a container: one entry of the reverse directory. Missing files are held by the volume
- * of {@link ChunkReplica#missing}.
+ * The chunks of one shape that a volume holds for a container: one entry of the reverse directory. Missing files are
+ * held by the volume of {@link ChunkReplica#missing}.
  *
  * @param id by which its metachunks are listed; 0 if it is not stored
  * @param bytes of the chunk files
@@ -35,7 +35,8 @@ public record Holding(long id, NodeId node, VolumeId volume, Shape shape, long c
 
     /** Returns one holding for each chunk file of a metachunk. */
     public static List<Holding> of(List<ChunkReplica> files, long length, Optional<StoragePolicyName> policy) {
-        Shape shape = new Shape(new Location.Local(files).filesNeededToRead(), files.size(), Redundancy.of(files), policy,
+        Shape shape = new Shape(new Location.Local(files).filesNeededToRead(), files.size(), Redundancy.of(files),
+                policy,
                 policy.isPresent() ? (int) Math.min(ErasureCode.MAX_DATA, length / ErasureCode.CELL_BYTES) : 0);
         List<Holding> shares = new ArrayList<>();
         for (ChunkReplica file : files) {

@@ -107,8 +107,8 @@ public sealed interface NamespaceCommand extends Command {
     /**
      * Keeps what containers hold.
      *
-     * @param seen from format level 25 on, the index that the counter's directory.db had applied before it read the containers. The
-     *        command is refused if one of them was counted after that. Without it, the last count holds
+     * @param seen from format level 25 on, the index that the counter's directory.db had applied before it read the
+     *     containers. The command is refused if one of them was counted after that. Without it, the last count holds
      */
     record CountUsage(List<Count> counts, Optional<Long> seen) implements NamespaceCommand {
         public CountUsage(List<Count> counts) {
@@ -182,7 +182,8 @@ public sealed interface NamespaceCommand extends Command {
     record NoteMissed(String webhook, MissedEvent event) implements NamespaceCommand {}
 
     /**
-     * Registers a text as the policy's next version, unless it is the text of its newest one. Returns {@link Outcome.Registered} with the version that has the text.
+     * Registers a text as the policy's next version, unless it is the text of its newest one. Returns
+     * {@link Outcome.Registered} with the version that has the text.
      */
     record RegisterPolicy(String policy, String text) implements NamespaceCommand {}
 

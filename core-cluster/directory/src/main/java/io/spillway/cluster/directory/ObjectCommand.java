@@ -62,8 +62,9 @@ public sealed interface ObjectCommand extends ContainerCommand {
     record AbandonWrite(ContainerRef container, WriteId write) implements ObjectCommand {}
 
     /**
-     * Removes an exact version, or the current one. Returns {@link Outcome.Deleted}, also if there was nothing. In a container
-     * with versions, a marker takes the place of the current one instead; the answer is {@link Outcome.Marked}.
+     * Removes an exact version, or the current one. Returns {@link Outcome.Deleted}, also if there was nothing. In a
+     * container with versions, a marker takes the place of the current one instead; the answer is
+     * {@link Outcome.Marked}.
      *
      * @param marker the id of such a marker
      * @param bypass what locks the caller may pass over
@@ -82,7 +83,8 @@ public sealed interface ObjectCommand extends ContainerCommand {
     }
 
     /**
-     * Replaces the attributes of the current version, if it is still this one and a write would replace it. Returns {@link Outcome.Written}, or {@link Refusal.VersionStays}.
+     * Replaces the attributes of the current version, if it is still this one and a write would replace it. Returns
+     * {@link Outcome.Written}, or {@link Refusal.VersionStays}.
      *
      * @param tags empty to leave them as they are
      */
@@ -99,7 +101,8 @@ public sealed interface ObjectCommand extends ContainerCommand {
 
     /**
      * Renames all of these current versions, or none. Without any, it succeeds only if the token is known. Refused with
-     * {@link Refusal.ConditionFailed} if an object is not the expected one, and {@link Refusal.VersionStays} in a container with versions.
+     * {@link Refusal.ConditionFailed} if an object is not the expected one, and {@link Refusal.VersionStays} in a
+     * container with versions.
      */
     record RenameObjects(ContainerRef container, List<Rename> renames, Optional<FileOperations.ClientToken> token,
             Graces graces) implements ObjectCommand, Level24 {
@@ -107,7 +110,10 @@ public sealed interface ObjectCommand extends ContainerCommand {
             renames = List.copyOf(renames);
         }
 
-        /** @param replaces the version that must be at the destination, {@link VersionId#NULL} for none; empty accepts any */
+        /**
+         * @param replaces the version that must be at the destination, {@link VersionId#NULL} for none; empty accepts
+         *     any
+         */
         public record Rename(ObjectKey from, VersionId version, ObjectKey to, Optional<VersionId> replaces) {}
     }
 
@@ -119,7 +125,10 @@ public sealed interface ObjectCommand extends ContainerCommand {
         }
     }
 
-    /** Swaps the attributes of the current version, and keeps its modification time. Refused as {@link RenameObjects} is. */
+    /**
+     * Swaps the attributes of the current version, and keeps its modification time. Refused as {@link RenameObjects}
+     * is.
+     */
     record UpdateAttributes(ContainerRef container, ObjectKey key, VersionId version, ObjectAttributes expected,
             ObjectAttributes attributes) implements ObjectCommand, Level24 {}
 
@@ -168,7 +177,8 @@ public sealed interface ObjectCommand extends ContainerCommand {
     }
 
     /**
-     * Creates objects whose only copy is in a verified pack, and refuses those whose keys exist. Returns {@link Outcome.Each}. Several commands may share a pack.
+     * Creates objects whose only copy is in a verified pack, and refuses those whose keys exist. Returns
+     * {@link Outcome.Each}. Several commands may share a pack.
      *
      * @param filled the bytes of the pack's entries, up to the last one of this command
      */
@@ -192,8 +202,8 @@ public sealed interface ObjectCommand extends ContainerCommand {
             Optional<Instant> lastRead) {}
 
     /**
-     * Replaces the current null version by its encrypted copy, which keeps its times. Refused if anything about the version has
-     * changed, or versioning is enabled. Returns {@link Outcome.Written}.
+     * Replaces the current null version by its encrypted copy, which keeps its times. Refused if anything about the
+     * version has changed, or versioning is enabled. Returns {@link Outcome.Written}.
      */
     record EncryptObject(CommitObject commit, VersionId expected) implements ObjectCommand, Level24 {
         @Override

@@ -75,7 +75,8 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
 
     /** The lowest format level at which a site can store all of it. */
     public FormatLevel minimumLevel() {
-        if (omitsAfter.isPresent() || encrypted().anyMatch(head -> Envelope.requiredLevel(head.attributes()) == FormatLevel.V25)
+        if (omitsAfter.isPresent() || encrypted()
+                .anyMatch(head -> Envelope.requiredLevel(head.attributes()) == FormatLevel.V25)
                 || settings.flatMap(Settings::documents).stream().flatMap(documents -> documents.entrySet().stream())
                         .anyMatch(document -> BucketAccess.needsLevel25(document.getKey(), document.getValue()))) {
             return FormatLevel.V25;

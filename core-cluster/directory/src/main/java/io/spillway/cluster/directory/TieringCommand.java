@@ -38,7 +38,10 @@ public sealed interface TieringCommand extends ContainerCommand {
 
     record ReadNote(ObjectKey key, VersionId version, Instant at) {}
 
-    /** Writes the start or the completion of a client's restore to the change log. A version that is gone changes nothing. */
+    /**
+     * Writes the start or the completion of a client's restore to the change log. A version that is gone changes
+     * nothing.
+     */
     record NoteRestore(ContainerRef container, ObjectKey key, VersionId version,
             boolean completed) implements TieringCommand {
         @Override
@@ -227,9 +230,10 @@ public sealed interface TieringCommand extends ContainerCommand {
     }
 
     /**
-    * Completes planned recalls of versions with one metachunk. Returns {@link Outcome.Taken}. The chunk files of an entry
-    * that is not taken become garbage. Its intent is abandoned if the version is gone, and is otherwise unchanged.
-    */
+     * Completes planned recalls of versions with one metachunk. Returns {@link Outcome.Taken}. The chunk files of an
+     * entry that is not taken become garbage. Its intent is abandoned if the version is gone, and is otherwise
+     * unchanged.
+     */
     record CommitRecalls(ContainerRef container, List<RecalledVersion> versions,
             Graces graces) implements TieringCommand {
         public CommitRecalls {

@@ -81,7 +81,10 @@ public sealed interface UpkeepCommand extends ContainerCommand {
     /** Indexes the file times of the next page of versions that were written before the index existed. */
     record IndexFileTimes(ContainerRef container) implements UpkeepCommand, Level24 {}
 
-    /** Adds a page of older metachunks to the reverse directory. Answers {@link Outcome.Moved} with their number, 0 at the end. */
+    /**
+     * Adds a page of older metachunks to the reverse directory. Answers {@link Outcome.Moved} with their number, 0 at
+     * the end.
+     */
     record IndexChunks(ContainerRef container) implements UpkeepCommand, Level24 {}
 
     /** Adds a page of the cohorts and packs from before level 26 to the bucket's sums. */

@@ -24,7 +24,8 @@ public interface VersionRows {
      * Finds a version even if it has expired, so that reads and moves in progress can finish. Clients do not see
      * expired versions.
      */
-    Optional<ObjectVersion> findIncludingExpired(ContainerRef container, ObjectKey key, VersionId version) throws ObjectStoreException;
+    Optional<ObjectVersion> findIncludingExpired(ContainerRef container, ObjectKey key, VersionId version)
+            throws ObjectStoreException;
 
     /**
      * Metachunks of a version that end behind {@code offset}, in order, at most {@code limit}; none if the version is

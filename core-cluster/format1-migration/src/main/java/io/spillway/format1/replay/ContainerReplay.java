@@ -56,7 +56,8 @@ final class ContainerReplay {
             case "backup" -> recordBackup(command.required("backup"), command.required("sequence").asLong());
             case "close-file" -> close();
             case "create-file", "drop-file", "acknowledge" -> {
-                // A file was synced before its creation was acknowledged, and a closed one is dropped after the migration.
+                // A file was synced before its creation was acknowledged, and a closed one is dropped after the
+                // migration.
             }
             default -> throw new IllegalArgumentException(
                     "the log holds a command \"" + kind(command) + "\", which format 1 did not have");

@@ -19,8 +19,8 @@ import static io.spillway.format1.replay.CborTrees.object;
 import static io.spillway.format1.replay.CborTrees.text;
 
 /**
- * Moves and recalls. A step is a compare-and-set of the whole intent. Its proposer could only derive the next state from the expected
- * one, so the order of states is not checked again.
+ * Moves and recalls. A step is a compare-and-set of the whole intent. Its proposer could only derive the next state
+ * from the expected one, so the order of states is not checked again.
  */
 record IntentReplay(ReplayStep step, GarbageReplay garbage, WriteReplay writes) {
     private static final Set<String> FINAL_STATES = Set.of("released", "recalled", "abandoned");
@@ -152,7 +152,8 @@ record IntentReplay(ReplayStep step, GarbageReplay garbage, WriteReplay writes) 
     }
 
     /** Updates the version's placement, and returns the change's log position. */
-    private long setPlacement(JsonNode intent, String placement, @Nullable String target, @Nullable String storageClass) {
+    private long setPlacement(JsonNode intent, String placement, @Nullable String target,
+            @Nullable String storageClass) {
         step.update("UPDATE version SET placement=?, target=?, class=? WHERE key=? AND version=?", placement, target,
                 storageClass, CborTrees.key(intent.required("generation")), versionOf(intent));
         return step.nextChange();

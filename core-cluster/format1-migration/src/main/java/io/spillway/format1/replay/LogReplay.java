@@ -13,17 +13,20 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.raft.LogEntries;
+import io.spillway.cluster.directory.sqlite.ConstraintViolationException;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.FileFormat;
-import io.spillway.cluster.directory.sqlite.ConstraintViolationException;
 
 import static io.spillway.format1.replay.CborTrees.bytes;
 import static io.spillway.format1.replay.CborTrees.decode;
 import static io.spillway.format1.replay.CborTrees.kind;
 import static io.spillway.format1.replay.CborTrees.millis;
 
-/** The operations after a log's durable position, spooled to disk so that one database at a time can be brought up to date. */
+/**
+ * The operations after a log's durable position, spooled to disk so that one database at a time can be brought up to
+ * date.
+ */
 public final class LogReplay implements AutoCloseable {
     private static final FileFormat SPOOL = new FileFormat("log spool", 0, 1,
             List.of("CREATE TABLE spool (file TEXT, entry INTEGER, operation BLOB)",
@@ -87,7 +90,8 @@ public final class LogReplay implements AutoCloseable {
         long applied = file.one("SELECT applied_index FROM " + header, row -> row.number(1)).orElse(0L);
         if (applied > lastIndex) {
             throw new IOException("the Raft log ends at entry " + lastIndex + ", but entry " + applied
-                    + " was applied, so acknowledged writes may be missing; put the complete raft folder back, or restore from a backup");
+                    + " was applied, so acknowledged writes may be missing; put the complete raft folder back, or"
+                    + " restore from a backup");
         }
     }
 

@@ -37,7 +37,8 @@ record ObjectReplay(ReplayStep step, GarbageReplay garbage, WriteReplay writes) 
     void put(byte[] version, JsonNode head) {
         current(CborTrees.key(head)).ifPresent(replaced -> remove(CborTrees.key(head), replaced));
         List<byte[]> digests = step.queryBlobs("SELECT sha256 FROM metachunk WHERE owner=? ORDER BY idx", version);
-        step.update("INSERT INTO version VALUES (?,?,?,?,?,?,?,'LOCAL',NULL,NULL,?,?,NULL)", CborTrees.key(head), version,
+        step.update("INSERT INTO version VALUES (?,?,?,?,?,?,?,'LOCAL',NULL,NULL,?,?,NULL)", CborTrees.key(head),
+                version,
                 head.required("size").asLong(), text(head, "etag"), step.now(), step.now(), text(head, "storagePolicy"),
                 ReplayStep.digest("SHA-256", digests), digests.size());
         storeExtras(version, head.<ObjectNode>deepCopy().retain("attributes", "checksums", "partSizes"));

@@ -93,7 +93,8 @@ record UploadReplay(ReplayStep step, WriteReplay writes, ObjectReplay objects) {
     }
 
     private void dropParts(byte[] upload) {
-        step.queryBlobs("SELECT write FROM part WHERE upload=? ORDER BY number", upload).forEach(writes::dropMetachunks);
+        step.queryBlobs("SELECT write FROM part WHERE upload=? ORDER BY number",
+                upload).forEach(writes::dropMetachunks);
         step.update("DELETE FROM part WHERE upload=?", upload);
     }
 }

@@ -10,7 +10,10 @@ import static io.spillway.format1.replay.CborTrees.encode;
 import static io.spillway.format1.replay.CborTrees.kind;
 import static io.spillway.format1.replay.CborTrees.text;
 
-/** Writes and their metachunks. A write's {@code live} counts the metachunks and garbage notes that refer to its chunk files. */
+/**
+ * Writes and their metachunks. A write's {@code live} counts the metachunks and garbage notes that refer to its chunk
+ * files.
+ */
 record WriteReplay(ReplayStep step, GarbageReplay garbage) {
     static final int OPEN = 0;
     static final int COMMITTED = 1;
@@ -57,13 +60,16 @@ record WriteReplay(ReplayStep step, GarbageReplay garbage) {
                 inline ? bytes(location, "bytes") : null);
     }
 
-    /** Adds the last metachunks of an object or part and commits its write; refuses unless they cover exactly its size. */
+    /**
+     * Adds the last metachunks of an object or part and commits its write; refuses unless they cover exactly its size.
+     */
     void finish(byte[] owner, byte[] write, JsonNode metachunks, long size) {
         step.refuseUnless(canCommit(write));
         metachunks.forEach(metachunk -> insert(owner, write, metachunk));
         step.refuseUnless(step.queryLong(
                 """
-                        SELECT count(*)=coalesce(max(idx)+1,0) AND coalesce(sum(length),0)=?2 AND coalesce(max(position+length),0)=?2
+                        SELECT count(*)=coalesce(max(idx)+1,0) AND coalesce(sum(length),0)=?2 AND \
+                        coalesce(max(position+length),0)=?2
                         FROM metachunk WHERE owner=?1""",
                 owner, size) == 1);
         commit(write, step.queryLong("SELECT count(local) FROM metachunk WHERE owner=?", owner));

@@ -9,7 +9,8 @@ import io.spillway.cluster.api.object.ObjectRef;
 /**
  * One call of a function.
  *
- * @param event an S3 event such as {@code ObjectCreated:Put}, or {@code Schedule}, {@code Batch}, {@code Get} or {@code Put}
+ * @param event an S3 event such as {@code ObjectCreated:Put}, or {@code Schedule}, {@code Batch}, {@code Get} or
+ *     {@code Put}
  * @param time of the event; the same in each retry
  * @param parameters from the request or the operator
  * @param depth how many functions' writes led to this call; 0 if a client caused it

@@ -107,7 +107,8 @@ public final class FunctionRegistry {
     private void check(FunctionId id, FunctionSettings settings) throws FunctionException, ObjectStoreException {
         if (!id.name().matches("[A-Za-z0-9][\\w-]{0,62}")) {
             throw new FunctionException(
-                    "the function's name is not legal; use 1 to 63 letters, digits, - and _, and begin with a letter or digit");
+                    "the function's name is not legal; use 1 to 63 letters, digits, - and _, and begin with a"
+                            + " letter or digit");
         }
         awaitWritable(id.account());
         settings.check(allowedHosts);

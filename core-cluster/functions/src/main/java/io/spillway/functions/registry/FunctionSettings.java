@@ -49,8 +49,10 @@ public record FunctionSettings(List<String> on, String filter, String role, Map<
             triggers.add(switch (Triggers.parse(text, "")) {
                 case Trigger.Event(var event, var bucket, var prefix, _) ->
                     new Trigger.Event(event, bucket.inNamespace(namespace), prefix, filter);
-                case Trigger.Get(var bucket, var prefix, _) -> new Trigger.Get(bucket.inNamespace(namespace), prefix, filter);
-                case Trigger.Put(var bucket, var prefix, _) -> new Trigger.Put(bucket.inNamespace(namespace), prefix, filter);
+                case Trigger.Get(var bucket, var prefix, _) -> new Trigger.Get(bucket.inNamespace(namespace), prefix,
+                        filter);
+                case Trigger.Put(var bucket, var prefix, _) -> new Trigger.Put(bucket.inNamespace(namespace), prefix,
+                        filter);
                 case Trigger.Schedule schedule -> schedule;
             });
         }

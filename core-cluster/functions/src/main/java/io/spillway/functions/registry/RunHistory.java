@@ -18,7 +18,9 @@ import io.spillway.functions.api.Deployment;
 import io.spillway.functions.api.FunctionId;
 import io.spillway.functions.api.Invocation;
 import io.spillway.functions.api.Outcome;
-/** Keeps the totals and recent runs of each function in this node's memory, and merges those of all nodes on request. */
+/**
+ * Keeps the totals and recent runs of each function in this node's memory, and merges those of all nodes on request.
+ */
 public final class RunHistory {
     private static final int KEPT_RUNS = 100;
     /** Characters that all functions share equally. */

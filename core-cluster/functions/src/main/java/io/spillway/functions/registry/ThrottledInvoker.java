@@ -16,7 +16,10 @@ import io.spillway.functions.api.Outcome;
 import io.spillway.line.pace.RateLimiter;
 import io.spillway.line.pace.Ticker;
 
-/** Defers the invocations of an account that has used up its run time. Runs are charged when they end, and a debt is carried over. */
+/**
+ * Defers the invocations of an account that has used up its run time. Runs are charged when they end, and a debt is
+ * carried over.
+ */
 public final class ThrottledInvoker implements Invoker {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 

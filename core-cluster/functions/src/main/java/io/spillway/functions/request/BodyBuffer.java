@@ -18,7 +18,10 @@ import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.text.DataSize;
 import org.jspecify.annotations.Nullable;
-/** One body in memory, charged to an account until it is closed. A function that has timed out may still use it, hence the locks. */
+/**
+ * One body in memory, charged to an account until it is closed. A function that has timed out may still use it, hence
+ * the locks.
+ */
 final class BodyBuffer extends OutputStream {
     private static final int BLOCK = 16 << 10;
 

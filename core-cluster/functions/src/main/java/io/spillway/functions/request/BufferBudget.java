@@ -4,7 +4,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.spillway.cluster.api.name.AccountName;
-/** Bounds the heap that bodies take on their way through functions. They are not spooled, as that would put plain text on disk. */
+/**
+ * Bounds the heap that bodies take on their way through functions. They are not spooled, as that would put plain text
+ * on disk.
+ */
 final class BufferBudget {
     private static final long MAX_BODY_BYTES = 64 << 20;
 

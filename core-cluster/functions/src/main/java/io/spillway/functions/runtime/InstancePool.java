@@ -27,8 +27,8 @@ import io.spillway.functions.sandbox.Guest;
 import io.spillway.functions.sandbox.Program;
 import org.jspecify.annotations.Nullable;
 /**
- * Loaded modules and their instances, within the node's memory budget. When memory is short, idle instances go first, then unused
- * modules. Nothing is shared between functions or versions.
+ * Loaded modules and their instances, within the node's memory budget. When memory is short, idle instances go first,
+ * then unused modules. Nothing is shared between functions or versions.
  */
 final class InstancePool {
     private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
@@ -221,7 +221,8 @@ final class InstancePool {
     private void requireShare(long bytes) {
         if (bytes > share) {
             throw Abort.failed("the function needs more than the " + (share >> 20)
-                    + " MiB of memory that this node has for one account's functions; use less, or raise SPILLWAY_HEAP");
+                    + " MiB of memory that this node has for one account's functions; use less, or raise"
+                    + " SPILLWAY_HEAP");
         }
     }
 

@@ -19,8 +19,8 @@ import io.spillway.functions.sandbox.Abort;
 import io.spillway.functions.sandbox.Guest;
 import io.spillway.functions.sandbox.HostCall;
 /**
- * WASI preview 1 without files and sockets: standard streams, environment, clocks and random bytes. Chicory's implementation is not
- * used, because it allocates buffers of whatever size a guest names.
+ * WASI preview 1 without files and sockets: standard streams, environment, clocks and random bytes. Chicory's
+ * implementation is not used, because it allocates buffers of whatever size a guest names.
  */
 final class WasiCalls {
     private static final int BADF = 8;

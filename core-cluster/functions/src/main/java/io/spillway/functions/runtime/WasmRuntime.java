@@ -47,7 +47,10 @@ public final class WasmRuntime implements Invoker, AutoCloseable {
                 throws FunctionException, ObjectStoreException;
     }
 
-    /** What all functions of a node may use at once. One account gets half of the slots and three quarters of the memory. */
+    /**
+     * What all functions of a node may use at once. One account gets half of the slots and three quarters of the
+     * memory.
+     */
     public record Capacity(int slots, long memoryBytes) {
         public static Capacity ofHeap() {
             long heap = Runtime.getRuntime().maxMemory();
@@ -73,7 +76,9 @@ public final class WasmRuntime implements Invoker, AutoCloseable {
         precompiler.update(current);
     }
 
-    /** The store and both streams are used only on the calling thread. A call of theirs that blocks delays the timeout. */
+    /**
+     * The store and both streams are used only on the calling thread. A call of theirs that blocks delays the timeout.
+     */
     @Override
     public Outcome invoke(Deployment function, Invocation invocation, InputStream input, OutputStream output) {
         Run run = new Run(function, invocation);

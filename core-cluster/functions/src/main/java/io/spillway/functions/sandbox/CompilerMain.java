@@ -38,8 +38,8 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * The compiler's process: reads a module, and writes a {@link Bytecode} or the reason for refusing it. Chicory's parser allocates
- * whatever lengths a file declares, so 20 bytes could exhaust the node's heap.
+ * The compiler's process: reads a module, and writes a {@link Bytecode} or the reason for refusing it. Chicory's parser
+ * allocates whatever lengths a file declares, so 20 bytes could exhaust the node's heap.
  */
 final class CompilerMain {
     static final String MACHINE = "guest.Machine";
@@ -63,7 +63,8 @@ final class CompilerMain {
             String reason = e instanceof FunctionException
                     ? String.valueOf(e.getMessage())
                     : e.getCause() instanceof MethodTooLargeException
-                            ? "a function of the module compiles to more than 64 KiB; optimise for size, or split the function"
+                            ? "a function of the module compiles to more than 64 KiB; optimise for size, or split"
+                                    + " the function"
                             : "the file is not a valid WebAssembly module (" + e.getMessage()
                                     + "); build it again for wasm32-wasip1";
             System.out.write(reason.substring(0, Math.min(reason.length(), 1000)).getBytes(StandardCharsets.UTF_8));

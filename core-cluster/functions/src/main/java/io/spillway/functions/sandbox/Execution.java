@@ -6,8 +6,8 @@ import java.util.concurrent.locks.LockSupport;
 import com.dylibso.chicory.wasm.ChicoryException;
 import org.jspecify.annotations.Nullable;
 /**
- * The handoff between a guest's thread and the caller's, which serves its host calls. Exactly one of them runs at a time, so store
- * code never runs on a stack that the guest has filled.
+ * The handoff between a guest's thread and the caller's, which serves its host calls. Exactly one of them runs at a
+ * time, so store code never runs on a stack that the guest has filled.
  */
 final class Execution implements Runnable {
     /** The probe uses at least 10 KiB of stack once it is JIT-compiled. */

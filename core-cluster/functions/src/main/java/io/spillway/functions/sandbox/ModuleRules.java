@@ -48,7 +48,8 @@ final class ModuleRules {
             if (type == null || signature(type).contains("?")) {
                 throw unsupported("vector, reference or garbage-collected types");
             }
-            requireAtMost(type.params().size() + (long) type.returns().size(), 100, "parameters and results in a function");
+            requireAtMost(type.params().size() + (long) type.returns().size(), 100,
+                    "parameters and results in a function");
         }
         for (FunctionBody body : module.codeSection().functionBodies()) {
             requireAtMost(body.localTypes().size(), 2000, "locals in a function");

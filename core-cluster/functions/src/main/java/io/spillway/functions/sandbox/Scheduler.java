@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.spillway.cluster.api.name.AccountName;
 /**
- * Runs guests on platform threads and preempts them at each tick, without interrupts. After its first tick, a guest pays for its
- * CPU time at a rate limiter that accounts share in turn.
+ * Runs guests on platform threads and preempts them at each tick, without interrupts. After its first tick, a guest
+ * pays for its CPU time at a rate limiter that accounts share in turn.
  */
 public final class Scheduler implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(10);

@@ -149,7 +149,8 @@ public final class ActiveFunction {
 
     /** Runs the subscriptions of the buckets that this node leads, and stops the others. */
     void assign(boolean primary) throws ObjectStoreException {
-        Set<ContainerRef> own = followedBuckets(ports, id).stream().filter(ref -> !ports.site().peers().isLedElsewhere(ref))
+        Set<ContainerRef> own = followedBuckets(ports, id).stream().filter(ref -> !ports.site().peers()
+                .isLedElsewhere(ref))
                 .collect(Collectors.toSet());
         assigned.stream().filter(ref -> !own.contains(ref)).forEach(ref -> tasks.stop(prefix + FOLLOWERS + ref));
         assigned = own;

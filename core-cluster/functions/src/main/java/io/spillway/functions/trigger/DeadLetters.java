@@ -74,7 +74,8 @@ public final class DeadLetters {
             store(new Letter(id, event, attempts, truncate(reason), false));
         } else if (!ids.contains(OVERFLOW)) {
             store(new Letter(OVERFLOW, FunctionEvent.of(MISSED, Instant.ofEpochMilli(event.epochMillis()), ""), 0,
-                    "the list was full, so later failures are not listed; fix the function, then run: spillway function batch",
+                    "the list was full, so later failures are not listed; fix the function, then run: spillway"
+                            + " function batch",
                     false));
         }
     }

@@ -103,7 +103,8 @@ public final class Dispatcher {
         byte[] request = encode(new Request(function.id().toString(), function.version(), function.sha256(), event,
                 site.leaderOf(event.bucket())));
         Optional<Result> result = callWhile(() -> nodes.scores().containsKey(node),
-                () -> decode(nodes.call(node, request, function.limits().timeout().plus(QUEUEING_ALLOWANCE)), Result.class))
+                () -> decode(nodes.call(node, request, function.limits().timeout().plus(QUEUEING_ALLOWANCE)),
+                        Result.class))
                 .filter(answer -> answer.status != Status.DEFERRED);
         if (result.isEmpty()) {
             avoidedUntil.put(node, System.nanoTime() + FAILED_NODE_BACKOFF.toNanos());

@@ -41,7 +41,8 @@ final class EventSelector implements ChangeFollower.Receiver<FunctionEvent> {
         for (Trigger trigger : triggers) {
             if (trigger instanceof Trigger.Event on && on.bucket().equals(bucket)) {
                 try {
-                    rules.add(new Rule(ObjectEvent.matching(on.event()), on.prefix(), TriggerFilter.compile(on.filter())));
+                    rules.add(new Rule(ObjectEvent.matching(on.event()), on.prefix(),
+                            TriggerFilter.compile(on.filter())));
                 } catch (FunctionException e) {
                     throw new IllegalStateException("a deployed filter does not compile: " + e.getMessage(), e);
                 }

@@ -24,7 +24,8 @@ public record FunctionEvent(String name, long epochMillis, String bucket, String
         return key.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        ObjectRef.current(new ContainerName(bucket), new ObjectKey(key)).atVersion(new VersionId(version)));
+                        ObjectRef.current(new ContainerName(bucket), new ObjectKey(key))
+                                .atVersion(new VersionId(version)));
     }
 
     boolean removes() {

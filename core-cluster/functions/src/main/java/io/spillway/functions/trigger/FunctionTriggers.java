@@ -31,8 +31,8 @@ import io.spillway.functions.api.Trigger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the triggers of all functions running: events on the leader of their bucket's group, and the rest on the root's leader.
- * Without functions it has no thread and polls nothing.
+ * Keeps the triggers of all functions running: events on the leader of their bucket's group, and the rest on the root's
+ * leader. Without functions it has no thread and polls nothing.
  */
 public final class FunctionTriggers implements AutoCloseable {
     /** Lists the functions that have stored state. */
@@ -131,13 +131,15 @@ public final class FunctionTriggers implements AutoCloseable {
         wake();
         reconcile();
         if (!isRoot()) {
-            throw new ObjectStoreException.Unavailable("the leader is changing; try again in a few seconds", CHECK_INTERVAL);
+            throw new ObjectStoreException.Unavailable("the leader is changing; try again in a few seconds",
+                    CHECK_INTERVAL);
         }
         List<Boolean> _ = others.atOthers(REFRESH_INTERVAL, TriggerCalls::sync);
         Exception failure = failures.get(id);
         if (failure != null) {
             throw new ObjectStoreException.Unavailable(
-                    "the triggers of function " + id + " are not updated yet; retrying: " + failure.getMessage(), CHECK_INTERVAL,
+                    "the triggers of function " + id + " are not updated yet; retrying: " + failure.getMessage(),
+                    CHECK_INTERVAL,
                     failure);
         }
     }
@@ -278,7 +280,8 @@ public final class FunctionTriggers implements AutoCloseable {
                                 + arguments);
             }
             if (function.lag().compareTo(LAG_ALARM_THRESHOLD) > 0) {
-                now.put("function " + id + ", backlog", "events have waited for more than " + LAG_ALARM_THRESHOLD.toMinutes()
+                now.put("function " + id + ", backlog", "events have waited for more than "
+                        + LAG_ALARM_THRESHOLD.toMinutes()
                         + " minutes; check the account's quota, and: spillway function logs " + arguments);
             }
         });

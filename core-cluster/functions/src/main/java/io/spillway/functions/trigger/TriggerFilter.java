@@ -27,7 +27,8 @@ public final class TriggerFilter {
     private static final Pattern STRINGS = Pattern.compile("\"(?:\\\\.|[^\"\\\\])*+\"|'(?:\\\\.|[^'\\\\])*+'");
     /** Facts that an event or an incoming PUT does not have. */
     private static final Pattern UNAVAILABLE = Pattern.compile(
-            "(?<![\\w.])(?:account|now|folder|pool\\.\\w+|object\\.(?!(?:key|name|extension|size|tags|metadata)\\b)\\w+)");
+            "(?<![\\w.])(?:account|now|folder|pool\\.\\w+|object\\.(?!(?:key|name|extension|size|tags"
+                    + "|metadata)\\b)\\w+)");
 
     private final Predicate predicate;
     private final boolean usesSize;

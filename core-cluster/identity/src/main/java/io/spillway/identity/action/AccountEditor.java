@@ -12,7 +12,9 @@ import io.spillway.identity.store.AccountEntities;
 import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
 import io.spillway.identity.store.EntityStore;
-/** An operator's changes to one account, as sequences of IAM actions. A sequence that was interrupted can be repeated. */
+/**
+ * An operator's changes to one account, as sequences of IAM actions. A sequence that was interrupted can be repeated.
+ */
 public final class AccountEditor {
     private final IamService iam;
     private final EntityStore store;

@@ -45,7 +45,10 @@ final class ActionAuthoriser {
         });
     }
 
-    /** Only actions that apply tags have these keys, or a caller could meet a condition with a parameter that is ignored. */
+    /**
+     * Only actions that apply tags have these keys, or a caller could meet a condition with a parameter that is
+     * ignored.
+     */
     void addRequestTagKeys(ActionParameters parameters) throws IamException {
         if (action.matches("iam:(Tag.*|Create(User|Role|Policy))")) {
             Map<String, String> tags = parameters.tags(Map.of());
@@ -56,13 +59,17 @@ final class ActionAuthoriser {
         }
     }
 
-    /** Requires the permission for an IAM action. A limited key is refused, since it could create credentials without its limits. */
+    /**
+     * Requires the permission for an IAM action. A limited key is refused, since it could create credentials without
+     * its limits.
+     */
     void requirePermission(Caller caller, String resource) throws IamException {
         KeyRights rights = caller.key().rights();
         if (rights.container().isPresent() || rights.access() == KeyRights.Access.READ_ONLY
                 || caller.keyEnd().isPresent()) {
             throw denied(caller.arn(), resource,
-                    "IAM needs an access key that can write, is not limited to a bucket, and is neither expiring nor being rotated out");
+                    "IAM needs an access key that can write, is not limited to a bucket, and is neither expiring nor"
+                            + " being rotated out");
         }
         if (caller.session().filter(session -> session.name().isEmpty()).isPresent()) {
             throw denied(caller.arn(), resource, "credentials from GetSessionToken cannot call IAM");
@@ -70,7 +77,10 @@ final class ActionAuthoriser {
         requirePolicies(caller, resource, /* granted= */ false);
     }
 
-    /** Requires that a role trusts the caller. As at AWS, naming a principal of the role's own account is permission enough. */
+    /**
+     * Requires that a role trusts the caller. As at AWS, naming a principal of the role's own account is permission
+     * enough.
+     */
     void requireTrust(Caller caller, AccountEntities account, Entity role) throws IamException {
         addResourceTagKeys(role);
         AccessQuery query = query(caller, account.arn(role));

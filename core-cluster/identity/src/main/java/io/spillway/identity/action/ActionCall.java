@@ -20,8 +20,8 @@ import io.spillway.identity.store.EntityKind;
 import io.spillway.identity.store.EntityStore;
 
 /**
- * One attempt at an IAM action, on a snapshot of the caller's account. Looking up the action's resource authorises the call, and the
- * change is stored only after the action has returned.
+ * One attempt at an IAM action, on a snapshot of the caller's account. Looking up the action's resource authorises the
+ * call, and the change is stored only after the action has returned.
  */
 final class ActionCall {
     static final Map<String, ?> NO_RESULT = Map.of();

@@ -32,7 +32,8 @@ public final class IamService implements IamApi {
     /** Each retry means that another node has changed the same account. */
     private static final int MAX_ATTEMPTS = 20;
     /** The parameters that the audit log may show. */
-    private static final Set<String> AUDITED_PARAMETERS = Set.of("UserName", "NewUserName", "GroupName", "NewGroupName", "RoleName",
+    private static final Set<String> AUDITED_PARAMETERS = Set.of("UserName", "NewUserName", "GroupName", "NewGroupName",
+            "RoleName",
             "PolicyName", "PolicyArn", "VersionId", "AccessKeyId", "Status");
 
     private final EntityStore store;
@@ -157,7 +158,10 @@ public final class IamService implements IamApi {
         }
     }
 
-    /** Performs an action for an operator, as a read-write key of the account would. The admin API authorises and audits it. */
+    /**
+     * Performs an action for an operator, as a read-write key of the account would. The admin API authorises and audits
+     * it.
+     */
     Map<String, ?> administer(AccountName account, String action, Map<String, String> parameters) throws IamException {
         var key = new AccessKey("operator", new Secret(random.secret()), account,
                 new KeyRights(KeyRights.Access.READ_WRITE, Optional.empty(), ""));

@@ -94,7 +94,8 @@ final class ManagedPolicyActions {
         Entity entity = call.resource(EntityKind.POLICY);
         Entity.Policy old = entity.policy();
         return call.put(entity.with(
-                new Entity.Policy(old.description(), old.versions(), requestedVersion(call, old).number(), old.lastVersion())));
+                new Entity.Policy(old.description(), old.versions(), requestedVersion(call, old).number(),
+                        old.lastVersion())));
     }
 
     static Map<String, ?> deleteVersion(ActionCall call) throws IamException {

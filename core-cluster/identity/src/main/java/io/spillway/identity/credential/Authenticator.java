@@ -31,8 +31,8 @@ import io.spillway.identity.store.StoredJson;
 import io.spillway.policy.access.AccessPolicy;
 
 /**
- * Resolves the credentials of a request: an account's key, an IAM user's key, or a session. Keys, roles and policies are looked up
- * on every request, behind a read barrier, so a revocation holds on all nodes at once.
+ * Resolves the credentials of a request: an account's key, an IAM user's key, or a session. Keys, roles and policies
+ * are looked up on every request, behind a read barrier, so a revocation holds on all nodes at once.
  */
 public final class Authenticator implements AccessKeys {
     /** The prefix marks IAM keys, so that other keys need no IAM lookup. */

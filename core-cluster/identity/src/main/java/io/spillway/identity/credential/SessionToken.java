@@ -11,8 +11,8 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.digest.Digests;
 
 /**
- * A session token: issuer, claims and an HMAC of both. Sessions are not stored, so issuing one writes nothing, and any node of either
- * site can verify it. The session's secret key is a second HMAC, which the token does not reveal.
+ * A session token: issuer, claims and an HMAC of both. Sessions are not stored, so issuing one writes nothing, and any
+ * node of either site can verify it. The session's secret key is a second HMAC, which the token does not reveal.
  *
  * @param issuer names the access key or role whose secret signs the token
  * @param claims JSON, parsed only after verification

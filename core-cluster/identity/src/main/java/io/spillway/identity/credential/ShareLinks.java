@@ -21,9 +21,9 @@ import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.identity.store.EntityStore;
 
 /**
- * Presigned URLs that can be revoked singly. A link's ID is an alias of the access key that signed it, and stands in the signed part of
- * the URL, so its holder cannot put the key's own ID there. A link works only while its row exists. Rows are neither restored nor
- * replicated, because a copy could miss a revocation.
+ * Presigned URLs that can be revoked singly. A link's ID is an alias of the access key that signed it, and stands in
+ * the signed part of the URL, so its holder cannot put the key's own ID there. A link works only while its row exists.
+ * Rows are neither restored nor replicated, because a copy could miss a revocation.
  */
 public final class ShareLinks {
     /** A namespace backup finds the link's namespace by this label. */

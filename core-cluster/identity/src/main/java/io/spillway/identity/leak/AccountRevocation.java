@@ -21,7 +21,10 @@ import io.spillway.identity.store.EntityAuthors.Part;
 import io.spillway.identity.store.EntityKind;
 import io.spillway.identity.store.EntityStore;
 
-/** What a leaked key has left in one account's IAM entities, and the account without it. Nothing changes before {@link #commit}. */
+/**
+ * What a leaked key has left in one account's IAM entities, and the account without it. Nothing changes before
+ * {@link #commit}.
+ */
 final class AccountRevocation {
     /** For a role or managed policy that stays, since it needs a statement. */
     private static final String TRUST_NOBODY = """

@@ -26,7 +26,8 @@ record Leak(String key, Instant since, long now) {
     }
 
     boolean isUnknown(Authorship authors) {
-        return authors.last().hasActedSince(Lineage.UNKNOWN, since) || authors.earlier().hasActedSince(Lineage.UNKNOWN, since);
+        return authors.last().hasActedSince(Lineage.UNKNOWN, since) || authors.earlier().hasActedSince(Lineage.UNKNOWN,
+                since);
     }
 
     static Finding suspected(String subject, String what, String document) {
@@ -39,7 +40,10 @@ record Leak(String key, Instant since, long now) {
                 what + ": another key has rewritten it since, and may have kept a grant", document);
     }
 
-    /** Reports a policy that the key wrote, and returns what a revocation leaves of it. Removing a Deny could widen access. */
+    /**
+     * Reports a policy that the key wrote, and returns what a revocation leaves of it. Removing a Deny could widen
+     * access.
+     */
     static Optional<String> withoutAllows(String subject, String what, String document, List<Finding> findings) {
         ObjectNode policy = StoredJson.decode(document, ObjectNode.class);
         List<JsonNode> statements = statements(policy);

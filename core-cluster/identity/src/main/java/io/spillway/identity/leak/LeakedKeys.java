@@ -31,7 +31,10 @@ import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
 import io.spillway.identity.store.EntityStore;
 
-/** Traces an access key through a namespace, and revokes it with what it has granted. An interrupted revocation can be repeated. */
+/**
+ * Traces an access key through a namespace, and revokes it with what it has granted. An interrupted revocation can be
+ * repeated.
+ */
 public final class LeakedKeys {
     /** Each further pass means that credentials from the key have made changes meanwhile. */
     private static final int MAX_PASSES = 10;
@@ -93,7 +96,8 @@ public final class LeakedKeys {
             steps = plan(namespace, key, since);
         }
         throw new IamException(Code.UNAVAILABLE,
-                "the key is disabled, but not all its grants are revoked, because the accounts keep changing; try again");
+                "the key is disabled, but not all its grants are revoked, because the accounts keep"
+                        + " changing; try again");
     }
 
     private void disable(NamespaceName namespace, String id) throws IamException {
@@ -141,7 +145,8 @@ public final class LeakedKeys {
                 .forEach(step -> accounts.add(step.account));
         if (accounts.isEmpty()) {
             throw new IamException(Code.NO_SUCH_ENTITY, "there is no access key " + key
-                    + ", and no recorded grant comes from it in the traced period; if it was deleted, search for it with: spillway cluster audit --search "
+                    + ", and no recorded grant comes from it in the traced period; if it was deleted, search for it"
+                    + " with: spillway cluster audit --search "
                     + key);
         }
         return accounts;

@@ -29,7 +29,9 @@ import com.unboundid.ldap.sdk.extensions.StartTLSExtendedRequest;
 import com.unboundid.util.ssl.HostNameSSLSocketVerifier;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
-/** An LDAP directory: finds a user and the user's groups with the service account, and checks the password by binding. */
+/**
+ * An LDAP directory: finds a user and the user's groups with the service account, and checks the password by binding.
+ */
 public final class LdapProvider {
     private static final int TIMEOUT_MILLIS = (int) SsoSettings.TIMEOUT.toMillis();
     private static final int MAX_FAILURES = 5;
@@ -107,7 +109,10 @@ public final class LdapProvider {
         }
     }
 
-    /** Binds as the service account and reads both search bases. Failures name their cause, so this is for operators only. */
+    /**
+     * Binds as the service account and reads both search bases. Failures name their cause, so this is for operators
+     * only.
+     */
     public void testConnection() throws IOException {
         try (LDAPConnection connection = connect()) {
             if (!isLdaps() && settings.startTls()) {

@@ -82,7 +82,8 @@ public final class OidcProvider {
     /**
      * Where a browser logs in.
      *
-     * @param attempt a random secret that only this browser holds; state, nonce and PKCE verifier derive from it, so nothing is stored
+     * @param attempt a random secret that only this browser holds; state, nonce and PKCE verifier derive from it, so
+     *     nothing is stored
      */
     public URI loginUrl(String attempt) throws IamException {
         URI endpoint = discover().authorization;
@@ -108,7 +109,8 @@ public final class OidcProvider {
                     && links.containsKey(settings.groupsClaim())) {
                 throw new IamException(Code.ACCESS_DENIED,
                         "You are in more groups than the identity provider puts into a token."
-                                + " Ask its administrator to send only the groups that are assigned to this application.");
+                                + " Ask its administrator to send only the groups that are assigned to this"
+                                + " application.");
             }
             return user(claims, audiences);
         } catch (IOException | ParseException e) {
@@ -132,7 +134,10 @@ public final class OidcProvider {
         return request(discover().token, authorization, Optional.of(form(fields)));
     }
 
-    /** Okta keeps groups and {@code email_verified} out of the ID token. The token's own claims stay, and count alone if UserInfo fails. */
+    /**
+     * Okta keeps groups and {@code email_verified} out of the ID token. The token's own claims stay, and count alone if
+     * UserInfo fails.
+     */
     private JWTClaimsSet withUserInfo(JWTClaimsSet token, Map<String, Object> tokens) throws IamException {
         Optional<URI> endpoint = discover().userInfo;
         boolean lacksGroups = token.getClaim(settings.groupsClaim()) == null;
@@ -184,7 +189,8 @@ public final class OidcProvider {
                 if (form.isPresent() && error.contains("invalid_grant")) {
                     IamException _ = failures.of(refusal);
                     throw new IamException(Code.INVALID_IDENTITY,
-                            "The identity provider refused the login code, which may be used or expired. Log in again.");
+                            "The identity provider refused the login code, which may be used or expired."
+                                    + " Log in again.");
                 }
                 throw refusal;
             }
@@ -280,7 +286,9 @@ public final class OidcProvider {
                         .refreshAheadCache(false).build());
     }
 
-    /** Fetches the discovery document and the signing keys. Failures name their cause, so this is for operators only. */
+    /**
+     * Fetches the discovery document and the signing keys. Failures name their cause, so this is for operators only.
+     */
     public void testConnection() throws IOException {
         try {
             if (fetchDiscovery().keys.get(new JWKSelector(new JWKMatcher.Builder().build()), null).isEmpty()) {

@@ -9,7 +9,9 @@ import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-/** Tells clients only that a provider failed, and logs the cause at most every ten seconds, since anyone can provoke it. */
+/**
+ * Tells clients only that a provider failed, and logs the cause at most every ten seconds, since anyone can provoke it.
+ */
 final class ProviderFailures {
     private static final Logger LOG = LoggerFactory.getLogger(ProviderFailures.class);
     private static final Duration MIN_LOG_INTERVAL = Duration.ofSeconds(10);
@@ -30,6 +32,7 @@ final class ProviderFailures {
                     provider, cause.toString());
         }
         return new IamException(Code.PROVIDER_UNREACHABLE,
-                "The identity provider cannot be used; the node's log has the cause. Tokens and access keys still work.");
+                "The identity provider cannot be used; the node's log has the cause. Tokens and access keys"
+                        + " still work.");
     }
 }

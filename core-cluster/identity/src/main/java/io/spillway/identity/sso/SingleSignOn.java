@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The configured identity providers, and the admin tokens of people who logged in through them. Providers are first contacted by a
- * login, so a node starts without them. A token is sealed with the master key, so the leader accepts what a follower issued.
+ * The configured identity providers, and the admin tokens of people who logged in through them. Providers are first
+ * contacted by a login, so a node starts without them. A token is sealed with the master key, so the leader accepts
+ * what a follower issued.
  */
 public final class SingleSignOn {
     private static final Logger LOG = LoggerFactory.getLogger(SingleSignOn.class);
@@ -82,7 +83,8 @@ public final class SingleSignOn {
                 user.groups().size(),
                 user.groups().stream().limit(LOGGED_GROUPS).map(PrintableWriter::line).toList());
         return new IamException(Code.ACCESS_DENIED, "No group of " + user.name()
-                + " has a role here. Ask an operator to add one to sso.viewers, sso.authors or sso.operators; the node's log lists your groups.");
+                + " has a role here. Ask an operator to add one to sso.viewers, sso.authors or sso.operators; the"
+                + " node's log lists your groups.");
     }
 
     /** Empty if the token is not from {@link #adminToken}, has expired, or predates a rotation of the master key. */

@@ -9,8 +9,8 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.spillway.cluster.api.object.KeyRights;
 
 /**
- * A user, group, role or managed policy, as it is stored. Entities refer to each other by ID, so every action changes one document
- * and a recreated name inherits nothing.
+ * A user, group, role or managed policy, as it is stored. Entities refer to each other by ID, so every action changes
+ * one document and a recreated name inherits nothing.
  *
  * @param created in seconds since 1970, as all stored times
  * @param inline policy documents by name
@@ -47,7 +47,8 @@ public record Entity(EntityKind kind, String id, String name, String path, long 
 
     /**
      * @param secret signs the role's sessions; replacing it revokes them
-     * @param access the most that a session gets: the least that the role's editors had, since its trust policy was last written
+     * @param access the most that a session gets: the least that the role's editors had, since its trust policy was
+     *     last written
      */
     public record Role(String trust, String description, int maxSessionSeconds, String secret,
             KeyRights.Access access) implements Details {

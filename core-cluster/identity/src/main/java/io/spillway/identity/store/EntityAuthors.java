@@ -11,14 +11,19 @@ import java.util.stream.Collectors;
 import io.spillway.cluster.api.access.Authorship;
 import io.spillway.cluster.api.access.Lineage;
 
-/** Who wrote each part of an entity. It is derived from the difference that a change makes, so no action can forget it. */
+/**
+ * Who wrote each part of an entity. It is derived from the difference that a change makes, so no action can forget it.
+ */
 public record EntityAuthors(Map<Part, Authorship> parts) {
     public static final EntityAuthors NONE = new EntityAuthors(Map.of());
 
     /** The names are stored. */
     public enum Kind {
         ENTITY, KEY, INLINE, ATTACHED, GROUP, TRUST, DOCUMENT,
-        /** Removed parts, name, tags, the status of keys, and policy versions. All can change access, and none can be undone. */
+        /**
+         * Removed parts, name, tags, the status of keys, and policy versions. All can change access, and none can be
+         * undone.
+         */
         OTHER
     }
 
@@ -59,7 +64,10 @@ public record EntityAuthors(Map<Part, Authorship> parts) {
         return parts.getOrDefault(part, Authorship.NONE);
     }
 
-    /** What the credentials of a key or trust policy pass on. Earlier authors are only suspected, since the last edit may have been a repair. */
+    /**
+     * What the credentials of a key or trust policy pass on. Earlier authors are only suspected, since the last edit
+     * may have been a repair.
+     */
     public Lineage origin(Part part, long created) {
         return parts.containsKey(part)
                 ? of(part).last().merge(of(part).earlier().asSuspected())
@@ -74,7 +82,8 @@ public record EntityAuthors(Map<Part, Authorship> parts) {
         present.forEach((part, value) -> {
             String old = former.get(part);
             if (!value.equals(old)) {
-                next.put(part, (old == null ? Authorship.NONE : of(part).checkedAgainst(old, now)).withNewValue(value, author));
+                next.put(part, (old == null ? Authorship.NONE : of(part).checkedAgainst(old, now)).withNewValue(value,
+                        author));
             }
         });
         if (!present.keySet().containsAll(former.keySet())

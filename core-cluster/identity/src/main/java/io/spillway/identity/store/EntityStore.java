@@ -17,7 +17,9 @@ import io.spillway.cluster.api.account.IamException.Code;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
-/** The IAM entities of all accounts. They are loaded on first use, and an account is loaded again when it has changed. */
+/**
+ * The IAM entities of all accounts. They are loaded on first use, and an account is loaded again when it has changed.
+ */
 public final class EntityStore {
     private static final int MAX_ACCOUNT_BYTES = 2 << 20;
     /** Every node holds all entities in memory, and they are sent to the standby in one call. */
@@ -77,7 +79,8 @@ public final class EntityStore {
 
     private static IamException damaged() {
         return new IamException(Code.UNAVAILABLE,
-                "IAM data that this request needs is damaged on this node; the operator finds the cause with: spillway status");
+                "IAM data that this request needs is damaged on this node; the operator finds the cause with:"
+                        + " spillway status");
     }
 
     /** Omits damaged accounts. */
@@ -105,7 +108,8 @@ public final class EntityStore {
             if (totalGrowth > 0) {
                 requireWithinLimit("one entity", bytes(document), SealedIdentities.MAX_DOCUMENT_BYTES);
                 requireWithinLimit("one account", account.bytes() + totalGrowth, MAX_ACCOUNT_BYTES);
-                requireWithinLimit("all accounts", accounts().stream().mapToLong(AccountEntities::bytes).sum() + totalGrowth,
+                requireWithinLimit("all accounts", accounts().stream().mapToLong(AccountEntities::bytes).sum()
+                        + totalGrowth,
                         MAX_TOTAL_BYTES);
             }
         } catch (IamException full) {
@@ -126,7 +130,8 @@ public final class EntityStore {
     }
 
     /**
-     * Stores what is left of an account after a revocation, regardless of the limits; false if the account has changed since this snapshot.
+     * Stores what is left of an account after a revocation, regardless of the limits; false if the account has changed
+     * since this snapshot.
      *
      * @param authors of the entities that have changed
      */

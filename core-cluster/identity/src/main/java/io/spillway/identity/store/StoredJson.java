@@ -5,7 +5,10 @@ import java.util.Optional;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
-/** The encoding of entities and session tokens. Its mapper is built on first use, so a node without IAM never pays for it. */
+/**
+ * The encoding of entities and session tokens. Its mapper is built on first use, so a node without IAM never pays for
+ * it.
+ */
 public final class StoredJson {
     private static final ObjectMapper MAPPER = new ObjectMapper().disable(SerializationFeature.FAIL_ON_EMPTY_BEANS);
 
@@ -19,7 +22,9 @@ public final class StoredJson {
         }
     }
 
-    /** Refuses unknown fields, which may be restrictions. The parser's message is dropped, since it may quote a secret. */
+    /**
+     * Refuses unknown fields, which may be restrictions. The parser's message is dropped, since it may quote a secret.
+     */
     public static <T> T decode(String json, Class<T> type) {
         try {
             return Optional.ofNullable(MAPPER.readValue(json, type)).orElseThrow(IllegalArgumentException::new);

@@ -8,8 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A piece of a transfer, such as a pack or a file. It is current on the thread that began it and on the threads which that one starts,
- * so the code that moves bytes reports through the static methods. They do nothing on other threads, such as those of clients.
+ * A piece of a transfer, such as a pack or a file. It is current on the thread that began it and on the threads which
+ * that one starts, so the code that moves bytes reports through the static methods. They do nothing on other threads,
+ * such as those of clients.
  */
 public final class Work implements AutoCloseable {
     /** A shorter upload is a marker or a key, or is over too soon for its progress to matter. */
@@ -66,7 +67,9 @@ public final class Work implements AutoCloseable {
         return now == null || now.ahead() && reason != Wait.RATE_LIMIT ? NO_OP_SCOPE : enter(now.waiting(reason));
     }
 
-    /** Marks this thread as one that fetches ahead. The line limits the transfer only while the consumer waits for it. */
+    /**
+     * Marks this thread as one that fetches ahead. The line limits the transfer only while the consumer waits for it.
+     */
     public static Scope enterPrefetch() {
         Context now = CURRENT.get();
         return now == null ? NO_OP_SCOPE : enter(new Context(now.work(), null, true));

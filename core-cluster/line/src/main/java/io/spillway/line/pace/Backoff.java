@@ -6,7 +6,8 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Delays that double from the first to the longest.
  *
- * @param jitter each delay is shortened by a random part up to this, so that callers which failed together do not retry together
+ * @param jitter each delay is shortened by a random part up to this, so that callers which failed together do not retry
+ *     together
  */
 public record Backoff(Duration first, Duration longest, double jitter) {
     /** This backoff suits work that waits for a service to recover. */

@@ -7,7 +7,10 @@ import java.util.function.BooleanSupplier;
 
 import io.spillway.line.meter.Work;
 
-/** Limits the rate of one job and stops its threads. It stops them without interrupts, which would close the store's file channels. */
+/**
+ * Limits the rate of one job and stops its threads. It stops them without interrupts, which would close the store's
+ * file channels.
+ */
 public final class Throttle {
     /** Progress is counted in steps of this. */
     private static final int STEP_BYTES = 256 << 10;

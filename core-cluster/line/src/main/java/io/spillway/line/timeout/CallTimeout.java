@@ -15,9 +15,9 @@ import io.spillway.line.Lane;
 import io.spillway.line.meter.Work;
 
 /**
- * Runs calls on platform threads, and stops waiting for those that take too long. On a virtual thread, a file call that hangs would
- * keep a carrier from all other requests. A call that was given up is left behind and may still take effect. It is not interrupted:
- * that would close its file channel, which waits for the call too.
+ * Runs calls on platform threads, and stops waiting for those that take too long. On a virtual thread, a file call that
+ * hangs would keep a carrier from all other requests. A call that was given up is left behind and may still take
+ * effect. It is not interrupted: that would close its file channel, which waits for the call too.
  */
 public class CallTimeout {
     /** Limits concurrent calls, including abandoned ones, to four times the gateway's concurrent reads from targets. */

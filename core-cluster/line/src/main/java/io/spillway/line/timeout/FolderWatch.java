@@ -23,7 +23,9 @@ public final class FolderWatch {
     private static final Duration SHORT_CALL_TIMEOUT = Duration.ofSeconds(30);
     /** Above this many watches, those of responsive folders are evicted. */
     private static final int MAX_WATCHES = 256;
-    /** Each probe of a hung folder keeps a thread. The growing pauses between them reach this number only after years. */
+    /**
+     * Each probe of a hung folder keeps a thread. The growing pauses between them reach this number only after years.
+     */
     private static final int MAX_PROBES = 128;
     private static final Map<Path, FolderWatch> WATCHES = new ConcurrentHashMap<>();
 

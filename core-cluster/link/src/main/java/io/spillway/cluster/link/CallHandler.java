@@ -76,7 +76,8 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         unauthenticated.add(context.channel());
-        timeoutTask = context.executor().schedule(() -> context.close(), UNAUTHENTICATED_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        timeoutTask = context.executor().schedule(() -> context.close(), UNAUTHENTICATED_TIMEOUT_SECONDS,
+                TimeUnit.SECONDS);
         context.read();
     }
 

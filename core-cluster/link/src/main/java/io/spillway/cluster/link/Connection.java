@@ -184,7 +184,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return Objects.requireNonNullElse(responses.peek(), Optional.empty());
     }
 
-    /** Makes closing reset the connection. The kernel would otherwise deliver an abandoned request once a partition heals, minutes late. */
+    /**
+     * Makes closing reset the connection. The kernel would otherwise deliver an abandoned request once a partition
+     * heals, minutes late.
+     */
     private void discardUnsent() {
         channel.eventLoop().execute(() -> {
             if (channel.isOpen()) {

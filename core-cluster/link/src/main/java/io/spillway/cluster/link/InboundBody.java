@@ -18,7 +18,10 @@ import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.LastHttpContent;
 import org.jspecify.annotations.Nullable;
-/** The body of a request or response. The event loop delivers it, one thread reads it, and the socket pauses while that thread lags. */
+/**
+ * The body of a request or response. The event loop delivers it, one thread reads it, and the socket pauses while that
+ * thread lags.
+ */
 public final class InboundBody extends InputStream {
     /** Bounds the queue if the peer sends tiny pieces. */
     private static final int MAX_QUEUED_BUFFERS = 64;

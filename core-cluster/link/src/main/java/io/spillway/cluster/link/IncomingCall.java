@@ -105,7 +105,8 @@ final class IncomingCall implements NodeCall {
     boolean canAcceptMore() {
         boolean hasRoom = body.canAcceptMore();
         if (!hasRoom && stallCheck == null) {
-            stallCheck = context.executor().scheduleWithFixedDelay(this::endIfStalled, STALL_TIMEOUT.toNanos(), STALL_TIMEOUT.toNanos(),
+            stallCheck = context.executor().scheduleWithFixedDelay(this::endIfStalled, STALL_TIMEOUT.toNanos(),
+                    STALL_TIMEOUT.toNanos(),
                     TimeUnit.NANOSECONDS);
         }
         return hasRoom;

@@ -17,7 +17,8 @@ public record NodeAddress(String host, int port) {
     private static final int MAX_PORT = 65_534;
 
     public NodeAddress {
-        if (host.isEmpty() || host.chars().anyMatch(sign -> sign <= ' ' || sign == '/') || port < 1 || port > MAX_PORT) {
+        if (host.isEmpty() || host.chars().anyMatch(sign -> sign <= ' ' || sign == '/') || port < 1
+                || port > MAX_PORT) {
             throw new IllegalArgumentException(
                     "a node's address is HOST:PORT, such as 10.0.0.1:9322, and the next port is used too, not " + host
                             + ":" + port);
@@ -52,7 +53,8 @@ public record NodeAddress(String host, int port) {
             // The message below says what to do.
         }
         throw new IllegalArgumentException(
-                "cannot find an address of this machine that other nodes can reach; set --address HOST:PORT or cluster.address");
+                "cannot find an address of this machine that other nodes can reach; set --address HOST:PORT or"
+                        + " cluster.address");
     }
 
     /** Returns the address of the node's Raft log. */

@@ -69,7 +69,8 @@ public final class NodeCertificates {
     }
 
     /** Creates a cluster's CA and this node's certificate. */
-    public static NodeCertificates createForNewCluster(Path file, ClusterId cluster, NodeId node, String host) throws IOException {
+    public static NodeCertificates createForNewCluster(Path file, ClusterId cluster, NodeId node, String host)
+            throws IOException {
         try {
             return install(file, issue(CertificateAuthority.create(cluster), node, host));
         } catch (GeneralSecurityException e) {
@@ -190,7 +191,8 @@ public final class NodeCertificates {
     /** The node that a certificate of this cluster belongs to. */
     static Optional<NodeId> nodeOf(Certificate[] chain) {
         return chain.length > 0 && chain[0] instanceof X509Certificate certificate
-                ? Optional.of(SUBJECT_PATTERN.matcher(certificate.getSubjectX500Principal().getName())).filter(Matcher::find)
+                ? Optional.of(SUBJECT_PATTERN.matcher(certificate.getSubjectX500Principal().getName()))
+                        .filter(Matcher::find)
                         .map(name -> new NodeId(UUID.fromString(name.group(1))))
                 : Optional.empty();
     }
@@ -212,7 +214,8 @@ public final class NodeCertificates {
             own.setKeyEntry(NODE, store.getKey(NODE, PASSWORD.toCharArray()), PASSWORD.toCharArray(), chain);
             KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             managers.init(own, PASSWORD.toCharArray());
-            return new Keys((X509ExtendedKeyManager) managers.getKeyManagers()[0], trustManagerFor(authority), authority,
+            return new Keys((X509ExtendedKeyManager) managers.getKeyManagers()[0], trustManagerFor(authority),
+                    authority,
                     (X509Certificate) chain[0]);
         } catch (GeneralSecurityException | RuntimeException e) {
             throw unusable(file, e);

@@ -103,7 +103,8 @@ public final class NodeClient implements AutoCloseable {
 
     /** Sends a non-idempotent request on a new connection, and never retries it. */
     public byte[] callAtMostOnce(String path, byte[] body, Duration timeout) throws IOException {
-        try (StreamedResponse answer = runOn(connect(timeout), connection -> send(connection, "POST", path, body, timeout))) {
+        try (StreamedResponse answer = runOn(connect(timeout), connection -> send(connection, "POST", path, body,
+                timeout))) {
             return answer.body().readAllBytes();
         }
     }

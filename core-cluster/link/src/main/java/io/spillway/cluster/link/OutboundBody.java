@@ -16,7 +16,10 @@ import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
 import org.jspecify.annotations.Nullable;
-/** A chunked body of a request or response, written by one thread. The event loop sends one part while that thread prepares the next. */
+/**
+ * A chunked body of a request or response, written by one thread. The event loop sends one part while that thread
+ * prepares the next.
+ */
 public final class OutboundBody extends OutputStream {
     /** A body part has the size of one chunk block. */
     private static final int PART_BYTES = 256 << 10;
@@ -48,7 +51,10 @@ public final class OutboundBody extends OutputStream {
         void fill(ByteBuffer target) throws E;
     }
 
-    /** Sends what the source puts into a buffer of up to {@code most} bytes, without a copy, and returns how many it put. */
+    /**
+     * Sends what the source puts into a buffer of up to {@code most} bytes, without a copy, and returns how many it
+     * put.
+     */
     public <E extends Exception> int write(int most, Source<E> source) throws E, IOException {
         ByteBuf part = channel.alloc().directBuffer(Math.min(PART_BYTES, most));
         try {

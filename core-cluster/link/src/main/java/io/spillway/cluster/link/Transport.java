@@ -28,7 +28,9 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import org.slf4j.LoggerFactory;
-/** What both ends of the link share: epoll and BoringSSL where their libraries load, otherwise NIO and the JDK's TLS. */
+/**
+ * What both ends of the link share: epoll and BoringSSL where their libraries load, otherwise NIO and the JDK's TLS.
+ */
 final class Transport {
     /** The maximum size of a socket read, and of a body's unread backlog. It is lower with a small heap. */
     static final int WINDOW_BYTES = Runtime.getRuntime().maxMemory() < 256 << 20 ? 32 << 10 : 256 << 10;
@@ -45,7 +47,8 @@ final class Transport {
     private static final int MAX_HEADER_BYTES = 16 << 10;
     /** How long a caller may take to finish sending and read its response. A node closes its side at once. */
     private static final int LINGER_SECONDS = 30;
-    private static final ByteBufAllocator BUFFERS = new PooledByteBufAllocator(true, 1, EVENT_LOOP_COUNT, PAGE_BYTES, CHUNK_ORDER,
+    private static final ByteBufAllocator BUFFERS = new PooledByteBufAllocator(true, 1, EVENT_LOOP_COUNT, PAGE_BYTES,
+            CHUNK_ORDER,
             CACHED_BUFFERS_PER_SIZE, 0, false);
 
     static {
@@ -83,9 +86,11 @@ final class Transport {
                 .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, WINDOW_BYTES))
                 .setOption(ChannelOption.TCP_NODELAY, true);
         SslHandler handler = tls.newHandler(BUFFERS);
-        // Encrypts each buffer as it is. Joining a block with its HTTP framing would copy it, twice if the buffer has to grow.
+        // Encrypts each buffer as it is. Joining a block with its HTTP framing would copy it, twice if the buffer has
+        // to grow.
         handler.setWrapDataSize(0);
-        // Each end sets its own limit. With Netty's ten seconds, a server would hang up on a caller that is still waiting.
+        // Each end sets its own limit. With Netty's ten seconds, a server would hang up on a caller that is still
+        // waiting.
         handler.setHandshakeTimeoutMillis(0);
         channel.pipeline().addLast(handler);
         return handler;

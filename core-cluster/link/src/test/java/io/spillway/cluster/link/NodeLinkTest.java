@@ -121,8 +121,11 @@ class NodeLinkTest {
     void aSlowHandshakeIsAwaited() throws IOException {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
-        SslHandler tls = Transport.addTlsHandler(channel, Transport.tls(SslContextBuilder.forServer(first.keyManager())));
-        channel.pipeline().addLast(new CallHandler(NodeLinkTest::serve, Runnable::run, new CallHandler.UnauthenticatedConnections()))
+        SslHandler tls = Transport.addTlsHandler(channel,
+                Transport.tls(SslContextBuilder.forServer(first.keyManager())));
+        channel.pipeline()
+                .addLast(new CallHandler(NodeLinkTest::serve, Runnable::run,
+                        new CallHandler.UnauthenticatedConnections()))
                 .fireChannelActive();
 
         channel.advanceTimeBy(59, TimeUnit.SECONDS);
@@ -304,7 +307,8 @@ class NodeLinkTest {
             assertThatThrownBy(() -> client.call("GET", "/who", new byte[0], PATIENCE))
                     .hasMessageContaining("is not node " + SECOND);
         }
-        NodeCertificates other = NodeCertificates.createForNewCluster(folder.resolve("other.p12"), CLUSTER, FIRST, "127.0.0.1");
+        NodeCertificates other = NodeCertificates.createForNewCluster(folder.resolve("other.p12"), CLUSTER, FIRST,
+                "127.0.0.1");
         try (NodeClient client = new NodeClient(address, FIRST, other)) {
             assertThatThrownBy(() -> client.call("GET", "/who", new byte[0], PATIENCE))
                     .hasMessageContaining("cannot be reached");
@@ -434,7 +438,8 @@ class NodeLinkTest {
 
     @Test
     void aCertificateOfAnotherClusterIsRejectedByTheServer() throws IOException {
-        NodeCertificates foreign = NodeCertificates.createForNewCluster(folder.resolve("foreign.p12"), CLUSTER, SECOND, "127.0.0.1");
+        NodeCertificates foreign = NodeCertificates.createForNewCluster(folder.resolve("foreign.p12"), CLUSTER, SECOND,
+                "127.0.0.1");
         try (Socket socket = jdkTls(foreign.keyManager()).getSocketFactory().createSocket(address.host(),
                 address.port())) {
             assertThatThrownBy(() -> {

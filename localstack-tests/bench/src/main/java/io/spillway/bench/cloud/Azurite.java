@@ -21,7 +21,9 @@ public final class Azurite implements AutoCloseable {
         this.connection = connection;
     }
 
-    /** Installs it if need be, and starts it with its blobs in this folder. The current folder is that of the project. */
+    /**
+     * Installs it if need be, and starts it with its blobs in this folder. The current folder is that of the project.
+     */
     public static Azurite start(Path folder) throws IOException {
         ProcessBuilder command = new ProcessBuilder(SCRIPT, "run", "0", CONTAINER)
                 .redirectError(ProcessBuilder.Redirect.INHERIT);

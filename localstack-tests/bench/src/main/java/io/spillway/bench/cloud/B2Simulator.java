@@ -33,7 +33,10 @@ public final class B2Simulator implements AutoCloseable {
         this.keys = keys;
     }
 
-    /** Starts it, and installs it before if it was never used on this machine. The current folder is that of the project. */
+    /**
+     * Starts it, and installs it before if it was never used on this machine. The current folder is that of the
+     * project.
+     */
     public static B2Simulator start(String... options) throws IOException {
         // It ends with its standard input, and so with this process.
         Process process = new ProcessBuilder(Stream

@@ -209,7 +209,8 @@ final class FakeBucket {
             }
             if (!each.getKey().equals(after)) {
                 page.append(
-                        "<Contents><Key>%s</Key><LastModified>%s</LastModified><ETag>%s</ETag><Size>%d</Size></Contents>"
+                        ("<Contents><Key>%s</Key><LastModified>%s</LastModified><ETag>%s</ETag><Size>%d</Size>"
+                                + "</Contents>")
                                 .formatted(each.getKey(), each.getValue().time, each.getValue().etag,
                                         each.getValue().length));
                 listed++;

@@ -18,8 +18,8 @@ import io.spillway.bench.cloud.FakeBucket.Answer;
 import io.spillway.bench.cloud.S3Request.Operation;
 
 /**
- * An S3 service that is faster than those who send to it. It verifies lengths and checksums as S3 does, but no signatures, and keeps
- * nothing of large objects. It has one bucket, by whatever name, and counts what it is asked.
+ * An S3 service that is faster than those who send to it. It verifies lengths and checksums as S3 does, but no
+ * signatures, and keeps nothing of large objects. It has one bucket, by whatever name, and counts what it is asked.
  */
 public final class S3Fake implements AutoCloseable {
     private static final int BUFFER = 64 << 10;
@@ -65,7 +65,10 @@ public final class S3Fake implements AutoCloseable {
         return seen.bytes;
     }
 
-    /** Returns the time from the first request since {@link #resetCounters} to the last completed upload, excluding backups. */
+    /**
+     * Returns the time from the first request since {@link #resetCounters} to the last completed upload, excluding
+     * backups.
+     */
     public synchronized Duration time() {
         return Duration.ofNanos(seen.lastObject - seen.first);
     }

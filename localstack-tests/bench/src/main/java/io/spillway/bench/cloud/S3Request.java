@@ -29,7 +29,9 @@ record S3Request(String method, String key, Map<String, String> query, Map<Strin
 
     /** What requests ask for, by S3's own names. */
     enum Operation {
-        PutObject, UploadPart, CreateMultipartUpload, CompleteMultipartUpload, AbortMultipartUpload, GetObject, HeadObject, DeleteObject, ListObjectsV2, ListMultipartUploads, HeadBucket, GetBucketVersioning, GetBucketLifecycleConfiguration, Unknown
+        PutObject, UploadPart, CreateMultipartUpload, CompleteMultipartUpload, AbortMultipartUpload, GetObject,
+                HeadObject, DeleteObject, ListObjectsV2, ListMultipartUploads, HeadBucket, GetBucketVersioning,
+                GetBucketLifecycleConfiguration, Unknown
     }
 
     /**
@@ -146,7 +148,10 @@ record S3Request(String method, String key, Map<String, String> query, Map<Strin
         private int kept;
         private long length;
 
-        /** @param sum the CRC-32C if it comes with one; otherwise the CRC-32, which SDKs send where they are asked for nothing */
+        /**
+         * @param sum the CRC-32C if it comes with one; otherwise the CRC-32, which SDKs send where they are asked for
+         *     nothing
+         */
         BodyReader(InputStream in, int beginning, Checksum sum) {
             this.in = in;
             this.beginning = new byte[beginning];

@@ -28,14 +28,14 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.DirectorySettings;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.bill.Bill;
-import io.spillway.policy.bill.RemoteLayout;
 import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.bill.BillingTerms.Growth;
+import io.spillway.policy.bill.RemoteLayout;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
-import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.Tariff;
+import io.spillway.policy.price.TariffId;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.journal.IntentJournal;
@@ -50,8 +50,8 @@ import io.spillway.tier.targets.Compression;
 import io.spillway.tier.targets.Target;
 
 /**
- * Fills a bucket and has a policy look at it, first at everything, then each hour at what has come of age. What is due is
- * planned in the directory's log, as by the appliance, and not moved.
+ * Fills a bucket and has a policy look at it, first at everything, then each hour at what has come of age. What is due
+ * is planned in the directory's log, as by the appliance, and not moved.
  */
 public final class PolicyPasses {
     private static final int PASSES = 6;
@@ -71,7 +71,10 @@ public final class PolicyPasses {
     private static final int COUNTED = 10_000;
     private static final int BATCH = 100;
 
-    /** A rule that is added to the policy. It matches nothing, so that all passes plan as many moves, but it reads every folder or count. */
+    /**
+     * A rule that is added to the policy. It matches nothing, so that all passes plan as many moves, but it reads every
+     * folder or count.
+     */
     enum Extra {
         NO_RULE(""), FOLDER_IDLE("folder(2).idle > days(30)"), FOLDER_SIZE("folder(2).size > 1*TiB"), READS(
                 "object.reads(days(30)) >= 3");
@@ -115,8 +118,8 @@ public final class PolicyPasses {
     /**
      * Prints a line for each figure: its number, its unit and what it is of, with tabs between them.
      *
-     * @param args {@code passes} over a bucket that is made first, or the {@code bill} of the one that stands; its folder, and
-     *        how many objects it has
+     * @param args {@code passes} over a bucket that is made first, or the {@code bill} of the one that stands; its
+     *     folder, and how many objects it has
      */
     public static void main(String[] args) throws IOException, ObjectStoreException {
         DirectorySettings settings = DirectorySettings.in(Path.of(args[1]));

@@ -24,7 +24,8 @@ record ArchiveRestore(Subject subject, Instant begun, int days, int requestedDay
     private static final String ABSENT = "-";
     static final RowCodec<ArchiveRestore> ROWS = RowLayout.ARCHIVE_RESTORE.ofFields(
             (id, row) -> new ArchiveRestore(Subject.parse(id), row.time("begun"), row.integer("days"),
-                    row.integer("asked"), Speed.valueOf(row.text("speed")), decodeOptionalField(row.text("end")).map(Instant::parse)),
+                    row.integer("asked"), Speed.valueOf(row.text("speed")), decodeOptionalField(row.text("end"))
+                            .map(Instant::parse)),
             restore -> List.of(restore.begun, restore.days, restore.requestedDays, restore.speed.name(),
                     restore.end.map(Instant::toString).orElse(ABSENT)));
 
@@ -41,12 +42,14 @@ record ArchiveRestore(Subject subject, Instant begun, int days, int requestedDay
         /** Encodes the fields as space-separated words. */
         String name() {
             return String.join(" ", encodeField(target), fingerprint, encodeField(key),
-                    version.map(ArchiveRestore::encodeField).orElse(ABSENT), etag.map(ArchiveRestore::encodeField).orElse(ABSENT));
+                    version.map(ArchiveRestore::encodeField).orElse(ABSENT), etag.map(ArchiveRestore::encodeField)
+                            .orElse(ABSENT));
         }
 
         static Subject parse(String name) {
             String[] words = name.split(" ", -1);
-            return new Subject(ArchiveRestore.decodeField(words[0]), words[1], ArchiveRestore.decodeField(words[2]), decodeOptionalField(words[3]),
+            return new Subject(ArchiveRestore.decodeField(words[0]), words[1], ArchiveRestore.decodeField(words[2]),
+                    decodeOptionalField(words[3]),
                     decodeOptionalField(words[4]));
         }
     }

@@ -23,6 +23,7 @@ import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.Generation;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.object.ArchivedObjects.Restoration;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
@@ -32,7 +33,6 @@ import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestore.Subject;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.targets.Target;
@@ -83,7 +83,8 @@ public final class ArchiveRestores {
     private final AtomicLong done = new AtomicLong();
     private final AtomicBoolean hasUnreportedCompletion = new AtomicBoolean();
     /** The cache uses at most an eighth of the heap. */
-    private final int maxRestores = (int) Math.min(MAX_RESTORES, Runtime.getRuntime().maxMemory() / 8 / HEAP_BYTES_PER_RESTORE);
+    private final int maxRestores = (int) Math.min(MAX_RESTORES,
+            Runtime.getRuntime().maxMemory() / 8 / HEAP_BYTES_PER_RESTORE);
     private final Object[] locks = IntStream.range(0, LOCK_STRIPES).mapToObj(_ -> new Object()).toArray();
 
     private record TargetSpeed(String target, Speed speed) {}
@@ -155,7 +156,8 @@ public final class ArchiveRestores {
             // The actual read reports the error.
             return false;
         } catch (CloudException e) {
-            throw new ObjectStoreException.Unavailable("target " + copy.target() + ": " + e.getMessage(), REFUSAL_BACKOFF, e)
+            throw new ObjectStoreException.Unavailable("target " + copy.target() + ": " + e.getMessage(),
+                    REFUSAL_BACKOFF, e)
                     .inTarget(copy.target());
         }
     }
@@ -243,7 +245,8 @@ public final class ArchiveRestores {
 
     private Optional<ArchiveRestore> find(Subject subject) {
         ArchiveRestore cached = cache.get(subject);
-        Optional<ArchiveRestore> found = rows.find(subject.name()).filter(restore -> !restore.isExpired(clock.instant()));
+        Optional<ArchiveRestore> found = rows.find(subject.name())
+                .filter(restore -> !restore.isExpired(clock.instant()));
         found.ifPresent(restore -> refresh(subject, cached, restore));
         return found;
     }
@@ -253,7 +256,8 @@ public final class ArchiveRestores {
         cache.compute(subject, (_, now) -> Objects.equals(now, before) ? read : now);
     }
 
-    private Optional<ArchiveRestore> requestRestore(Subject subject, int days, Speed speed) throws ObjectStoreException {
+    private Optional<ArchiveRestore> requestRestore(Subject subject, int days, Speed speed)
+            throws ObjectStoreException {
         synchronized (lock(subject)) {
             Optional<ArchiveRestore> before = find(subject);
             Instant now = clock.instant();

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cloud.api.CloudKey;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
-import io.spillway.cluster.api.alarm.AlarmBook;
-import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
+import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.backup.ClusterFolders;
 
 /** Raises one audit alarm per cause and target, however many objects are affected. */
@@ -42,15 +42,18 @@ final class AuditAlarms {
                 "missing or altered in one target of their pair: %s. They were repaired from the other. The"
                         + " first is %s. Find out who changes the target"));
         updateAlarms("objects locked in target " + target, formatIfNonZero(report, Figure.LOCKED,
-                "the target keeps %s locked for longer than tier.erase-within, such as %s. What you delete of them stays"
-                        + " there, and you pay for it. Lift the locks, or raise tier.erase-within; then run: spillway target audit "
+                "the target keeps %s locked for longer than tier.erase-within, such as %s. What you delete"
+                        + " of them stays"
+                        + " there, and you pay for it. Lift the locks, or raise tier.erase-within; then run: spillway"
+                        + " target audit "
                         + target));
         updateAlarms("objects of nobody in target " + target, formatIfNonZero(report, Figure.UNOWNED,
                 "nothing here refers to %s that Spillway once wrote, such as %s. They may be the only copy of data"
                         + " that a restore or a failover left behind, so Spillway keeps them. "
                         + orphanAdvice(target, report)));
         updateAlarms("objects of others in target " + target, formatIfNonZero(report, Figure.FOREIGN,
-                "another program has put %s there, such as %s. Spillway leaves them alone; give it a prefix of its own"));
+                "another program has put %s there, such as %s. Spillway leaves them alone; give it a"
+                        + " prefix of its own"));
     }
 
     private String orphanAdvice(String target, AuditReport report) {
@@ -73,9 +76,11 @@ final class AuditAlarms {
 
     /** Raises or clears the alarm for a request budget that is too small for the target. */
     void reportShortfall(String target, Optional<Long> neededRequests) {
-        updateAlarms("audit budget of target " + target, neededRequests.map(needed -> "the budget does not pay for a complete"
-                + " listing each week, so missing objects are found late. Raise tier.audit-requests to at least "
-                + needed));
+        updateAlarms("audit budget of target " + target,
+                neededRequests.map(needed -> "the budget does not pay for a complete"
+                        + " listing each week, so missing objects are found late. Raise tier.audit-requests"
+                        + " to at least "
+                        + needed));
     }
 
     private static String message(FaultSummary trouble, String target) {
@@ -88,10 +93,13 @@ final class AuditAlarms {
             case ALTERED ->
                 "%s not what Spillway wrote, such as %s. %s. Put back what you can, then run: spillway target audit %s";
             case ARCHIVED ->
-                "%s in an archive class, such as %s, and cannot be read. %s. Restore them there, remove the rule that moved"
+                "%s in an archive class, such as %s, and cannot be read. %s. Restore them there, remove the"
+                        + " rule that moved"
                         + " them, then run: spillway target audit %s";
         };
-        return message.formatted(formatCount(trouble.objects(), "remote object") + (trouble.objects() == 1 ? " is" : " are"),
+        return message.formatted(formatCount(trouble.objects(), "remote object") + (trouble.objects() == 1
+                ? " is"
+                : " are"),
                 trouble.example(), needed, target)
                 + trouble.remedy().map(remedy -> ". At least one is not lost yet: " + remedy).orElse("");
     }

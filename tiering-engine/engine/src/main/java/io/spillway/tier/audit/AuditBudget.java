@@ -29,7 +29,8 @@ final class AuditBudget {
     void chargeRequest() throws AuditSuspendedException {
         if (requestsLeft() < 1) {
             throw new AuditSuspendedException(
-                    "the requests of tier.audit-requests are used up; the audit continues in the next tier.audit-every interval");
+                    "the requests of tier.audit-requests are used up; the audit continues in the next"
+                            + " tier.audit-every interval");
         }
         state.add(Figure.REQUESTS, 1);
     }
@@ -58,7 +59,8 @@ final class AuditBudget {
     Duration pauseBetweenListings(long listing, long read, Duration took) {
         long paid = (long) (settings.every().toSeconds() * 4 * Math.max((double) listing / settings.requests(),
                 (double) read / Math.max(1, settings.bytes())));
-        return Duration.ofSeconds(Math.clamp(Math.max(paid, took.toSeconds() * PAUSE_FACTOR), MIN_LISTING_PAUSE.toSeconds(),
+        return Duration.ofSeconds(Math.clamp(Math.max(paid, took.toSeconds() * PAUSE_FACTOR),
+                MIN_LISTING_PAUSE.toSeconds(),
                 MAX_LISTING_PAUSE.toSeconds()));
     }
 
@@ -131,6 +133,7 @@ final class AuditBudget {
             bytes += (long) ((double) lastDayLimit / day.getValue().objects() * day.getValue().bytes());
             last = day.getKey();
         }
-        return new VerificationPlan(last, bytes == 0 ? 1 : Math.min(1, (double) Math.max(0, bytesLeft()) / bytes), lastDayLimit);
+        return new VerificationPlan(last, bytes == 0 ? 1 : Math.min(1, (double) Math.max(0, bytesLeft()) / bytes),
+                lastDayLimit);
     }
 }

@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectReader;
@@ -15,7 +16,6 @@ import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.Metachunks;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.Transitions;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.backup.BackupCheck;
 import io.spillway.tier.journal.IntentJournal;

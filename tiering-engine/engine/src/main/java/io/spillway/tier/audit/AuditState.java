@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
-import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
+import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.targets.Target;
 
 /** The persistent progress of one target's audit. It is thread-safe. */
@@ -81,7 +81,8 @@ final class AuditState {
 
     /** Begins a new audit. Suspect containers stay suspect until they are verified. */
     synchronized void begin(Instant now) {
-        values.keySet().removeIf(name -> !name.startsWith(SUSPECT_PREFIX) && !name.equals(ENDED) && !name.equals(COMPARED));
+        values.keySet().removeIf(name -> !name.startsWith(SUSPECT_PREFIX) && !name.equals(ENDED)
+                && !name.equals(COMPARED));
         values.put(CURSOR_KEY, "");
         values.put(LISTING, now.toString());
         renewBudget(now);
@@ -151,7 +152,8 @@ final class AuditState {
 
     /** Returns when the last full listing of the target ended. */
     synchronized Optional<Instant> lastListedAt() {
-        return Stream.of(ENDED, LISTING_ENDED_KEY).flatMap(name -> Stream.ofNullable(values.get(name))).map(Instant::parse)
+        return Stream.of(ENDED, LISTING_ENDED_KEY).flatMap(name -> Stream.ofNullable(values.get(name)))
+                .map(Instant::parse)
                 .max(Comparator.naturalOrder());
     }
 

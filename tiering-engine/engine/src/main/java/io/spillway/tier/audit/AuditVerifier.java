@@ -49,7 +49,8 @@ final class AuditVerifier {
     private final Consumer<StoredObject> statListener;
 
     /** @param statListener receives the target's metadata of each object that Spillway has not locked itself */
-    AuditVerifier(Target target, AuditBudget budget, AuditPorts ports, Consumer<StoredObject> statListener) throws CloudException {
+    AuditVerifier(Target target, AuditBudget budget, AuditPorts ports, Consumer<StoredObject> statListener)
+            throws CloudException {
         this.statListener = statListener;
         this.objects = ports.objects();
         this.target = target;
@@ -72,7 +73,8 @@ final class AuditVerifier {
      * @return the new result, or the previous one marked with the fault
      * @throws CloudException if the target failed, so that the object's state is unknown
      */
-    Proof verify(ContainerRef container, Held held, Grade asked, Instant now) throws CloudException, AuditSuspendedException {
+    Proof verify(ContainerRef container, Held held, Grade asked, Instant now) throws CloudException,
+            AuditSuspendedException {
         RemoteObject object = held.object();
         // What has to be restored before it is read is not read for this.
         // The target's digest alone cannot clear a pack in which a read has found other bytes.
@@ -142,7 +144,8 @@ final class AuditVerifier {
     }
 
     /** Marks the object as missing or altered, after verifying that this is the target we wrote to. */
-    private Proof confirmFailure(Held held, CloudException why, Instant now) throws CloudException, AuditSuspendedException {
+    private Proof confirmFailure(Held held, CloudException why, Instant now) throws CloudException,
+            AuditSuspendedException {
         budget.chargeRequest();
         target.ownership().verify();
         return withFault(held, why instanceof CloudException.NotFound ? Cause.MISSING : Cause.ALTERED, now);

@@ -26,8 +26,8 @@ import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
-import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
+import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.backup.BackupCheck;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.UndeleteLookup;
@@ -123,7 +123,8 @@ public final class Auditor {
         if (marked.isEmpty()) {
             return;
         }
-        boolean isNew = marked.stream().anyMatch(bucket -> ports.stateStore().find(keyPrefix(target) + bucket).isEmpty());
+        boolean isNew = marked.stream().anyMatch(bucket -> ports.stateStore().find(keyPrefix(target) + bucket)
+                .isEmpty());
         marked.forEach(state::markSuspect);
         saveState(target, state);
         for (ContainerRef bucket : marked) {
@@ -199,7 +200,8 @@ public final class Auditor {
     /** The containers in which a target's last audit could not read everything, by its stored state. */
     public static Set<ContainerRef> suspectContainers(StateStore texts, TargetRecord target) {
         return Set.copyOf(
-                new AuditState(target.name(), target.fingerprint(), texts.list(KEY_PREFIX + target.name() + "/").values())
+                new AuditState(target.name(), target.fingerprint(), texts.list(KEY_PREFIX + target.name() + "/")
+                        .values())
                         .suspectContainers());
     }
 
@@ -212,17 +214,22 @@ public final class Auditor {
         }
     }
 
-    synchronized void runDueAudits(String name, BooleanSupplier stopped) throws ObjectStoreException, InterruptedException {
+    synchronized void runDueAudits(String name, BooleanSupplier stopped) throws ObjectStoreException,
+            InterruptedException {
         Optional<Target> target = ports.targets().find(name);
         if (target.isPresent()) {
             runDueAudits(target.get(), state(target.get()), stopped);
         }
     }
 
-    /** Brings the alarms up to date where no pass does: after a start or a change of leader, and while an audit is paused. */
+    /**
+     * Brings the alarms up to date where no pass does: after a start or a change of leader, and while an audit is
+     * paused.
+     */
     public void reportFindings() throws ObjectStoreException {
         for (String name : ports.targets().names()) {
-            Optional<Target> target = ports.targets().find(name).filter(_ -> !reportedTargets.contains(name) || isPaused(name));
+            Optional<Target> target = ports.targets().find(name).filter(_ -> !reportedTargets.contains(name)
+                    || isPaused(name));
             if (target.isPresent()) {
                 refreshAlarms(target.get());
             }
@@ -255,7 +262,8 @@ public final class Auditor {
             ports.breaker().retry(target.name());
         }
         boolean packsDoubted = ports.backups().packsSuspectSince(target.name()).isPresent();
-        boolean audits = wanted || (reportedTargets.contains(target.name()) || packsDoubted) && isDue(state, packsDoubted);
+        boolean audits = wanted || (reportedTargets.contains(target.name()) || packsDoubted) && isDue(state,
+                packsDoubted);
         Set<ContainerRef> doubted = state.suspectContainers();
         Instant listingBegan = state.listingBegan().orElse(Instant.MAX);
         Optional<String> waits = audits ? audit(target, state, stopped) : Optional.empty();
@@ -293,7 +301,8 @@ public final class Auditor {
         reads.markedBuckets(target).forEach(state::markSuspect);
         for (ContainerRef container : state.suspectContainers()) {
             try {
-                if (ports.candidates().container(container).isEmpty() || !addFaults(target, container, troubles, undelete)) {
+                if (ports.candidates().container(container).isEmpty() || !addFaults(target, container, troubles,
+                        undelete)) {
                     state.clearSuspect(container);
                 }
             } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
@@ -336,12 +345,17 @@ public final class Auditor {
         return !state.isFinished() && state.count(Figure.REQUESTS) < settings.requests();
     }
 
-    /** Listings follow each other as closely as their part of the budget allows, and take a small part of the node's time. */
+    /**
+     * Listings follow each other as closely as their part of the budget allows, and take a small part of the node's
+     * time.
+     */
     private boolean isListingDue(AuditState state, Instant now) {
         AuditBudget budget = new AuditBudget(settings, state);
         long listing = AuditBudget.requestsToList(state.count(Figure.OBJECTS));
         return budget.allows(listing, 0) && state.lastListedAt().map(listed -> {
-            Duration took = state.isListingOnly() ? Duration.between(state.lastComparedAt().orElse(listed), listed) : Duration.ZERO;
+            Duration took = state.isListingOnly()
+                    ? Duration.between(state.lastComparedAt().orElse(listed), listed)
+                    : Duration.ZERO;
             // Each listing verifies the suspect objects again.
             Duration rest = state.suspectContainers().isEmpty()
                     ? budget.pauseBetweenListings(Math.max(listing, state.spentByLastListing(Figure.REQUESTS)),

@@ -68,7 +68,8 @@ record BlockSample(AuditPorts ports) {
         if (!pack.get().isShared()) {
             return first.map(Intent::generation);
         }
-        List<Intent> others = ports.transitions().listIntents(container, Optional.of(named), MAX_ADJACENT_INTENTS).stream()
+        List<Intent> others = ports.transitions().listIntents(container, Optional.of(named), MAX_ADJACENT_INTENTS)
+                .stream()
                 .filter(intent -> intent.state() instanceof Released released
                         && released.remote().key().equals(object.key()))
                 .toList();

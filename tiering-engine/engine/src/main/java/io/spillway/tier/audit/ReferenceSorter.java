@@ -26,7 +26,8 @@ final class ReferenceSorter implements AutoCloseable {
     private final List<String> lines = new ArrayList<>();
     private final List<Path> files = new ArrayList<>();
     private final List<Run> open = new ArrayList<>();
-    private final PriorityQueue<Run> runs = new PriorityQueue<>(Comparator.comparing(Run::line, ReferenceSorter::compare));
+    private final PriorityQueue<Run> runs = new PriorityQueue<>(Comparator.comparing(Run::line,
+            ReferenceSorter::compare));
 
     /**
      * A reference to a remote object, which must exist if versions point to it.

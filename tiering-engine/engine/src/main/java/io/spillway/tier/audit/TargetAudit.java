@@ -60,7 +60,9 @@ final class TargetAudit {
     /** After this many keys, the audit saves its results and pauses. */
     private static final int KEYS_PER_BATCH = 1000;
     private static final Duration CHECKPOINT_INTERVAL = Duration.ofMinutes(1);
-    /** The target has just verified the checksum of an upload this young, so a download would mostly add to the bill. */
+    /**
+     * The target has just verified the checksum of an upload this young, so a download would mostly add to the bill.
+     */
     private static final Duration MIN_AGE_FOR_FULL_READ = Duration.ofDays(1);
     private static final int INTENT_PAGE_SIZE = 500;
     private static final String WRAPPED_KEYS_FOLDER = "/keys/";
@@ -117,7 +119,8 @@ final class TargetAudit {
         Map<CloudKey, List<UploadId>> uploads = state.cursor().isEmpty() ? listStaleUploads() : new HashMap<>();
         try (TargetReferences known = TargetReferences.scan(ports, target, state, ports.scratch())) {
             if (!state.isListingOnly()) {
-                plan = budget.planVerification(known.totalsByDay(), AuditBudget.requestsToList(known.referencedCount()), verifier.statReadsAllBytes() ? 1 : AuditVerifier.MAX_REQUESTS_PER_OBJECT,
+                plan = budget.planVerification(known.totalsByDay(), AuditBudget.requestsToList(known.referencedCount()),
+                        verifier.statReadsAllBytes() ? 1 : AuditVerifier.MAX_REQUESTS_PER_OBJECT,
                         verifier.statReadsAllBytes());
             }
             try {
@@ -230,7 +233,8 @@ final class TargetAudit {
             throw new AuditSuspendedException("it was interrupted, and continues from here");
         }
         if (!ports.targets().names().contains(target.name())) {
-            throw new AuditSuspendedException("target " + target.name() + " was removed, or taken over by the other site");
+            throw new AuditSuspendedException("target " + target.name()
+                    + " was removed, or taken over by the other site");
         }
         if (!ports.breaker().admits(target)) {
             throw new AuditSuspendedException("target " + target.name() + " is paused");
@@ -267,7 +271,10 @@ final class TargetAudit {
                 verify(reference, held, Grade.WHOLE, true);
             } else if (!verifier.statReadsAllBytes() && budget.allows(AuditVerifier.MAX_REQUESTS_PER_OBJECT, 0)) {
                 verify(reference, held,
-                        budget.allows(AuditVerifier.MAX_REQUESTS_PER_OBJECT, AuditVerifier.MAX_SAMPLE_BYTES) ? Grade.SAMPLE : Grade.DIGEST, true);
+                        budget.allows(AuditVerifier.MAX_REQUESTS_PER_OBJECT, AuditVerifier.MAX_SAMPLE_BYTES)
+                                ? Grade.SAMPLE
+                                : Grade.DIGEST,
+                        true);
             }
         }
     }
@@ -356,7 +363,8 @@ final class TargetAudit {
     private void countUnreferenced(List<Item> items, boolean allKnown)
             throws CloudException, ObjectStoreException, AuditSuspendedException {
         for (Item item : items) {
-            if (item instanceof Stored stored && stored.modified().isBefore(orphanCutoff) && !isInternalObject(stored.key())) {
+            if (item instanceof Stored stored && stored.modified().isBefore(orphanCutoff)
+                    && !isInternalObject(stored.key())) {
                 boolean wasOurs = NativeName.isNative(stored.key())
                         ? isMarked(stored)
                         : PackName.of(stored.key()).isPresent() || BackupName.of(stored.key()).isPresent();
@@ -423,7 +431,8 @@ final class TargetAudit {
                     .ifPresent(_ -> wrong.add(note.key()));
         }
         // A deleted bucket takes no new copies.
-        if (!wrong.isEmpty() && ports.candidates().deletedContainers().stream().noneMatch(gone -> gone.ref().equals(container))) {
+        if (!wrong.isEmpty() && ports.candidates().deletedContainers().stream().noneMatch(gone -> gone.ref()
+                .equals(container))) {
             replanMoves(container, wrong);
             copyAgain(container, wrong);
         }
@@ -449,7 +458,8 @@ final class TargetAudit {
     /** Protected objects whose copy is missing or wrong are copied again, if their local bytes are intact. */
     private void copyAgain(ContainerRef container, Set<String> wrong) throws ObjectStoreException {
         KeptVersions.forEachPage(ports.candidates(), container, page -> {
-            List<Generation> copied = page.stream().filter(Candidate::hasProtectionCopy).map(Candidate::generation).toList();
+            List<Generation> copied = page.stream().filter(Candidate::hasProtectionCopy).map(Candidate::generation)
+                    .toList();
             List<Generation> damaged = new ArrayList<>();
             for (Generation version : copied) {
                 if (ports.objects().findByVersion(container, version.version())

@@ -26,7 +26,9 @@ final class TargetListing {
     TargetListing(Target target, AuditBudget budget, String startAfter) {
         this.target = target;
         this.budget = budget;
-        this.next = Optional.of(startAfter.isEmpty() ? ListCursor.START : new ListCursor.AfterKey(new CloudKey(startAfter)));
+        this.next = Optional.of(startAfter.isEmpty()
+                ? ListCursor.START
+                : new ListCursor.AfterKey(new CloudKey(startAfter)));
     }
 
     /** Returns all entries of the next key; empty at the end. */

@@ -19,8 +19,8 @@ import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.TransitionState.Attempted;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditBudget.DayTotals;
+import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.ReferenceSorter.Reference;
 import io.spillway.tier.evidence.KeptVersions;
 import io.spillway.tier.proof.RemoteVerifier;
@@ -177,8 +177,10 @@ final class TargetReferences implements AutoCloseable {
      * elsewhere.
      */
     static Optional<RemoteObjects.Held> resolveInTarget(Target target, RemoteObjects.Held referencedCount) {
-        return target.resolve(referencedCount.object()).map(own -> new RemoteObjects.Held(referencedCount.id(), own, referencedCount.versions(), referencedCount.dead(),
-                target.mirrorChecksum(referencedCount.object()).map(digest -> RemoteVerifier.evidence(digest, referencedCount.first().at()))
+        return target.resolve(referencedCount.object()).map(own -> new RemoteObjects.Held(referencedCount.id(), own,
+                referencedCount.versions(), referencedCount.dead(),
+                target.mirrorChecksum(referencedCount.object()).map(digest -> RemoteVerifier.evidence(digest,
+                        referencedCount.first().at()))
                         .orElse(referencedCount.first()),
                 referencedCount.proof()));
     }

@@ -9,8 +9,9 @@ import java.util.concurrent.ThreadFactory;
 import io.spillway.cloud.api.CloudException;
 
 /**
- * Requests to a target that run beside their caller, so that the round trips overlap. They never outlive it: closing waits for
- * them, and passes an interrupt on. The thread is a platform thread, since a hung folder would hold a carrier.
+ * Requests to a target that run beside their caller, so that the round trips overlap. They never outlive it: closing
+ * waits for them, and passes an interrupt on. The thread is a platform thread, since a hung folder would hold a
+ * carrier.
  */
 public final class BackgroundRequest<T> implements AutoCloseable {
     private static final ThreadFactory THREADS = Thread.ofPlatform().daemon().name("overlapped-", 0).factory();

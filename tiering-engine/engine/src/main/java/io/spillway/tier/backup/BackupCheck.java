@@ -26,6 +26,7 @@ import io.spillway.cloud.api.CloudRemover;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.StoredSource;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -36,7 +37,6 @@ import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.line.pace.Backoff;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.TargetCircuitBreaker;
 import io.spillway.tier.targets.Targets;
@@ -95,7 +95,8 @@ public final class BackupCheck implements AutoCloseable {
      *
      * @param at when the last check began that the target answered
      * @param unreachable why it has not answered since, or is not this node's
-     * @param damaged the references of the buckets whose backups are missing or damaged, and the shared folders that are
+     * @param damaged the references of the buckets whose backups are missing or damaged, and the shared folders that
+     *     are
      * @param fault describes that damage
      * @param skipped the references of the buckets that the check could not read
      * @param skippedAt when all of those had last been checked
@@ -270,7 +271,9 @@ public final class BackupCheck implements AutoCloseable {
             Instant now = clock.instant();
             if ((protects || failing) && thread.filter(Thread::isAlive).isEmpty()
                     && Duration.between(started, now).abs().compareTo(
-                            failing ? new Backoff(FIRST_RETRY_DELAY, CHECK_INTERVAL).after(Math.max(1, failures.get())) : CHECK_INTERVAL) >= 0) {
+                            failing
+                                    ? new Backoff(FIRST_RETRY_DELAY, CHECK_INTERVAL).after(Math.max(1, failures.get()))
+                                    : CHECK_INTERVAL) >= 0) {
                 started = now;
                 unfinished = false;
                 thread = Optional.of(Thread.ofPlatform().daemon().name("backup-check-" + target.name())
@@ -413,7 +416,8 @@ public final class BackupCheck implements AutoCloseable {
         // A round may replace and prune the recorded backup during a listing, so a miss is checked twice.
         for (int attempt = 0; attempt < 2; attempt++) {
             Optional<RemoteObject> recorded = recordedBackup(target, bucket);
-            Optional<String> folder = recorded.flatMap(found -> BackupKeys.folderOf(target.exactRef(found).key(), bucket));
+            Optional<String> folder = recorded.flatMap(found -> BackupKeys.folderOf(target.exactRef(found).key(),
+                    bucket));
             if (folder.isEmpty() || isIntact(target,
                     chain(target, recorded.orElseThrow(), StoredBackups.list(target.store(), folder.get())),
                     deep.test(bucket.value()))) {
@@ -463,7 +467,9 @@ public final class BackupCheck implements AutoCloseable {
         }
     }
 
-    /** A folder reads the file for a stat. A cloud only repeats the checksum of the upload, so the file is downloaded. */
+    /**
+     * A folder reads the file for a stat. A cloud only repeats the checksum of the upload, so the file is downloaded.
+     */
     private static boolean hasItsChecksum(Target target, StoredBackups.Entry file) throws CloudException {
         CloudRef ref = file.ref().ref();
         StoredObject recorded = target.store().recorded(ref);

@@ -37,7 +37,10 @@ public record BackupContent(Optional<EncryptionKey> key, InlineObjects inline) {
         return backup.chain().flatMap(ContainerBackups.Chain::inline).equals(inline.label());
     }
 
-    /** Whether a full backup is due although nothing has changed. A base keeps the bytes of objects that its increments delete. */
+    /**
+     * Whether a full backup is due although nothing has changed. A base keeps the bytes of objects that its increments
+     * delete.
+     */
     boolean requiresFullBackup(List<StoredBackups.Entry> chain, Instant now, Instant horizon) {
         if (chain.getLast().name().isMisdated(now)) {
             return true;

@@ -26,7 +26,8 @@ import io.spillway.tier.proof.RemoteVerifier;
 import io.spillway.tier.targets.Target;
 
 /** The backups of one file in one target. */
-record BackupFolder(Target target, String folder, Failpoints failpoints, LockedBackups locked, Instant retentionCutoff) {
+record BackupFolder(Target target, String folder, Failpoints failpoints, LockedBackups locked,
+        Instant retentionCutoff) {
 
     /** Fails if the file has had another owner since it was copied. */
     interface Fence {
@@ -80,7 +81,9 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
                             + target.name() + ", which Spillway has not made; move it out of the target");
         }
         CloudKey key = BackupKeys.key(folder, name);
-        CloudSource source = encryption.isPresent() ? EncryptedSource.forWholeObject(key, clear, encryption.get()) : clear;
+        CloudSource source = encryption.isPresent()
+                ? EncryptedSource.forWholeObject(key, clear, encryption.get())
+                : clear;
         var upload = new InMemoryUploadJournal();
         failpoints.before(step);
         try {
@@ -143,7 +146,8 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
 
     /** Whether a restore would take the recorded backup, and could decrypt it. */
     boolean isRestorable(RemoteObject recorded) throws CloudException, IOException {
-        try (var decrypts = new BackgroundRequest<>(() -> target.reader().canDecrypt(target.exactRef(recorded).ref()))) {
+        try (var decrypts = new BackgroundRequest<>(() -> target.reader().canDecrypt(target.exactRef(recorded)
+                .ref()))) {
             return listBackups().isRestorable(nameOf(recorded)) && decrypts.get();
         }
     }

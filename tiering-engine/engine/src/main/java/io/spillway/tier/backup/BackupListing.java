@@ -53,7 +53,8 @@ final class BackupListing {
 
     private boolean hasMore() throws CloudException {
         while (page.isEmpty() && next.isPresent()) {
-            Listing listing = target.store().list(BackupKeys.clusterPrefix(cluster), next.get(), CloudRemover.MAX_DELETES);
+            Listing listing = target.store().list(BackupKeys.clusterPrefix(cluster), next.get(),
+                    CloudRemover.MAX_DELETES);
             page.addAll(listing.items());
             next = listing.next();
         }

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.EncryptionKey;
 import io.spillway.cluster.api.name.ClusterId;
@@ -32,7 +33,6 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.NamespaceBackups;
 import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.backup.BackupLocks.FolderLock;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
@@ -134,7 +134,10 @@ public final class BackupMaker {
         return new BackupListing(target, environment.cluster());
     }
 
-    /** Whether the bucket has not changed, and the listing shows its full backup to be in order. Makes no request to a cloud. */
+    /**
+     * Whether the bucket has not changed, and the listing shows its full backup to be in order. Makes no request to a
+     * cloud.
+     */
     boolean isUpToDate(ContainerRef container, Target target, BackupListing listing)
             throws ObjectStoreException, CloudException, IOException {
         Optional<Recorded> last = recordedBackup(container, target).filter(Recorded::complete);
@@ -167,7 +170,8 @@ public final class BackupMaker {
                             + " has no space for a copy of them; free some space there");
         }
         if (backup instanceof Backup.Unchanged && last.isPresent() && last.get().chain().isEmpty()) {
-            // A restore or an earlier release recorded it. Its encryption has been verified now, which the next run can skip.
+            // A restore or an earlier release recorded it. Its encryption has been verified now, which the next run can
+            // skip.
             var chain = requiredContent(container, target).chain(List.of());
             try (FolderLock _ = lockFolder(folder(container, target))) {
                 if (recordedBackup(container, target).equals(last)) {
@@ -198,7 +202,8 @@ public final class BackupMaker {
             throws ObjectStoreException, CloudException, IOException {
         BackupContent wanted = requiredContent(container, target);
         return wanted.matchesInlineObjects(last) && folder(container, target).isIntact(last.object(), stored)
-                && !wanted.requiresFullBackup(stored.chain(nameOf(last.object())), containers.backupTime(), retentionCutoff());
+                && !wanted.requiresFullBackup(stored.chain(nameOf(last.object())), containers.backupTime(),
+                        retentionCutoff());
     }
 
     private Backup ensureCurrentBackup(ContainerRef container, Target target)
@@ -209,7 +214,8 @@ public final class BackupMaker {
             return new Backup.Sent(uploadBackup(container, target, false));
         }
         Backup backup = ensureBackupMatching(container, target, Recorded::complete);
-        if (backup instanceof Backup.Unchanged(RemoteObject former) && !hasRequiredEncryption(container, target, former)) {
+        if (backup instanceof Backup.Unchanged(RemoteObject former) && !hasRequiredEncryption(container, target,
+                former)) {
             backup = new Backup.Sent(uploadBackup(container, target, true));
         }
         if (backup instanceof Backup.Unchanged) {
@@ -239,7 +245,8 @@ public final class BackupMaker {
         return runWithAlarm(container, () -> {
             long last = containers.lastCommit(container, committed.stream().map(Intent::id).toList());
             if (containers.latestBackups(container).stream().allMatch(backup -> backup.sequence() < last)
-                    && dueReleases.shouldWaitForPacks(container, containers.unpackedInlineBytes(container), containers.backupTime())) {
+                    && dueReleases.shouldWaitForPacks(container, containers.unpackedInlineBytes(container),
+                            containers.backupTime())) {
                 return Optional.empty();
             }
             Optional<RemoteObject> former = containers.latestBackups(container).stream()
@@ -247,10 +254,12 @@ public final class BackupMaker {
                     .filter(backup -> target.members().stream()
                             .anyMatch(member -> member.fingerprint().equals(backup.fingerprint())))
                     .findFirst();
-            return former.isEmpty() || dueReleases.justifyBackup(container, target.name(), committed, weight * former.get().length(),
+            return former.isEmpty() || dueReleases.justifyBackup(container, target.name(), committed,
+                    weight * former.get().length(),
                     createdAt(former.get()), containers.backupTime())
                             ? Optional.of(backUpToEachMember(target,
-                                    member -> ensureBackupMatching(container, member, backup -> backup.sequence() >= last)))
+                                    member -> ensureBackupMatching(container, member,
+                                            backup -> backup.sequence() >= last)))
                             : Optional.empty();
         });
     }
@@ -342,7 +351,8 @@ public final class BackupMaker {
                     throw e;
                 }
                 // Releases wait for this backup, and they are what frees the disk.
-                return uploadBackup(container, folder, lock, bases, new BackupContent(wanted.key(), new InlineObjects.None()));
+                return uploadBackup(container, folder, lock, bases, new BackupContent(wanted.key(),
+                        new InlineObjects.None()));
             }
         }
     }
@@ -362,7 +372,8 @@ public final class BackupMaker {
         // Take the timestamp before the snapshot, so that the snapshot covers everything up to it.
         long made = containers.backupTime().toEpochMilli();
         tools.failpoints().before(Step.BACKUP_COPY);
-        ContainerBackups.BackupFile copy = containers.copyTo(container, scratch, earlier.reversed().stream().findFirst(),
+        ContainerBackups.BackupFile copy = containers.copyTo(container, scratch, earlier.reversed().stream()
+                .findFirst(),
                 content.inline(), folder.target().name());
         if (copy.compressible() && folder.target().compression().isOn()) {
             CompressedFile.compress(scratch);
@@ -371,7 +382,9 @@ public final class BackupMaker {
         List<Long> marks = new ArrayList<>(copy.incremental() ? earlier : List.of());
         copy.mark().ifPresent(marks::add);
         BackupName name = new BackupName(copy.sequence(), epoch.term(), made);
-        BackupFolder.UploadedBackup sent = folder.put(copy.incremental() ? name.withParent(parents.getLast().name()) : name,
+        BackupFolder.UploadedBackup sent = folder.put(copy.incremental()
+                ? name.withParent(parents.getLast().name())
+                : name,
                 lock.scratchSource(), content.key(), Step.BACKUP_PUT,
                 tools.time().instant(), () -> requireEpoch(container, epoch));
         RemoteObject remote = sent.remote();
@@ -456,7 +469,8 @@ public final class BackupMaker {
     }
 
     Backup backUpNamespaceLocally(Target target) throws ObjectStoreException, CloudException, IOException {
-        var folder = new BackupFolder(target, BackupKeys.namespaceFolder(environment.cluster()), tools.failpoints(), locked,
+        var folder = new BackupFolder(target, BackupKeys.namespaceFolder(environment.cluster()), tools.failpoints(),
+                locked,
                 retentionCutoff());
         try (FolderLock lock = lockFolder(folder)) {
             Path scratch = lock.newScratchFile();
@@ -467,7 +481,8 @@ public final class BackupMaker {
                 namespace.reduceTo(NamespaceName.of(target.name()), scratch);
             }
             tools.failpoints().after(Step.NAMESPACE_COPY);
-            BackupFolder.UploadedBackup sent = folder.put(new BackupName(Math.max(0, index), environment.owner().epoch().term(), made),
+            BackupFolder.UploadedBackup sent = folder.put(new BackupName(Math.max(0, index), environment.owner().epoch()
+                    .term(), made),
                     lock.scratchSource(), target.keys().keyForNamespace(), Step.NAMESPACE_PUT, tools.time().instant(),
                     () -> {});
             namespaceBackups.put(target.fingerprint(), sent.remote());

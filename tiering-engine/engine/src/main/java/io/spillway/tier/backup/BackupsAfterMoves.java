@@ -15,7 +15,10 @@ import io.spillway.tier.targets.Targets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Renews the backups of buckets whose chunks have moved: a restore finds moved chunks only on the volumes of its own machine. */
+/**
+ * Renews the backups of buckets whose chunks have moved: a restore finds moved chunks only on the volumes of its own
+ * machine.
+ */
 public record BackupsAfterMoves(ContainerBackups containers, BackupMaker maker, Targets targets,
         TargetCircuitBreaker breaker) {
     /** Balancing goes on for hours, and each round costs a backup of each bucket that it has touched. */

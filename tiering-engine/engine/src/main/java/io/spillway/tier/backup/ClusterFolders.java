@@ -36,7 +36,10 @@ public final class ClusterFolders {
             Listing page = target.list("", at.get(), PAGE_SIZE);
             page.items().forEach(item -> of(item.key()).ifPresent(found::add));
             at = page.next().flatMap(
-                    next -> page.items().isEmpty() ? Optional.of(next) : skipFolder(page.items().getLast().key(), next));
+                    next -> page.items().isEmpty()
+                            ? Optional.of(next)
+                            : skipFolder(page.items().getLast().key(),
+                                    next));
         }
         found.remove(own);
         return List.copyOf(found);

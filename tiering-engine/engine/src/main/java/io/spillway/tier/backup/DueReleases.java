@@ -47,7 +47,8 @@ final class DueReleases {
      * @param former the length of the previous backup
      * @param made when that backup was made
      */
-    boolean justifyBackup(ContainerRef container, String target, List<Intent> due, long former, Instant made, Instant now) {
+    boolean justifyBackup(ContainerRef container, String target, List<Intent> due, long former, Instant made,
+            Instant now) {
         var key = new BucketTarget(container, target);
         if (!expedited.remove(key) && former > SMALL_BACKUP_BYTES && made.plus(MAX_DEFERRAL).isAfter(now)) {
             DeferredReleases deferred = waiting.compute(key, (_, before) -> new DeferredReleases(due.getLast().id(),

@@ -14,8 +14,8 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.line.meter.Work;
-import io.spillway.tier.backup.BackupReport.Outcome;
 import io.spillway.tier.backup.BackupReport.Failure;
+import io.spillway.tier.backup.BackupReport.Outcome;
 import io.spillway.tier.targets.Target;
 
 /**
@@ -40,7 +40,8 @@ public final class FullBackup {
     private long remainingContainers;
 
     /** @param progressListener receives the report after each container */
-    public FullBackup(ContainerBackups containers, BackupMaker maker, Target target, Consumer<BackupReport> progressListener) {
+    public FullBackup(ContainerBackups containers, BackupMaker maker, Target target,
+            Consumer<BackupReport> progressListener) {
         this.progressListener = progressListener;
         this.containers = containers;
         this.maker = maker;
@@ -81,7 +82,8 @@ public final class FullBackup {
         }
     }
 
-    private void startContainerBackup(ContainerRef container, BackupListing listing) throws CloudException, IOException {
+    private void startContainerBackup(ContainerRef container, BackupListing listing) throws CloudException,
+            IOException {
         try {
             if (!maker.belongsIn(target, container)) {
                 return;

@@ -38,7 +38,8 @@ final class RemoteBackups {
     }
 
     /** Asks the bucket's leader for a backup; returns empty if this node is that leader. */
-    Optional<Backup> backUpBucketAtLeader(ContainerRef bucket, Target target) throws ObjectStoreException, CloudException {
+    Optional<Backup> backUpBucketAtLeader(ContainerRef bucket, Target target) throws ObjectStoreException,
+            CloudException {
         try {
             return others.atLeader(bucket, node -> node.backUp(Optional.of(bucket), target.name()));
         } catch (IOException e) {

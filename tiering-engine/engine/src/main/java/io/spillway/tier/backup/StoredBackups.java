@@ -22,7 +22,8 @@ import io.spillway.cloud.api.CloudRemover;
 import io.spillway.cloud.api.Listing;
 
 /**
- * The backups of one file, as a target lists them. An increment's name has its parent's, so chains need no further request.
+ * The backups of one file, as a target lists them. An increment's name has its parent's, so chains need no further
+ * request.
  *
  * @param all newest first
  */
@@ -108,12 +109,14 @@ public record StoredBackups(List<Entry> all) {
     }
 
     /**
-     * The part of a chain that the next backup builds on; empty if a full one is due. A chain at its bound gives up its last increments,
-     * back to one that is larger than they are together, so that a change is uploaded again only a logarithmic number of times.
+     * The part of a chain that the next backup builds on; empty if a full one is due. A chain at its bound gives up its
+     * last increments, back to one that is larger than they are together, so that a change is uploaded again only a
+     * logarithmic number of times.
      */
     List<Entry> baseChainForNext(BackupName last, Instant now) {
         List<Entry> chain = chain(last);
-        if (chain.isEmpty() || last.isMisdated(now) || chain.getFirst().name.createdAt().plus(MAX_BASE_AGE).isBefore(now)
+        if (chain.isEmpty() || last.isMisdated(now) || chain.getFirst().name.createdAt().plus(MAX_BASE_AGE)
+                .isBefore(now)
                 || chain.stream().skip(1).mapToLong(Entry::length).sum() > chain.getFirst().length) {
             return List.of();
         }
@@ -126,11 +129,12 @@ public record StoredBackups(List<Entry> all) {
     }
 
     /**
-     * The older backups, except the last of each ten minutes for an hour, of each hour for a day, and of each of the last
-     * {@value #DAYS} days with one. The end of the previous chain stays too, and what any that stays builds on. Ages count from the
-     * newest backup, so a quiet bucket needs no requests.
+     * The older backups, except the last of each ten minutes for an hour, of each hour for a day, and of each of the
+     * last {@value #DAYS} days with one. The end of the previous chain stays too, and what any that stays builds on.
+     * Ages count from the newest backup, so a quiet bucket needs no requests.
      *
-     * @param horizon a backup that was replaced before this goes even in a quiet bucket: it has the bytes of deleted inline objects
+     * @param horizon a backup that was replaced before this goes even in a quiet bucket: it has the bytes of deleted
+     *     inline objects
      */
     List<ExactRef> replacedBy(BackupName newest, Instant horizon) {
         Optional<BackupName> oldest = all.stream().map(Entry::name)

@@ -84,7 +84,8 @@ public final class PackMerges {
         }
     }
 
-    private void mergeSmallPacks(ProtectedBuckets.Bucket bucket) throws ObjectStoreException, CloudException, IOException {
+    private void mergeSmallPacks(ProtectedBuckets.Bucket bucket) throws ObjectStoreException, CloudException,
+            IOException {
         ContainerRef container = bucket.entry().ref();
         Target target = bucket.target();
         List<Held> page = objects.page(container, cursors.getOrDefault(container, 0L), RemoteObjects.PAGE_SIZE);
@@ -148,7 +149,8 @@ public final class PackMerges {
         for (Held pack : small) {
             bytes += pack.object().length();
             versions += pack.versions();
-            if (count == MAX_PACKS_PER_MERGE || bytes > limits.bytes() || versions > limits.objects() || !name(target, pack)
+            if (count == MAX_PACKS_PER_MERGE || bytes > limits.bytes() || versions > limits.objects() || !name(target,
+                    pack)
                     .flatMap(PackName::keyId).equals(name(target, small.getFirst()).flatMap(PackName::keyId))) {
                 break;
             }

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -18,7 +19,6 @@ import io.spillway.cluster.api.transition.GarbageNote.DeadBytes;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.price.Tariff;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.move.MovePipeline;
 import io.spillway.tier.targets.Target;
@@ -64,7 +64,10 @@ public final class PackRewrites {
         return compactionDeadline.get();
     }
 
-    /** Whether a pack is mostly dead, and a rewrite now is cheaper than to wait. Never in an archive class, or at unknown prices. */
+    /**
+     * Whether a pack is mostly dead, and a rewrite now is cheaper than to wait. Never in an archive class, or at
+     * unknown prices.
+     */
     boolean isEarlyRewriteCheaper(Target target, Worn pack, Instant now) {
         if (pack.alive() >= MAX_LIVE_FRACTION
                 || target.members().stream().map(Target::storageClass).anyMatch(ObjectStat::isArchive)) {
@@ -72,7 +75,8 @@ public final class PackRewrites {
         }
         boolean isFolder = target.members().stream()
                 .allMatch(member -> member.store().identity().isFolder());
-        return prices.apply(target.name()).map(MovePrice::tariff).or(() -> Optional.of(FOLDER_TARIFF).filter(_ -> isFolder))
+        return prices.apply(target.name()).map(MovePrice::tariff).or(() -> Optional.of(FOLDER_TARIFF)
+                .filter(_ -> isFolder))
                 .filter(tariff -> tariff.rewritePays(pack.note().remote().length(), pack.alive(),
                         Duration.between(pack.stored(), now), Duration.between(now, pack.note().due()), grace))
                 .isPresent();

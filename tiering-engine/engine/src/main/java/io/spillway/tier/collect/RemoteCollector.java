@@ -23,6 +23,7 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.owner.TargetOwnership;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Garbage;
@@ -34,7 +35,6 @@ import io.spillway.cluster.api.transition.GarbageNote.LocalChunks;
 import io.spillway.cluster.api.transition.GarbageNote.RemoteAttempt;
 import io.spillway.cluster.api.transition.GarbageNote.RemoteBytes;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
@@ -100,7 +100,8 @@ public final class RemoteCollector {
     /** @param isUnresponsive whether a target is known not to answer */
     public RemoteCollector(Garbage garbage, BackupMaker backups, PackRewrites rewrites, HistoryLocks locks,
             Targets targets,
-            TargetCircuitBreaker breaker, Predicate<String> isUnresponsive, CollectSettings settings, InstantSource time,
+            TargetCircuitBreaker breaker, Predicate<String> isUnresponsive, CollectSettings settings,
+            InstantSource time,
             Failpoints failpoints, AlarmBook alarms) {
         this.isUnresponsive = isUnresponsive;
         this.garbage = garbage;
@@ -297,7 +298,8 @@ public final class RemoteCollector {
                 switch (e.getCause()) {
                     case ObjectStoreException fault -> throw fault;
                     case Error worst -> throw worst;
-                    case null, default -> throw new IllegalStateException("a backup failed with an internal error", e.getCause());
+                    case null, default -> throw new IllegalStateException("a backup failed with an internal error",
+                            e.getCause());
                 }
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
@@ -327,7 +329,8 @@ public final class RemoteCollector {
     /**
      * Processes due notes. A shared pack is deleted only with its last reference; earlier ones just drop their notes.
      */
-    private CollectionTotals processNotes(ContainerRef container, List<GarbageNote> ready, Pass pass) throws ObjectStoreException {
+    private CollectionTotals processNotes(ContainerRef container, List<GarbageNote> ready, Pass pass)
+            throws ObjectStoreException {
         // Refused notes are included, because bytes that another site kept may be referenced here again.
         Set<Long> shares = ready.stream().filter(RemoteBytes.class::isInstance).map(GarbageNote::id)
                 .collect(Collectors.toSet());
@@ -358,7 +361,8 @@ public final class RemoteCollector {
         }
     }
 
-    private CollectionTotals processNotes(ContainerRef container, GarbageNote note, Pass pass) throws ObjectStoreException {
+    private CollectionTotals processNotes(ContainerRef container, GarbageNote note, Pass pass)
+            throws ObjectStoreException {
         Optional<Target> others = targets.findReadOnly(targetOf(note));
         if (others.isPresent()) {
             return deferToOwningSite(container, note, others.get());
@@ -413,7 +417,8 @@ public final class RemoteCollector {
      * Defers a note whose target belongs to another site, which deletes the bytes. The note stays until then, in case
      * that site is lost.
      */
-    private CollectionTotals deferToOwningSite(ContainerRef container, GarbageNote note, Target others) throws ObjectStoreException {
+    private CollectionTotals deferToOwningSite(ContainerRef container, GarbageNote note, Target others)
+            throws ObjectStoreException {
         if (note instanceof RemoteBytes bytes && isGone(others, bytes.remote())) {
             garbage.removeNotes(container, List.of(note.id()));
             return new CollectionTotals(1, 0);
@@ -471,7 +476,8 @@ public final class RemoteCollector {
     private RemovalResult tryRemove(String name, String fingerprint, RemovalAction removing) {
         Optional<Target> target = targets.find(name);
         if (target.isEmpty()) {
-            return new RemovalResult.Failed("target " + name + " does not exist; add it again so that its garbage can be collected");
+            return new RemovalResult.Failed("target " + name
+                    + " does not exist; add it again so that its garbage can be collected");
         }
         if (!target.get().fingerprint().equals(fingerprint)) {
             return new RemovalResult.Failed("target " + name
@@ -520,7 +526,8 @@ public final class RemoteCollector {
             case RemovalResult.Failed(String why) -> Optional.of(why);
         };
         if (finding instanceof RemovalResult.Failed(String why)) {
-            rewrites.reportFailure(targets.find(note.remote().target()).filter(found -> found.resolve(note.remote()).isPresent()),
+            rewrites.reportFailure(targets.find(note.remote().target()).filter(found -> found.resolve(note.remote())
+                    .isPresent()),
                     note, why);
         }
         return reason.map(why -> new DeadBytes(note.id(), now.plus(REWRITE_RETRY_DELAY), note.remote(), reason));
@@ -534,10 +541,12 @@ public final class RemoteCollector {
             case RemovalResult.Absent _ -> {
                 Instant since = note.absentSince().orElse(now);
                 // Add a millisecond, because settling requires strictly more than the longest upload.
-                yield Optional.of(rescheduleNote(note, since.plus(settings.longestUpload()).plusMillis(1), Optional.of(since),
+                yield Optional.of(rescheduleNote(note, since.plus(settings.longestUpload()).plusMillis(1),
+                        Optional.of(since),
                         Optional.empty()));
             }
-            case RemovalResult.Removed _ -> Optional.of(rescheduleNote(note, now.plus(settings.longestUpload()).plusMillis(1),
+            case RemovalResult.Removed _ -> Optional.of(rescheduleNote(note, now.plus(settings.longestUpload())
+                    .plusMillis(1),
                     Optional.of(now), Optional.empty()));
             case RemovalResult.Failed(String reason) ->
                 Optional.of(rescheduleNote(note, now.plus(settings.retry()), note.absentSince(), Optional.of(reason)));

@@ -125,8 +125,11 @@ final class RemoteRemoval {
         CloudKey key = target.cloudKey(attempt.remoteKey());
         boolean isNative = NativeName.isNative(key);
         boolean found = cancelUploads(key.value(), open -> open.upload().key().equals(key) && (!isNative
-                || attempt.uploadId().equals(Optional.of(open.upload().id())) || open.begun().isBefore(staleUploadCutoff)));
-        List<ExactRef> versions = isNative ? toDeleteBatch(target.markedVersions(key, attempt.mark().orElseThrow())) : versions(key);
+                || attempt.uploadId().equals(Optional.of(open.upload().id())) || open.begun()
+                        .isBefore(staleUploadCutoff)));
+        List<ExactRef> versions = isNative
+                ? toDeleteBatch(target.markedVersions(key, attempt.mark().orElseThrow()))
+                : versions(key);
         if (!versions.isEmpty()) {
             delete(versions);
         }

@@ -156,11 +156,15 @@ public final class DecryptingReader {
                 keys.isDestroyed(id)
                         ? "it is permanently unreadable, because the encryption key of its account was destroyed"
                         : "it is encrypted with key " + id + ", which is not here; its file in the data directory is"
-                                + " missing or damaged, its account was shredded before a restore, or it is another node's")),
+                                + " missing or damaged, its account was shredded before a restore, or it is"
+                                + " another node's")),
                 wrapped, name);
     }
 
-    /** Whether an object that is read whole is plain, or its key is here. A restored node lacks those that were destroyed before. */
+    /**
+     * Whether an object that is read whole is plain, or its key is here. A restored node lacks those that were
+     * destroyed before.
+     */
     public boolean canDecrypt(CloudRef ref) throws CloudException {
         return header(ref).filter(read -> keys.find(read.key().id()).isEmpty()).isEmpty();
     }

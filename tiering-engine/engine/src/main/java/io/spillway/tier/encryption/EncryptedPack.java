@@ -100,7 +100,10 @@ final class EncryptedPack {
             @Override
             public InputStream open(long offset) throws IOException {
                 try {
-                    return offset == length ? InputStream.nullInputStream() : new AuthenticatingStream(headerAndTable(), offset);
+                    return offset == length
+                            ? InputStream.nullInputStream()
+                            : new AuthenticatingStream(headerAndTable(),
+                                    offset);
                 } catch (CloudException e) {
                     throw new IOException(e.getMessage(), e);
                 }

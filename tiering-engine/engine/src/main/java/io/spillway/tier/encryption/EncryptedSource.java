@@ -58,7 +58,8 @@ public final class EncryptedSource implements CloudSource {
     }
 
     /** Encrypts an object that is always read whole. Its header contains the wrapped key. */
-    public static CloudSource forWholeObject(CloudKey name, CloudSource clear, EncryptionKey account) throws CloudException {
+    public static CloudSource forWholeObject(CloudKey name, CloudSource clear, EncryptionKey account)
+            throws CloudException {
         int[] lengths = IntStream.range(0, (int) Math.max(1, Math.ceilDiv(clear.length(), MAX_SECTION_BYTES)))
                 .map(i -> (int) Math.min(MAX_SECTION_BYTES, clear.length() - (long) i * MAX_SECTION_BYTES)).toArray();
         return new EncryptedSource(name, clear, lengths, account, ObjectKeys.generate(account));

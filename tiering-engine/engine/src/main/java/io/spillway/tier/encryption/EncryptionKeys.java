@@ -28,7 +28,10 @@ public interface EncryptionKeys {
         return Optional.empty();
     }
 
-    /** Makes sure that the target holds a wrapped copy of the account's key, if any is made, though its own bytes may be plain. */
+    /**
+     * Makes sure that the target holds a wrapped copy of the account's key, if any is made, though its own bytes may be
+     * plain.
+     */
     default void ensureWrappedKey(AccountName account) throws CloudException, IOException {
         // Without encryption, there is no key to upload.
     }
@@ -36,7 +39,10 @@ public interface EncryptionKeys {
     /** Verifies the wrapped copy of every key in the target, and replaces those that are missing or damaged. */
     default void syncAllKeys() throws CloudException, IOException {}
 
-    /** The wrapped copies in the target that a restore needs for the account's objects: of its key, and of the namespace's. */
+    /**
+     * The wrapped copies in the target that a restore needs for the account's objects: of its key, and of the
+     * namespace's.
+     */
     default List<ExactRef> wrappedKeysFor(AccountName account) throws CloudException {
         return List.of();
     }

@@ -17,8 +17,8 @@ import io.spillway.tier.timeline.Timeline;
  *
  * @param parallelMoves {@code tier.parallel-moves}: the maximum concurrent moves per target, and recalls; each holds a
  *     few buffers
- * @param rateUnderClientLoad {@code tier.busy-rate-limit}: the bytes per second of small objects moved while clients are
- *     active
+ * @param rateUnderClientLoad {@code tier.busy-rate-limit}: the bytes per second of small objects moved while clients
+ *     are active
  * @param adaptive whether that rate then adapts to client latency
  * @param interval {@code tier.interval}: the pause between passes, unless woken
  */
@@ -36,7 +36,8 @@ public record EngineSettings(int parallelMoves, long rateUnderClientLoad, boolea
             throw new IllegalArgumentException("tier.parallel-moves must be 1 to 256, it is " + parallelMoves);
         }
         if (rateUnderClientLoad < 0) {
-            throw new IllegalArgumentException("tier.busy-rate-limit must not be negative; it is " + rateUnderClientLoad);
+            throw new IllegalArgumentException("tier.busy-rate-limit must not be negative; it is "
+                    + rateUnderClientLoad);
         }
         if (!interval.isPositive()) {
             throw new IllegalArgumentException("tier.interval must be positive, it is " + interval);
@@ -45,7 +46,8 @@ public record EngineSettings(int parallelMoves, long rateUnderClientLoad, boolea
 
     /** Returns the settings that a cost forecast needs. */
     public Conditions.Upkeep upkeep(Duration backupEvery, long inlineBytes) {
-        return new Conditions.Upkeep(move.releaseGrace(), Expiry.UNDELETE_PERIOD, collect.grace(), move.packs().compactionDelay(),
+        return new Conditions.Upkeep(move.releaseGrace(), Expiry.UNDELETE_PERIOD, collect.grace(),
+                move.packs().compactionDelay(),
                 backupEvery, TargetWatch.CHECK_INTERVAL,
                 audit.every(), audit.requests(), audit.bytes(), inlineBytes, Optional.of(Timeline.HEARTBEAT),
                 BackupCheck.CHECK_INTERVAL);

@@ -8,13 +8,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.run.Expirer;
 import io.spillway.tier.run.ExpiryBrakeAlarms;
@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs policies. With several groups, the root's leader keeps the run's record and hands one bucket after the other to its leader,
- * together with the totals so far. So a run has one cursor and one budget, wherever its buckets are.
+ * Runs policies. With several groups, the root's leader keeps the run's record and hands one bucket after the other to
+ * its leader, together with the totals so far. So a run has one cursor and one budget, wherever its buckets are.
  */
 final class GroupRuns {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRuns.class);
@@ -136,7 +136,8 @@ final class GroupRuns {
         BooleanSupplier awaited = () -> !closed.getAsBoolean() && peers.rootTerm() == scan.rootTerm;
         RunReport report = runLocally(new RunRequest(policy, scan.instant, scan.reach), new OneBucket(
                 Optional.of(scan.bucket), scan.before,
-                () -> awaited.getAsBoolean() && !ports.policies().isPaused(scan.policy) && currentPolicyVersion(scan).isPresent()),
+                () -> awaited.getAsBoolean() && !ports.policies().isPaused(scan.policy) && currentPolicyVersion(scan)
+                        .isPresent()),
                 _ -> {});
         if (!awaited.getAsBoolean()) {
             throw new IOException("the node is stopping, or the root has another leader");

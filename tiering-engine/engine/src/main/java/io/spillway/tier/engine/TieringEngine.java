@@ -17,6 +17,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -34,8 +36,6 @@ import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.policy.Policy;
 import io.spillway.policy.scope.Glob;
 import io.spillway.policy.scope.Scope;
-import io.spillway.cluster.api.alarm.Alarm;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.audit.AuditPorts;
 import io.spillway.tier.audit.Auditor;
@@ -51,9 +51,9 @@ import io.spillway.tier.collect.RemoteCollector;
 import io.spillway.tier.evacuate.Evacuator;
 import io.spillway.tier.evacuate.MirrorEvacuator;
 import io.spillway.tier.evacuate.RestorePrefetcher;
-import io.spillway.tier.evidence.RecoveryClaims;
 import io.spillway.tier.evidence.PackEvidence;
 import io.spillway.tier.evidence.Readability;
+import io.spillway.tier.evidence.RecoveryClaims;
 import io.spillway.tier.evidence.Segments;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.journal.PlanNotices;
@@ -166,7 +166,8 @@ public final class TieringEngine implements AutoCloseable {
                 new Uploader(new Attempts(node.cluster(), node.leadership(), clock, tools.random()), journal, clients,
                         settings.move(), failpoints, directory.time()),
                 new Committer(journal, gate, settings.move(), directory.time()),
-                new RecallWriter(reader, journal, directory.levels(), node.leadership()::epoch, alarms, failpoints), alarms,
+                new RecallWriter(reader, journal, directory.levels(), node.leadership()::epoch, alarms, failpoints),
+                alarms,
                 scratch);
 
         var former = new PreviousLocationCheck(directory.objects(), ports.targets(), clock);
@@ -187,7 +188,8 @@ public final class TieringEngine implements AutoCloseable {
 
         backups = new BackupMaker(directory.backups(), directory.namespace(), directory.candidates(),
                 new InlineHolds(ports.policies(), ports.targets(), directory.levels(), peers, clock)::of,
-                new BackupMaker.BackupEnvironment(node.cluster(), node.leadership(), node.scratch(), ports.targets(), peers,
+                new BackupMaker.BackupEnvironment(node.cluster(), node.leadership(), node.scratch(), ports.targets(),
+                        peers,
                         StoredBackups.retention(settings.audit().eraseWithin())),
                 new BackupMaker.Tools(alarms, directory.time(), failpoints));
         retention = new RetentionKeeper(
@@ -216,7 +218,8 @@ public final class TieringEngine implements AutoCloseable {
 
         var rows = new Evacuator.Directory(directory.candidates(), directory.objects(), directory.transitions(),
                 directory.time());
-        var ledRows = new Evacuator.Directory(ports.ledDirectory().candidates(), directory.objects(), directory.transitions(),
+        var ledRows = new Evacuator.Directory(ports.ledDirectory().candidates(), directory.objects(),
+                directory.transitions(),
                 directory.time());
         evacuator = new Evacuator(ledRows, journal, ports.store().chunks(), ports.targets(), breaker);
         mirrorEvacuator = new MirrorEvacuator(ledRows, directory.garbage(), ports.targets(),
@@ -247,7 +250,8 @@ public final class TieringEngine implements AutoCloseable {
         protector = new Protector(new ProtectionPorts(directory.history(), directory.queue(), directory.candidates(),
                 ports.ledDirectory().candidates(), directory.transitions(), directory.backups(), directory.stateStore(),
                 directory.levels(),
-                ports.store().chunks(), ports.store().pool(), ports.targets(), ports.policies(), ports.node().leadership(),
+                ports.store().chunks(), ports.store().pool(), ports.targets(), ports.policies(),
+                ports.node().leadership(),
                 journal,
                 backups, locks, breaker, alarms, tools.clock(), wake::release,
                 readability),
@@ -277,7 +281,8 @@ public final class TieringEngine implements AutoCloseable {
                         onLeader(protector.copyJobs()::startNeededJobs).onlyIf(this::isRootLeader)),
                 PeriodicTask.of("tiering-copies", interval, onLeader(mirrorEvacuator::moveIfDue)),
                 PeriodicTask.diskBound("tiering-moved-chunks", BackupsAfterMoves.INTERVAL, this::backUpMovedChunks),
-                PeriodicTask.diskBound("tiering-imported-packs", BackupsAfterMoves.INTERVAL, directUploads::backUpPending),
+                PeriodicTask.diskBound("tiering-imported-packs", BackupsAfterMoves.INTERVAL,
+                        directUploads::backUpPending),
                 PeriodicTask.diskBound("tiering-merges", PackMerges.INTERVAL, onLeader(merges::mergeSmallPacks)),
                 PeriodicTask.of("tiering-locks", interval, onLeader(locks::maintainLocks)),
                 PeriodicTask.of("tiering-retention", interval, onLeader(retention::updateLocks)));
@@ -322,8 +327,8 @@ public final class TieringEngine implements AutoCloseable {
     }
 
     /**
-     * Releases the local copies of objects under a prefix whose move is committed, without waiting for the grace or for what their
-     * rule keeps. The backup and the verification that precede every release still apply.
+     * Releases the local copies of objects under a prefix whose move is committed, without waiting for the grace or for
+     * what their rule keeps. The backup and the verification that precede every release still apply.
      */
     public void releaseEarly(ContainerRef container, String prefix) throws ObjectStoreException, InterruptedException {
         engines.releaseEarly(container, prefix);
@@ -354,7 +359,8 @@ public final class TieringEngine implements AutoCloseable {
         String subject = "backups in target " + targetName;
         try {
             Optional<BackupReport> report = ports.targets().find(targetName)
-                    .map(target -> new FullBackup(ports.directory().backups(), backups, target, progressListener).run());
+                    .map(target -> new FullBackup(ports.directory().backups(), backups, target, progressListener)
+                            .run());
             Optional<String> problem = report.isEmpty()
                     ? Optional.of("the target cannot be opened now")
                     : report.get().problem();
@@ -445,7 +451,8 @@ public final class TieringEngine implements AutoCloseable {
     /** The names in a policy's scope that no container has now; one may come later. */
     public List<Glob> unmatchedPatterns(Scope scope) throws ObjectStoreException {
         List<Glob> left = new ArrayList<>(scope.containers());
-        GovernedContainers.forEach(ports.directory().candidates(), bucket -> scope.coversAccount(bucket.account().value()),
+        GovernedContainers.forEach(ports.directory().candidates(), bucket -> scope.coversAccount(bucket.account()
+                .value()),
                 Optional.empty(), bucket -> {
                     left.removeIf(glob -> glob.matches(bucket.name().value()));
                     return !left.isEmpty();
@@ -458,13 +465,15 @@ public final class TieringEngine implements AutoCloseable {
         Instant now = tools.clock().instant();
         Instant opens = policy.window().nextOpenTime(now);
         return opens.isAfter(now)
-                ? Optional.of(new Spending.WaitReason("the policy moves bytes only " + policy.window(), Optional.of(opens)))
+                ? Optional.of(new Spending.WaitReason("the policy moves bytes only " + policy.window(),
+                        Optional.of(opens)))
                 : spending.waitReason(policy);
     }
 
     /** Returns why moves to a target are blocked, for example by its budget. */
     public Optional<Spending.WaitReason> waitReason(String target) {
-        return ports.targets().movePause(target).map(rest -> new Spending.WaitReason(rest.reason(), Optional.of(rest.until())));
+        return ports.targets().movePause(target).map(rest -> new Spending.WaitReason(rest.reason(),
+                Optional.of(rest.until())));
     }
 
     /**
@@ -475,7 +484,8 @@ public final class TieringEngine implements AutoCloseable {
     public Policy previewUnderPressure(Policy.PolicyVersion version, Instant instant, Consumer<String> notes)
             throws ObjectStoreException {
         var pressed = relief
-                .preview(new RunRequest(version, instant, RunRequest.Reach.EVERYTHING), engines::undeletedBytesOnOtherNodes);
+                .preview(new RunRequest(version, instant, RunRequest.Reach.EVERYTHING),
+                        engines::undeletedBytesOnOtherNodes);
         if (version.policy().rules().stream().anyMatch(rule -> rule.pressure() != null)) {
             notes.accept(pressed.shortfall().map("it cannot reach its low mark: "::concat)
                     .orElseGet(() -> "the pool is %.0f%% full, counting the volumes' reserve"

@@ -141,7 +141,8 @@ public final class MirrorEvacuator {
         return members.size() == 2 && members.contains(target);
     }
 
-    private boolean move(ContainerEntry container, List<Held> copies, String source, String destination, Set<CloudKey> used,
+    private boolean move(ContainerEntry container, List<Held> copies, String source, String destination,
+            Set<CloudKey> used,
             Cause cause) throws InterruptedException {
         boolean any = false;
         try (ExecutorService threads = Executors.newFixedThreadPool(MAX_CONCURRENT_MOVES,
@@ -165,7 +166,8 @@ public final class MirrorEvacuator {
                 try {
                     any |= move.get();
                 } catch (ExecutionException e) {
-                    LOG.warn("could not move a mirror out of target {}; will retry: {}", source, String.valueOf(e.getCause()));
+                    LOG.warn("could not move a mirror out of target {}; will retry: {}", source,
+                            String.valueOf(e.getCause()));
                 } catch (InterruptedException e) {
                     threads.shutdownNow();
                     throw e;

@@ -121,7 +121,8 @@ public final class RestorePrefetcher {
     private boolean isBelowByteLimit(String name, Scan scan) {
         while (scan.bytes >= MAX_RESTORED_BYTES) {
             RequestedBatch first = scan.requested.getFirst();
-            if (isStillInTarget(name, first) && first.at().plus(ArchiveRestores.RESTORED_COPY_LIFETIME).isAfter(directory.time().instant())) {
+            if (isStillInTarget(name, first) && first.at().plus(ArchiveRestores.RESTORED_COPY_LIFETIME)
+                    .isAfter(directory.time().instant())) {
                 return false;
             }
             scan.requested.removeFirst();
@@ -132,7 +133,8 @@ public final class RestorePrefetcher {
 
     private boolean isStillInTarget(String name, RequestedBatch requested) {
         try {
-            return directory.candidates().findVersion(requested.container(), requested.last().key(), requested.last().version())
+            return directory.candidates().findVersion(requested.container(), requested.last().key(),
+                    requested.last().version())
                     .flatMap(Candidate::target).filter(name::equals).isPresent();
         } catch (ObjectStoreException _) {
             // Its bucket is gone or damaged: there is nothing to wait for.

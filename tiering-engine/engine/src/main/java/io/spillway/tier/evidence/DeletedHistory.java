@@ -19,7 +19,8 @@ public record DeletedHistory(ContainerName bucket, RemoteObjects.RemoteUsage amo
         List<DeletedHistory> found = new ArrayList<>();
         for (ContainerEntry bucket : candidates.deletedContainers()) {
             try {
-                objects.usageByTarget(bucket.ref(), pack -> TargetRecords.members(pack.target()).contains(target)).values()
+                objects.usageByTarget(bucket.ref(), pack -> TargetRecords.members(pack.target()).contains(target))
+                        .values()
                         .stream().reduce(RemoteObjects.RemoteUsage::plus)
                         .ifPresent(amount -> found.add(new DeletedHistory(bucket.name(), amount)));
             } catch (ObjectStoreException.Damaged _) {

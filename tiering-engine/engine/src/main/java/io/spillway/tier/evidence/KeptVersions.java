@@ -44,7 +44,8 @@ public record KeptVersions(String cursor) {
         void visit(List<Candidate> page) throws ObjectStoreException;
     }
 
-    public static void forEachPage(Candidates candidates, ContainerRef bucket, Visitor visitor) throws ObjectStoreException {
+    public static void forEachPage(Candidates candidates, ContainerRef bucket, Visitor visitor)
+            throws ObjectStoreException {
         for (Optional<KeptVersions> at = Optional.of(START); at.isPresent();) {
             List<Candidate> page = at.get().page(candidates, bucket);
             visitor.visit(page);

@@ -32,7 +32,8 @@ public record LostVersions(Readability readability) {
     * @param history whether only the bucket's history keeps it
     * @param remedy how to undelete its pack
     */
-    public record LostVersion(ContainerName bucket, Generation version, boolean history, Loss loss, Optional<String> remedy) {}
+    public record LostVersion(ContainerName bucket, Generation version, boolean history, Loss loss,
+            Optional<String> remedy) {}
 
     /**
      * A position in the listing. It includes the reference, because a deleted bucket may share its name with another.

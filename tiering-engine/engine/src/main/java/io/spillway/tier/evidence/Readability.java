@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.history.History;
@@ -33,7 +34,6 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.cluster.api.alarm.AlarmBook;
 
 /**
  * Determines whether versions can be read. A version needs its encryption key, and either its chunks or its pack. A
@@ -182,7 +182,8 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
                 Loss loss = losses.get(id);
                 if (loss == null && (!version.local() || faults.containsKey(id))) {
                     known.packs.objects().findByVersion(bucket.ref(), id).ifPresent(pack -> needed.put(id, pack));
-                } else if (loss != null && loss.kind() == Loss.Kind.ALTERED && canReadFully(bucket, version.generation())) {
+                } else if (loss != null && loss.kind() == Loss.Kind.ALTERED && canReadFully(bucket,
+                        version.generation())) {
                     losses.remove(id);
                 }
             }
@@ -190,7 +191,8 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
                 probeResults.clear();
             }
             probeResults.putAll(known.packs.probe(
-                    needed.values().stream().filter(pack -> !probeResults.containsKey(pack.object())).distinct().toList(),
+                    needed.values().stream().filter(pack -> !probeResults.containsKey(pack.object())).distinct()
+                            .toList(),
                     down));
             needed.forEach((id, pack) -> probeResults.getOrDefault(pack.object(), Optional.empty())
                     .ifPresent(loss -> losses.put(id, loss)));

@@ -57,7 +57,8 @@ public final class RecoveryClaims {
     private final Map<ContainerRef, Survey> surveys = new ConcurrentHashMap<>();
     private final Map<ContainerRef, SegmentBuckets> segments = new ConcurrentHashMap<>();
 
-    public RecoveryClaims(Readability readability, ContainerBackups backups, BackupCheck check, TargetCircuitBreaker breaker) {
+    public RecoveryClaims(Readability readability, ContainerBackups backups, BackupCheck check,
+            TargetCircuitBreaker breaker) {
         this.readability = readability;
         this.packs = readability.packs();
         this.backups = backups;
@@ -229,7 +230,8 @@ public final class RecoveryClaims {
         List<String> keys = packs.objects().versionsIn(bucket.ref(), named).stream()
                 .map(packed -> path(bucket, packed.version())).sorted().limit(MAX_LISTED_KEYS).toList();
         long took = System.nanoTime() - begun;
-        var survey = new Survey(position, findings, begun + (took < SLOW_SURVEY_NANOS ? 0 : took * REUSE_FACTOR), targets,
+        var survey = new Survey(position, findings, begun + (took < SLOW_SURVEY_NANOS ? 0 : took * REUSE_FACTOR),
+                targets,
                 Objects.requireNonNull(lost.get()), keys);
         surveys.put(bucket.ref(), survey);
         return survey;

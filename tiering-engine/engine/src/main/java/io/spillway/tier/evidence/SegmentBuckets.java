@@ -78,7 +78,8 @@ final class SegmentBuckets {
                             .of("its large objects have segments in more than " + MAX_CONTAINERS + " containers");
                 }
                 try {
-                    segments.listedSegments(bucket, version).forEach(segment -> examples.put(segment.container(), version));
+                    segments.listedSegments(bucket, version).forEach(segment -> examples.put(segment.container(),
+                            version));
                 } catch (ObjectStoreException e) {
                     // A manifest that is lost itself is counted as such.
                     if (readability.losses(bucket, List.of(manifest)).isEmpty()) {

@@ -36,7 +36,8 @@ public record Segments(Candidates candidates, LargeObjects manifests) {
         Optional<ObjectStat> stat = candidates.stat(bucket, version).filter(Segments::isManifest);
         return stat.isEmpty()
                 ? List.of()
-                : manifests.segments(bucket.account(), stat.get().ref().atVersion(version.version()), stat.get().attributes());
+                : manifests.segments(bucket.account(), stat.get().ref().atVersion(version.version()),
+                        stat.get().attributes());
     }
 
     private static boolean isManifest(ObjectStat stat) {

@@ -35,8 +35,8 @@ import io.spillway.cluster.api.transition.TransitionState.Attempt;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.api.transition.Transitions.Advance;
-import io.spillway.cluster.api.transition.Transitions.MovedMirror;
 import io.spillway.cluster.api.transition.Transitions.CompactedPack;
+import io.spillway.cluster.api.transition.Transitions.MovedMirror;
 import io.spillway.cluster.api.transition.Transitions.SharedPack;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
@@ -225,7 +225,8 @@ public final class IntentJournal {
      *
      * @param maxPerPart the maximum objects per part; fewer while clients are active
      */
-    private void executeInParts(Step step, int objects, int maxPerPart, RangeCommand command) throws ObjectStoreException {
+    private void executeInParts(Step step, int objects, int maxPerPart, RangeCommand command)
+            throws ObjectStoreException {
         int from = 0;
         while (from < objects) {
             failpoints.before(step);
@@ -254,7 +255,8 @@ public final class IntentJournal {
     }
 
     /** Keeps versions local until the given time; see {@link Transitions#pinLocal}. */
-    public void keepLocalUntil(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException {
+    public void keepLocalUntil(ContainerRef container, List<Generation> versions, Instant until)
+            throws ObjectStoreException {
         transitions.pinLocal(container, versions, until);
     }
 

@@ -7,7 +7,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.schedule.Peers;
 
-/** The buckets of other nodes in which this node has planned moves. A leader that is not told finds them within ten minutes. */
+/**
+ * The buckets of other nodes in which this node has planned moves. A leader that is not told finds them within ten
+ * minutes.
+ */
 public final class PlanNotices {
     private static final int MAX_PENDING = 10_000;
 

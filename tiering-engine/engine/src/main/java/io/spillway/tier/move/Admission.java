@@ -90,7 +90,8 @@ public final class Admission {
     Optional<Target> admitImport(String name, long bytes) {
         return targets.find(name).filter(target -> target.layout() == Target.Layout.PACKS
                 && target.members().stream().noneMatch(member -> ObjectStat.isArchive(member.storageClass()))
-                && targets.evacuation(name).isEmpty() && targets.movePause(name).isEmpty() && !targets.isNearBudget(name)
+                && targets.evacuation(name).isEmpty() && targets.movePause(name).isEmpty()
+                && !targets.isNearBudget(name)
                 && breaker.admits(target) && breaker.hasFreeSpace(target, bytes));
     }
 

@@ -47,7 +47,8 @@ public final class Attempts {
      */
     Attempt forSharedPack(IntentId named, AccountName account, Target target, Optional<String> formerKey)
             throws CloudException, IOException {
-        Optional<EncryptionKey> key = target.keys().keyForAccount(account).or(() -> formerKey.flatMap(target.keys()::find));
+        Optional<EncryptionKey> key = target.keys().keyForAccount(account)
+                .or(() -> formerKey.flatMap(target.keys()::find));
         if (key.isEmpty() && formerKey.isPresent()) {
             throw new CloudException.Corrupt("the encryption key " + formerKey.get() + " was destroyed meanwhile");
         }
@@ -61,7 +62,8 @@ public final class Attempts {
     }
 
     /** Creates the attempt of a single object, under its native name if the layout and the name allow it. */
-    Attempt forSingleObject(Intent intent, Candidates.ContainerEntry container, Target target, Target.Layout layout, int number)
+    Attempt forSingleObject(Intent intent, Candidates.ContainerEntry container, Target target, Target.Layout layout,
+            int number)
             throws CloudException, IOException, ObjectStoreException {
         Epoch epoch = owner.epoch(container.ref());
         Optional<CloudKey> own = switch (layout) {
@@ -73,7 +75,8 @@ public final class Attempts {
                 : newPackAttempt(intent.id(), target.keys().keyForAccount(container.account()), target, number, epoch);
     }
 
-    private Attempt newPackAttempt(IntentId named, Optional<EncryptionKey> key, Target target, int number, Epoch epoch) {
+    private Attempt newPackAttempt(IntentId named, Optional<EncryptionKey> key, Target target, int number,
+            Epoch epoch) {
         var name = new PackName(cluster.toString(), key.map(ObjectKeys::generate), DAY.format(clock.instant()),
                 named.value(), number);
         return new Attempt(number, epoch, target.bucket(), target.bucketKey(name.key()));

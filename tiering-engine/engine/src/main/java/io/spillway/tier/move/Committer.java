@@ -76,7 +76,8 @@ public record Committer(IntentJournal journal, PolicyGate gate, MoveSettings set
     long commitRewrite(ContainerRef container, Target target, List<RemoteObject> formers, Uploader.UploadedPack pack)
             throws ObjectStoreException {
         Uploader.Upload upload = pack.upload();
-        return journal.repack(new CompactedPack(container, target.storageClass(), upload.note(), formers, upload.remote(),
+        return journal.repack(new CompactedPack(container, target.storageClass(), upload.note(), formers,
+                upload.remote(),
                 upload.evidence(), compactionDue(), pack.versions(), pack.entries()));
     }
 

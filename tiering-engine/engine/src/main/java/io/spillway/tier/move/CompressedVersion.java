@@ -32,7 +32,9 @@ record CompressedVersion(PackLayout layout, Spool bytes) {
     static Optional<CompressedVersion> of(Path folder, PackLayout clear, PackContent content) throws IOException {
         long length = clear.entries().stream().mapToLong(entry -> entry.identity().length()).sum();
         try (BlockCompressor compressor = new BlockCompressor()) {
-            Optional<Spool> room = isWorthCompressing(content, length, compressor) ? Spool.tryCreate(folder, length) : Optional.empty();
+            Optional<Spool> room = isWorthCompressing(content, length, compressor)
+                    ? Spool.tryCreate(folder, length)
+                    : Optional.empty();
             if (room.isEmpty()) {
                 return Optional.empty();
             }
@@ -54,7 +56,8 @@ record CompressedVersion(PackLayout layout, Spool bytes) {
         }
     }
 
-    private static boolean isWorthCompressing(PackContent content, long length, BlockCompressor compressor) throws IOException {
+    private static boolean isWorthCompressing(PackContent content, long length, BlockCompressor compressor)
+            throws IOException {
         long read = 0;
         long stored = 0;
         long step = Math.max(Pack.BLOCK_BYTES, Math.ceilDiv(length, SAMPLES));

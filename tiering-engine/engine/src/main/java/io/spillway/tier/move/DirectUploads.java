@@ -148,7 +148,8 @@ public final class DirectUploads {
             admission.verifyOwnership(target);
             var name = new IntentId(writer.firstVersion().value());
             Uploader.UploadedPack pack = uploader.uploadPack(batch.container.ref(), target,
-                    uploader.attempts().forSharedPack(name, batch.container.account(), target, Optional.empty()), writer);
+                    uploader.attempts().forSharedPack(name, batch.container.account(), target, Optional.empty()),
+                    writer);
             RemoteObject remote = pack.upload().remote();
             Evidence evidence = RemoteVerifier.reverify(target, remote, pack.upload().evidence(), uploader.now());
             RemoteVerifier.requireLastByte(target, target.exactRef(remote), remote.length());

@@ -10,6 +10,7 @@ import java.util.Set;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudSource.CorruptSourceException;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.CipherFormat;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
@@ -25,7 +26,6 @@ import io.spillway.cluster.api.transition.TransitionState.Committed;
 import io.spillway.cluster.api.transition.TransitionState.Planned;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions.CompactedPack;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.pack.PackContentException;
 import io.spillway.tier.pack.PackIdentity;
 import io.spillway.tier.pack.PackLayout;
@@ -132,7 +132,8 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
                 // Release the memory, so that the next batch is encoded during this upload.
                 spare.ifPresent(_ -> batch.memory.close());
                 if (writer.versions().size() > 1) {
-                    Attempt attempt = uploader.attempts().forSharedPack(intents.getFirst().id(), container.account(), target,
+                    Attempt attempt = uploader.attempts().forSharedPack(intents.getFirst().id(), container.account(),
+                            target,
                             Optional.empty());
                     done = committer.commitPack(intents, uploader.uploadPack(container.ref(), target, attempt, writer));
                     admission.recordUpload(target);
@@ -156,7 +157,8 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
         }
         if (intent.state() instanceof Planned && ((Movement.Tier) intent.movement()).from().isPresent()) {
             Optional<RemoteCopy> copy = versions.findRemoteCopy(container.ref(), intent.generation());
-            if (copy.isPresent() && reader.restores().isNeeded(copy.get()) && !reader.restores().ensureRestored(copy.get())) {
+            if (copy.isPresent() && reader.restores().isNeeded(copy.get()) && !reader.restores()
+                    .ensureRestored(copy.get())) {
                 return AWAITING_RESTORE;
             }
         }

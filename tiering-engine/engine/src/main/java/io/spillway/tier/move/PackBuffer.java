@@ -14,8 +14,8 @@ import io.spillway.line.BulkInput;
 import io.spillway.line.TransferMemory;
 
 /**
- * The bytes of a pack in transit. A long line needs more packs at once than the memory budget holds, so the rest wait in a
- * {@link Spool}. Threads may write and read different parts concurrently.
+ * The bytes of a pack in transit. A long line needs more packs at once than the memory budget holds, so the rest wait
+ * in a {@link Spool}. Threads may write and read different parts concurrently.
  */
 interface PackBuffer extends AutoCloseable {
     /** Writes all bytes, and returns their number. */

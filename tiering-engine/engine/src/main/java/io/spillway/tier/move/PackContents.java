@@ -55,7 +55,8 @@ record PackContents(VersionStore versions, ContainerRef container, Target target
     List<Generation> listLive() throws ObjectStoreException, CloudException, IOException {
         try {
             return List.copyOf(
-                    selectLive(RemoteContent.readLayout(target, target.exactRef(pack), pack.length()).entries()).keySet());
+                    selectLive(RemoteContent.readLayout(target, target.exactRef(pack), pack.length()).entries())
+                            .keySet());
         } catch (CloudException.Corrupt | MalformedPackException _) {
             return searchBucket();
         }

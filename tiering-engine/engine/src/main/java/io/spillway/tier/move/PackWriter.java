@@ -113,7 +113,8 @@ final class PackWriter implements SourceReader.Sink, AutoCloseable {
         if (compressed) {
             buffer.write(table.flip(), length);
         }
-        return new Encoded(compressed ? end : size, crcs.array(), !compressed && BlockCompressor.savesEnough(size, end));
+        return new Encoded(compressed ? end : size, crcs.array(), !compressed && BlockCompressor.savesEnough(size,
+                end));
     }
 
     private boolean mayShrink(int size) {

@@ -71,7 +71,8 @@ public record PairRoute(Target from, Target source, Target destination, Target t
             if (e instanceof CloudException.Archived || e.getCause() instanceof CloudException.Archived) {
                 boolean _ = reader.restores().ensureRestored(pack.object());
             } else {
-                LOG.warn("could not move a mirror of {} in target {}; will retry: {}", pack.object().key(), from.name(), e.getMessage());
+                LOG.warn("could not move a mirror of {} in target {}; will retry: {}", pack.object().key(), from.name(),
+                        e.getMessage());
             }
         }
         return false;

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
@@ -31,7 +32,6 @@ import io.spillway.cluster.api.transition.TransitionState.Fetching;
 import io.spillway.cluster.api.transition.TransitionState.Planned;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.api.transition.Transitions.Advance;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;

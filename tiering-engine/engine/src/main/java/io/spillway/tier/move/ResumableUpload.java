@@ -143,7 +143,8 @@ final class ResumableUpload {
                 retry("the bucket kept no version of it");
                 return;
             }
-            RemoteVerifier.compare(found, target.toRemoteObject(found, bytes.length(), bytes.crc32c()), () -> bytes, uploader.now());
+            RemoteVerifier.compare(found, target.toRemoteObject(found, bytes.length(), bytes.crc32c()), () -> bytes,
+                    uploader.now());
             RemoteVerifier.requireLastByte(target, found.ref(), found.length());
             uploader.failpoints().after(Step.PROOF);
             removeLeftovers(found);

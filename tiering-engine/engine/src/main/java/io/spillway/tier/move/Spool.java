@@ -88,7 +88,10 @@ final class Spool implements PackContent, PackBuffer {
             @Override
             public int read(byte[] into, int from, int length) throws IOException {
                 Objects.checkFromIndexSize(from, length, into.length);
-                int read = length == 0 ? 0 : file.read(ByteBuffer.wrap(into, from, Math.min(MAX_IO_BYTES, length)), position);
+                int read = length == 0
+                        ? 0
+                        : file.read(ByteBuffer.wrap(into, from, Math.min(MAX_IO_BYTES, length)),
+                                position);
                 position += Math.max(0, read);
                 return read;
             }

@@ -66,7 +66,8 @@ final class UploadSource implements AutoCloseable {
     Attempt nameAttempt(Target.Layout wanted, int number) throws ObjectStoreException, CloudException, IOException {
         boolean isNative = wanted == Target.Layout.NATIVE && !wouldHideCurrentVersion()
                 && !Envelope.isIn(readAttributes());
-        return uploader.attempts().forSingleObject(intent, container, target, isNative ? wanted : Target.Layout.PACKS, number);
+        return uploader.attempts().forSingleObject(intent, container, target, isNative ? wanted : Target.Layout.PACKS,
+                number);
     }
 
     /** Whether this is a noncurrent version, and the current one has or may get the same name in the target. */
@@ -81,7 +82,8 @@ final class UploadSource implements AutoCloseable {
         try {
             return versions.candidates().stat(container, intent.generation())
                     .orElseThrow(() -> new ObjectStoreException.NoSuchVersion(ObjectRef
-                            .current(container.name(), intent.generation().key()).atVersion(intent.generation().version())))
+                            .current(container.name(), intent.generation().key()).atVersion(intent.generation()
+                                    .version())))
                     .attributes();
         } catch (ObjectStoreException e) {
             throw new PackContentException(String.valueOf(e.getMessage()), e);

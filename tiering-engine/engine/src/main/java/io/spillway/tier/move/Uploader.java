@@ -83,7 +83,8 @@ public record Uploader(Attempts attempts, IntentJournal journal, MoveThrottle cl
     /** Writes an object. A pack never replaces another, where the target can enforce that. */
     StoredObject put(Target target, CloudKey key, CloudSource bytes, UploadJournal parts)
             throws CloudException, IOException {
-        boolean ifAbsent = !NativeName.isNative(key) && target.store().capabilities().supports(PutCondition.Kind.IF_ABSENT);
+        boolean ifAbsent = !NativeName.isNative(key) && target.store().capabilities()
+                .supports(PutCondition.Kind.IF_ABSENT);
         failpoints.before(Step.PUT);
         StoredObject stored = target.store().put(key, bytes, ifAbsent ? PutCondition.IF_ABSENT : PutCondition.ALWAYS,
                 parts);

@@ -28,7 +28,10 @@ public final class AdaptiveRate {
     private static final double SLOW_REQUEST_BUDGET = 0.008;
     /** Credit that can be saved: one stall of the disk meets several requests, and must not halve the rate. */
     private static final double MAX_CREDIT = 8;
-    /** Debt is forgiven beyond this many seconds of earnings, so that the rate recovers from trouble that was not the moves'. */
+    /**
+     * Debt is forgiven beyond this many seconds of earnings, so that the rate recovers from trouble that was not the
+     * moves'.
+     */
     private static final int MAX_DEBT_SECONDS = 10;
     private static final int MIN_SAMPLES = 20;
 
@@ -131,7 +134,11 @@ public final class AdaptiveRate {
     /** Bytes of small objects that may move in a second; infinite at full speed. */
     public synchronized double bytesPerSecond() {
         long now = advance();
-        return now - lastRequest > IDLE_TIMEOUT_NANOS ? initial : rate >= UNTHROTTLED_RATE ? Double.POSITIVE_INFINITY : rate;
+        return now - lastRequest > IDLE_TIMEOUT_NANOS
+                ? initial
+                : rate >= UNTHROTTLED_RATE
+                        ? Double.POSITIVE_INFINITY
+                        : rate;
     }
 
     /** Returns how many nanoseconds moves must pause for a baseline measurement. */

@@ -13,7 +13,8 @@ final class BaselineLatency {
     private double samples;
 
     void add(long nanos) {
-        counts[Math.clamp((long) (BUCKETS_PER_DOUBLING * Math.log(Math.max(1, nanos / 1e3)) / Math.log(2)), 0, BUCKETS - 1)]++;
+        counts[Math.clamp((long) (BUCKETS_PER_DOUBLING * Math.log(Math.max(1, nanos / 1e3)) / Math.log(2)), 0,
+                BUCKETS - 1)]++;
         if (++samples >= MAX_SAMPLES) {
             for (int bucket = 0; bucket < BUCKETS; bucket++) {
                 counts[bucket] /= 2;

@@ -62,7 +62,8 @@ public final class MoveThrottle {
         this.perSecond = perSecond;
         this.adaptive = adaptive;
         this.packs = new RateLimiter(this::rate, Duration.ZERO, Ticker.SYSTEM);
-        this.streams = new RateLimiter(() -> Math.max(MIN_STREAMING_RATE, STREAMING_RATE_FACTOR * rate()), Duration.ZERO, Ticker.SYSTEM);
+        this.streams = new RateLimiter(() -> Math.max(MIN_STREAMING_RATE, STREAMING_RATE_FACTOR * rate()),
+                Duration.ZERO, Ticker.SYSTEM);
     }
 
     /** Bytes of small objects that may move in a second while clients are there; infinite if they are not held back. */
@@ -105,12 +106,16 @@ public final class MoveThrottle {
                 ? 0
                 : packs.reserve((double) (isPack
                         ? bytes
-                        : Math.clamp(bytes / STREAMING_RATE_FACTOR, Math.min(bytes, STEP_BYTES), MAX_RESERVATION_BYTES)));
+                        : Math.clamp(bytes / STREAMING_RATE_FACTOR, Math.min(bytes, STEP_BYTES),
+                                MAX_RESERVATION_BYTES)));
         while ((perSecond == 0 || packs.nanosUntil(reservation) > 0) && isThrottling() && !isCancelled.getAsBoolean()) {
             adaptive.ifPresent(AdaptiveRate::recordWaitingMove);
             try (var _ = Work.waitFor(Wait.CLIENTS)) {
                 TimeUnit.NANOSECONDS
-                        .sleep(perSecond == 0 ? POLL_INTERVAL.toNanos() : Math.min(POLL_INTERVAL.toNanos(), packs.nanosUntil(reservation)));
+                        .sleep(perSecond == 0
+                                ? POLL_INTERVAL.toNanos()
+                                : Math.min(POLL_INTERVAL.toNanos(),
+                                        packs.nanosUntil(reservation)));
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return;

@@ -87,7 +87,8 @@ final class BlockCrcTables {
             long from = (long) first * PackFormat.BLOCK_BYTES;
             try (InputStream in = openRecording(index, from, content)) {
                 in.skipNBytes(
-                        Math.min(layoutEntry.identity().length(), (long) missing.nextClearBit(first) * PackFormat.BLOCK_BYTES)
+                        Math.min(layoutEntry.identity().length(),
+                                (long) missing.nextClearBit(first) * PackFormat.BLOCK_BYTES)
                                 - from);
             } catch (EOFException _) {
                 throw new PackContentException("the version has fewer bytes than its metadata says", null);

@@ -35,7 +35,8 @@ record PackFrame(short version, ClusterId cluster, long indexOffset, List<IndexE
         return readFooter(bytes, version, cluster, entries);
     }
 
-    private static PackFrame readFooter(PackBytes bytes, short version, ClusterId cluster, int entries) throws IOException {
+    private static PackFrame readFooter(PackBytes bytes, short version, ClusterId cluster, int entries)
+            throws IOException {
         int digestBytes = version == PackFormat.FIRST_VERSION ? PackFormat.SHA256_BYTES : 0;
         long footerOffset = bytes.length() - PackFormat.FOOTER_BYTES - digestBytes;
         byte[] footer = read(bytes, footerOffset, PackFormat.FOOTER_BYTES + digestBytes, "the footer");

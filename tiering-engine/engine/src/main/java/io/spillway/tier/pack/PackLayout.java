@@ -73,7 +73,8 @@ public final class PackLayout {
     }
 
     private List<PackIdentity> uncompressedIdentities() {
-        return entries.stream().map(Entry::identity).map(identity -> identity.withStoredLength(identity.length())).toList();
+        return entries.stream().map(Entry::identity).map(identity -> identity.withStoredLength(identity.length()))
+                .toList();
     }
 
     public boolean isCompressed() {

@@ -18,8 +18,9 @@ public record PackName(String cluster, Optional<DataKey> dataKey, String day, St
     /** Attempt numbers from this value up mark a pack that several objects share. */
     public static final int MIN_SHARED_NUMBER = 1 << 16;
 
-    private static final Pattern NAME_PATTERN = Pattern.compile("([0-9a-f-]{36})/(?:([0-9a-f]{32})/)?(\\d{4}/\\d\\d/\\d\\d)/"
-            + "([^/.]+)(?:\\.([\\w-]{54}))?-(\\d{1,10})\\.pack");
+    private static final Pattern NAME_PATTERN = Pattern
+            .compile("([0-9a-f-]{36})/(?:([0-9a-f]{32})/)?(\\d{4}/\\d\\d/\\d\\d)/"
+                    + "([^/.]+)(?:\\.([\\w-]{54}))?-(\\d{1,10})\\.pack");
 
     /**
      * The wrapped key of one remote object. It is part of the pack's name, so a reader needs no extra request for it.

@@ -95,7 +95,8 @@ public final class PackReader {
         }
     }
 
-    private static int[] readCrcTable(PackBytes bytes, long offset, long metachunkBytes, String entry) throws IOException {
+    private static int[] readCrcTable(PackBytes bytes, long offset, long metachunkBytes, String entry)
+            throws IOException {
         int length = PackFormat.tableBytes(metachunkBytes);
         byte[] table = PackFrame.read(bytes, offset, length, "the block checksums of " + entry);
         PackFrame.verifyTrailingCrc(table, "the block checksums of " + entry);
@@ -104,11 +105,13 @@ public final class PackReader {
         return crcs;
     }
 
-    private static PackIdentity readIdentity(PackBytes bytes, PackFrame frame, PackFrame.IndexEntry indexEntry, long expected)
+    private static PackIdentity readIdentity(PackBytes bytes, PackFrame frame, PackFrame.IndexEntry indexEntry,
+            long expected)
             throws IOException {
         if (indexEntry.offset() != expected) {
             throw new MalformedPackException(
-                    "the index puts an entry at offset " + indexEntry.offset() + " where " + expected + " was expected");
+                    "the index puts an entry at offset " + indexEntry.offset() + " where " + expected
+                            + " was expected");
         }
         byte[] prefix = PackFrame.read(bytes, indexEntry.offset(), IdentityCodec.PREFIX_BYTES, "an entry");
         int fields = IdentityCodec.fieldBytes(ByteBuffer.wrap(prefix), indexEntry.offset());
@@ -125,12 +128,14 @@ public final class PackReader {
         PackIdentity identity = IdentityCodec.decode(own, indexEntry.offset(),
                 frame.version() == PackFormat.FIRST_VERSION && indexEntry.length() > 0
                         && indexEntry.length() <= PackFormat.MAX_ENTRY_BYTES
-                                ? Optional.of(PackFormat.digest(readCrcTable(bytes, indexEntry.dataOffset() + indexEntry.length(),
+                                ? Optional.of(PackFormat.digest(readCrcTable(bytes, indexEntry.dataOffset()
+                                        + indexEntry.length(),
                                         indexEntry.length(), "the entry at offset " + indexEntry.offset())))
                                 : Optional.empty());
         if (identity.stored() != indexEntry.length()) {
-            throw new MalformedPackException("the identity and the index have different lengths for the entry at offset "
-                    + indexEntry.offset() + ": " + identity.stored() + " and " + indexEntry.length());
+            throw new MalformedPackException(
+                    "the identity and the index have different lengths for the entry at offset "
+                            + indexEntry.offset() + ": " + identity.stored() + " and " + indexEntry.length());
         }
         return identity;
     }

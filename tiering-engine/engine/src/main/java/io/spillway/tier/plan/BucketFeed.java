@@ -78,7 +78,9 @@ final class BucketFeed {
     void add(Facts facts, Candidate candidate, Optional<Intent> open) throws ObjectStoreException {
         if (!facts.place().isCurrent() && !key.equals(Optional.of(candidate.generation().key()))) {
             key = Optional.of(candidate.generation().key());
-            Optional<Candidate> current = expiryAffectsOlderVersions ? candidates.current(container.ref(), key.get()) : Optional.empty();
+            Optional<Candidate> current = expiryAffectsOlderVersions
+                    ? candidates.current(container.ref(), key.get())
+                    : Optional.empty();
             simulation.beginKey(current.isPresent()
                     ? Optional.of(version(folders.of(current.get()), current.get(), Optional.empty()))
                     : Optional.empty());
@@ -87,7 +89,8 @@ final class BucketFeed {
     }
 
     private Version version(Facts facts, Candidate candidate, Optional<Intent> open) {
-        return new Version(facts, candidate.target(), candidate.hasProtectionCopy(), candidate.stays().orElse(Instant.MIN),
+        return new Version(facts, candidate.target(), candidate.hasProtectionCopy(),
+                candidate.stays().orElse(Instant.MIN),
                 open.map(Intent::state).orElse(null) instanceof TransitionState.Committed committed
                         ? committed.releaseDue()
                         : Instant.MIN,

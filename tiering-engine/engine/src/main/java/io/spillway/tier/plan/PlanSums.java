@@ -173,7 +173,8 @@ final class PlanSums {
         long allowed = old < oldExpiring
                 ? old
                 : old + Math.min(expiring.current(),
-                        Math.max(Expiry.BRAKE_EXEMPT_OBJECTS - old, Math.min(current.objects() * part / 100, bytes - old)));
+                        Math.max(Expiry.BRAKE_EXEMPT_OBJECTS - old, Math.min(current.objects() * part / 100,
+                                bytes - old)));
         if (allowed < expiring.objects()) {
             braked.add(new BrakedBucket(container.name(), allowed, expiring.objects() - allowed, all.objects()));
         }

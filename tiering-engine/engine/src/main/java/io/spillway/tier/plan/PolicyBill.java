@@ -24,15 +24,15 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Hardware;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Candidates.NoncurrentCursor;
 import io.spillway.cluster.api.transition.Candidates.Outline;
 import io.spillway.cluster.api.transition.Candidates.Outlines;
 import io.spillway.cluster.api.transition.Candidates.Placed;
-import io.spillway.cluster.api.transition.Candidates.NoncurrentCursor;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.bill.Bill;
-import io.spillway.policy.bill.Simulation;
 import io.spillway.policy.bill.BillingTerms;
+import io.spillway.policy.bill.Simulation;
 import io.spillway.tier.run.GovernedContainers;
 
 /**
@@ -115,7 +115,8 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
             }
             return Simulation.bill(done).withWarnings(List.copyOf(unread)).withUnreadReasons(List.copyOf(unread));
         } catch (ExecutionException e) {
-            throw new IllegalStateException("internal error in the cost estimate of policy " + policy.name(), e.getCause());
+            throw new IllegalStateException("internal error in the cost estimate of policy " + policy.name(),
+                    e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while estimating the cost of policy " + policy.name(), e);
@@ -154,8 +155,8 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
     }
 
     /**
-     * Reading metadata takes several times as long. A policy that goes by age needs it only for the notice that the files are
-     * much older, so of a large bucket it is read only if a sample has such files.
+     * Reading metadata takes several times as long. A policy that goes by age needs it only for the notice that the
+     * files are much older, so of a large bucket it is read only if a sample has such files.
      */
     private boolean needsMetadata(ContainerEntry container) throws ObjectStoreException {
         if (policy.dependsOnMetadata() || policy.rules().stream().anyMatch(rule -> rule.when().dependsOnMtime())) {
@@ -181,7 +182,8 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
         return "bucket " + container.name() + " could not be read and is not in the estimate: " + e.getMessage();
     }
 
-    private Simulation simulate(Queue<ScanTask> pieces, AtomicLong objects, Set<String> unread, ProgressListener listener) {
+    private Simulation simulate(Queue<ScanTask> pieces, AtomicLong objects, Set<String> unread,
+            ProgressListener listener) {
         Simulation simulation = new Simulation(policy, terms);
         for (ScanTask piece = pieces.poll(); piece != null && listener.shouldContinue(); piece = pieces.poll()) {
             try {

@@ -19,8 +19,8 @@ import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
-import io.spillway.cluster.api.transition.Candidates.Placed;
 import io.spillway.cluster.api.transition.Candidates.NoncurrentCursor;
+import io.spillway.cluster.api.transition.Candidates.Placed;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.SiteReplicaVerifier;
@@ -44,8 +44,8 @@ import io.spillway.tier.run.PolicyGate;
 import io.spillway.tier.run.Retainer;
 
 /**
- * Compares the version of a policy that is in force with the one that would follow. Reads every object of the buckets that
- * either governs, page by page, and changes nothing.
+ * Compares the version of a policy that is in force with the one that would follow. Reads every object of the buckets
+ * that either governs, page by page, and changes nothing.
  *
  * @param copies at another site, which rules may require
  * @param from the version in force; empty for a new policy
@@ -103,7 +103,8 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
      * @param bill of the version that would follow
      */
     public record PlanResult(Buckets buckets, long objects, Map<String, RuleEffect> rules, Amount holdsEnding,
-            Amount movesEnding, Map<String, Amount> fetched, List<BrakedBucket> braked, List<UnreplicatedObjects> uncopied,
+            Amount movesEnding, Map<String, Amount> fetched, List<BrakedBucket> braked,
+            List<UnreplicatedObjects> uncopied,
             List<Effect> examples, List<String> problems, List<String> notices, Map<String, Amount> waiting,
             Optional<Bill> bill) {}
 
@@ -139,7 +140,8 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
      * @param progressListener receives the number scanned so far
      * @param shouldContinue checked before each page; after false, the result must be discarded
      */
-    public PlanResult evaluate(LongConsumer progressListener, BooleanSupplier shouldContinue) throws ObjectStoreException {
+    public PlanResult evaluate(LongConsumer progressListener, BooleanSupplier shouldContinue)
+            throws ObjectStoreException {
         var sums = new PlanSums(to, copies, instant);
         NextRun.Pass pass = run.begin(budget());
         Optional<Simulation> simulation = to.map(version -> new Simulation(version.policy(), pass.terms()));
@@ -175,13 +177,19 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
         void visit(Facts facts, Candidate candidate) throws ObjectStoreException;
     }
 
-    /** Goes through a bucket as a run does: its old versions, and then the current ones for as long as their keys are wanted. */
-    private void walk(ContainerEntry container, Predicate<ObjectKey> wanted, BooleanSupplier shouldContinue, Visitor visitor)
+    /**
+     * Goes through a bucket as a run does: its old versions, and then the current ones for as long as their keys are
+     * wanted.
+     */
+    private void walk(ContainerEntry container, Predicate<ObjectKey> wanted, BooleanSupplier shouldContinue,
+            Visitor visitor)
             throws ObjectStoreException {
         FolderFacts folders = folders(container);
-        if (Stream.of(from, to).flatMap(Optional::stream).map(PolicyVersion::policy).anyMatch(BucketFeed::needsNoncurrentVersions)) {
+        if (Stream.of(from, to).flatMap(Optional::stream).map(PolicyVersion::policy)
+                .anyMatch(BucketFeed::needsNoncurrentVersions)) {
             NoncurrentCursor walk = candidates.scanNoncurrent(container.ref());
-            for (var page = walk.next(PAGE_SIZE); page.isPresent() && shouldContinue.getAsBoolean(); page = walk.next(PAGE_SIZE)) {
+            for (var page = walk.next(PAGE_SIZE); page.isPresent()
+                    && shouldContinue.getAsBoolean(); page = walk.next(PAGE_SIZE)) {
                 for (Placed old : page.get()) {
                     visitor.visit(folders.of(old.version()).withPlace(old.place()), old.version());
                 }
@@ -227,7 +235,8 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
                 walk(container,
                         key -> order < 0 || (order == 0 && after.filter(end -> key.compareTo(end) <= 0).isPresent()),
                         () -> true,
-                        (facts, candidate) -> effect(container, facts, candidate, findOpenIntent(container, candidate), pass));
+                        (facts, candidate) -> effect(container, facts, candidate, findOpenIntent(container, candidate),
+                                pass));
             }
             if (order < 0) {
                 return true;
@@ -293,7 +302,8 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
                         .filter(due -> !due.at().isAfter(instant.plus(LOOKAHEAD)))
                 : Optional.empty();
         Optional<Due> later = moves
-                .flatMap(due -> pass.chargeOrDefer(due, candidate).map(until -> new Due(until, due.rule(), due.then())));
+                .flatMap(due -> pass.chargeOrDefer(due, candidate).map(until -> new Due(until, due.rule(),
+                        due.then())));
         // The holds of a capacity policy bind only itself.
         boolean holdEnds = (to.isPresent() || !from.orElseThrow().policy().applies().capacityOverlay())
                 && before.filter(Action.Hold.class::isInstance).isPresent()
@@ -357,7 +367,8 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
 
     /** Delays a move until the previous one is released. Expiry and storage policy changes do not wait. */
     private static Optional<Due> afterRelease(Due due, Candidate candidate, Optional<Intent> open) {
-        if (!candidate.intended() || open.filter(Intent::makesProtectionCopy).isPresent() || due.then() instanceof Action.Expire
+        if (!candidate.intended() || open.filter(Intent::makesProtectionCopy).isPresent()
+                || due.then() instanceof Action.Expire
                 || due.then() instanceof Action.Store) {
             return Optional.of(due);
         }

@@ -23,8 +23,10 @@ public record PreviousLocationCheck(RemoteObjects objects, Targets targets, Inst
             return false;
         }
         try {
-            Evidence _ = RemoteVerifier.reverify(target.get(), held.get().object(), held.get().first(), clock.instant());
-            RemoteVerifier.requireLastByte(target.get(), target.get().exactRef(held.get().object()), held.get().object().length());
+            Evidence _ = RemoteVerifier.reverify(target.get(), held.get().object(), held.get().first(),
+                    clock.instant());
+            RemoteVerifier.requireLastByte(target.get(), target.get().exactRef(held.get().object()),
+                    held.get().object().length());
             return true;
         } catch (CloudException _) {
             return false;

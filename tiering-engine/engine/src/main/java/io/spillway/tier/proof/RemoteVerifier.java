@@ -82,7 +82,8 @@ public final class RemoteVerifier {
     }
 
     /** Verifies again with a custom metadata request, for callers that read the bytes themselves. */
-    public static Evidence reverify(Target target, StatRequest request, RemoteObject remote, Evidence first, Instant now)
+    public static Evidence reverify(Target target, StatRequest request, RemoteObject remote, Evidence first,
+            Instant now)
             throws CloudException {
         if (!target.canDecrypt(remote)) {
             throw new CloudException.Corrupt("object " + remote.key() + " in target " + remote.target()

@@ -36,8 +36,9 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.tier.evidence.KeptVersions;
 
 /**
- * The two jobs on a bucket's protecting copies. A refetch brings back the local bytes of objects whose volumes are lost; meanwhile
- * they are read from the target. A cleanup gives up the copies of a bucket that has had no target for a day.
+ * The two jobs on a bucket's protecting copies. A refetch brings back the local bytes of objects whose volumes are
+ * lost; meanwhile they are read from the target. A cleanup gives up the copies of a bucket that has had no target for a
+ * day.
  */
 public final class CopyJobs extends JobRunner<CopyJobs.Job> {
     static final RowCodec<Job> ROWS = RowLayout.COPY_JOB.ofFields(
@@ -61,7 +62,8 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
     /**
      * A bucket's last job. The ID is the bucket's reference.
      *
-     * @param reason the lost volumes, or the time since which the bucket has no target; another reason starts another job
+     * @param reason the lost volumes, or the time since which the bucket has no target; another reason starts another
+     *     job
      * @param cursor of a {@link KeptVersions}
      */
     public record Job(String id, Kind kind, String reason, ContainerName bucket, Instant begun, JobState state,
@@ -78,7 +80,8 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
     }
 
     CopyJobs(ProtectionPorts ports, ProtectedList list) {
-        super("copy job", ROWS, Integer.MAX_VALUE, new Host(ports.stateStore(), ports.leadership()::isLeader, ports.clock()));
+        super("copy job", ROWS, Integer.MAX_VALUE, new Host(ports.stateStore(), ports.leadership()::isLeader,
+                ports.clock()));
         this.ports = ports;
         this.list = list;
     }
@@ -120,7 +123,10 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
         return job;
     }
 
-    /** Restarts a bucket's refetch, because other versions have become current. One that is paused or cancelled stays so. */
+    /**
+     * Restarts a bucket's refetch, because other versions have become current. One that is paused or cancelled stays
+     * so.
+     */
     public synchronized void repeatRefetch(ContainerRef bucket) throws ObjectStoreException {
         if (unreadable().containsKey(bucket.value())) {
             // The refetch starts from the beginning once an operator has deleted the row.
@@ -140,7 +146,8 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
     /** Replaces the local bytes of one version, of which a chunk is damaged or missing. */
     public void refetch(ContainerRef bucket, ObjectKey key, VersionId version) throws ObjectStoreException {
         var _ = refetch(bucket,
-                ports.candidates().findVersion(bucket, key, version).filter(Candidate::hasProtectionCopy).stream().toList());
+                ports.candidates().findVersion(bucket, key, version).filter(Candidate::hasProtectionCopy).stream()
+                        .toList());
     }
 
     private List<Intent> refetch(ContainerRef bucket, List<Candidate> versions) throws ObjectStoreException {
@@ -174,9 +181,11 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
             List<Candidate> page = walk.page(ports.candidates(), bucket);
             long failed = job.kind == Kind.REFETCH ? refetch(run, bucket, page) : cleanUp(bucket, page);
             // Versions that are not current are rarely read, so they are not fetched.
-            Optional<KeptVersions> next = walk.cursorAfter(page).filter(at -> at.isAtCurrent() || job.kind == Kind.CLEANUP);
+            Optional<KeptVersions> next = walk.cursorAfter(page).filter(at -> at.isAtCurrent()
+                    || job.kind == Kind.CLEANUP);
             run.checkpoint(
-                    now -> next.map(at -> now.withProgress(at.cursor(), page.size(), failed)).orElse(now.withState(JobState.DONE)));
+                    now -> next.map(at -> now.withProgress(at.cursor(), page.size(), failed))
+                            .orElse(now.withState(JobState.DONE)));
         };
     }
 
@@ -184,7 +193,8 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
     private long refetch(JobRun<Job> run, ContainerRef bucket, List<Candidate> page) throws ObjectStoreException {
         List<Candidate> lacking = new ArrayList<>();
         for (Candidate version : page) {
-            if (version.local() && version.target().isPresent() && ports.chunks().needsRefetch(bucket, version.generation())) {
+            if (version.local() && version.target().isPresent() && ports.chunks().needsRefetch(bucket,
+                    version.generation())) {
                 lacking.add(version);
             }
         }
@@ -206,7 +216,8 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
 
     /** Returns how many copies stay, because the local bytes are not intact. */
     private long cleanUp(ContainerRef bucket, List<Candidate> page) throws ObjectStoreException {
-        List<Generation> copied = page.stream().filter(Candidate::hasProtectionCopy).map(Candidate::generation).toList();
+        List<Generation> copied = page.stream().filter(Candidate::hasProtectionCopy).map(Candidate::generation)
+                .toList();
         return (long) copied.size() - dropIfIntact(ports.chunks(), ports.queue(), bucket, copied).size();
     }
 

@@ -9,8 +9,8 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
- * The pages of keys that a rollback changes. The next page is read while the caller applies this one. It may name keys that no longer
- * differ by then, which the command passes over.
+ * The pages of keys that a rollback changes. The next page is read while the caller applies this one. It may name keys
+ * that no longer differ by then, which the command passes over.
  */
 final class Differences {
     private final History history;
@@ -33,7 +33,8 @@ final class Differences {
             page = read(cursor);
         }
         cursor = page.next();
-        prefetch = cursor.filter(_ -> !selection.exact()).map(after -> new FutureTask<>(() -> read(Optional.of(after))));
+        prefetch = cursor.filter(_ -> !selection.exact())
+                .map(after -> new FutureTask<>(() -> read(Optional.of(after))));
         prefetch.ifPresent(Thread::startVirtualThread);
         return page;
     }

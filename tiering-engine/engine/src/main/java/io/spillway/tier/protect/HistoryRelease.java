@@ -52,7 +52,8 @@ final class HistoryRelease {
             }
             ports.journal().plan(bucket,
                     batch.get().versions().stream()
-                            .filter(version -> version.hasProtectionCopy() && version.target().equals(Optional.of(target.name())))
+                            .filter(version -> version.hasProtectionCopy() && version.target()
+                                    .equals(Optional.of(target.name())))
                             .map(Candidate::generation).toList(),
                     cause,
                     new Movement.Tier(target.name(), target.fingerprint(), target.storageClass(), Duration.ZERO));

@@ -148,7 +148,10 @@ public final class ProtectedBucket {
         long now = System.nanoTime();
         boolean isDue = now - nextRoundNanos >= 0;
         if (isDue) {
-            nextRoundNanos = running.get() ? now + TimeUnit.SECONDS.toNanos(1) : Math.max(nextRoundNanos + intervalNanos(), now);
+            nextRoundNanos = running.get()
+                    ? now + TimeUnit.SECONDS.toNanos(1)
+                    : Math.max(nextRoundNanos
+                            + intervalNanos(), now);
         }
         return isDue;
     }
@@ -271,7 +274,8 @@ public final class ProtectedBucket {
         boolean started = startCopies(target, 0);
         boolean seeds = true;
         Set<Generation> examined = new HashSet<>();
-        for (Progress now = progress(); !ended && end - System.nanoTime() > 0 && !ports.breaker().isPaused(target.name())
+        for (Progress now = progress(); !ended && end - System.nanoTime() > 0 && !ports.breaker()
+                .isPaused(target.name())
                 && (now.seeding()
                         || now.oldest().filter(oldest -> !oldest.isAfter(begun)).isPresent()); now = progress()) {
             started = started || startCopies(target, 0);
@@ -357,7 +361,8 @@ public final class ProtectedBucket {
                 .filter(intent -> intent.state() instanceof TransitionState.Planned).isPresent()) {
             return true;
         }
-        List<Queued> page = queue.listQueued(ref(), Standing.WAITING, Instant.EPOCH, initialCopyCursor, PAGE_SIZE).stream()
+        List<Queued> page = queue.listQueued(ref(), Standing.WAITING, Instant.EPOCH, initialCopyCursor, PAGE_SIZE)
+                .stream()
                 .filter(queued -> queued.time().isBefore(AFTER_SEED)).toList();
         // One cause for an hour's pages, so that they share packs.
         List<Intent> planned = plan(page, target, new Cause.ByRequest(Cause.ByRequest.FIRST_COPY,
@@ -429,9 +434,10 @@ public final class ProtectedBucket {
         if (Duration.between(reviewed, now).abs().compareTo(REVIEW_EVERY) >= 0) {
             reviewed = now;
             for (Standing standing : List.of(Standing.HELD, Standing.LOST)) {
-                for (List<Queued> page = queue.listQueued(ref(), standing, Instant.EPOCH, Optional.empty(), PAGE_SIZE); !page
-                        .isEmpty(); page = queue.listQueued(ref(), standing, page.getLast().time(),
-                                Optional.of(id(page.getLast())), PAGE_SIZE)) {
+                for (List<Queued> page = queue.listQueued(ref(), standing, Instant.EPOCH, Optional.empty(),
+                        PAGE_SIZE); !page
+                                .isEmpty(); page = queue.listQueued(ref(), standing, page.getLast().time(),
+                                        Optional.of(id(page.getLast())), PAGE_SIZE)) {
                     mark(classify(page), Standing.WAITING);
                 }
             }

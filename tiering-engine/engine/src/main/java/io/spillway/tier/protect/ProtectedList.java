@@ -13,7 +13,9 @@ import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.policy.Protection;
 
-/** The buckets whose file may say that they are protected, so that no other file has to be read to turn protection off. */
+/**
+ * The buckets whose file may say that they are protected, so that no other file has to be read to turn protection off.
+ */
 record ProtectedList(StateStore stateStore) {
     private static final RowCodec<Entry> KEY_PREFIX = RowLayout.PROTECTED_BUCKET.ofFields(
             (_, row) -> new Entry(!row.text("protection").equals("off"), row.text("protection").equals("target"),

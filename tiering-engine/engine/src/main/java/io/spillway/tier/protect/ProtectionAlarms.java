@@ -37,7 +37,8 @@ public final class ProtectionAlarms {
         return "changes in bucket " + bucket.name();
     }
 
-    synchronized void update(History.State state, Duration every, Optional<String> failure) throws ObjectStoreException {
+    synchronized void update(History.State state, Duration every, Optional<String> failure)
+            throws ObjectStoreException {
         Instant now = ports.clock().instant();
         if (!state.writing()) {
             wave = Optional.empty();
@@ -51,7 +52,8 @@ public final class ProtectionAlarms {
                 found -> ports.alarms().raise(waveSubject(), found.describe(bucket.name())),
                 () -> ports.alarms().clear(waveSubject()));
         Optional<String> lag = state.writing() && state.target().isPresent()
-                ? describeLag(state.target().get(), state.progress(), now.minus(every.multipliedBy(2)).minus(LAG_TOLERANCE), failure)
+                ? describeLag(state.target().get(), state.progress(), now.minus(every.multipliedBy(2))
+                        .minus(LAG_TOLERANCE), failure)
                 : Optional.empty();
         lag.ifPresentOrElse(why -> ports.alarms().raise(lagSubject(bucket.name()), why),
                 () -> ports.alarms().clear(lagSubject(bucket.name())));
@@ -73,7 +75,8 @@ public final class ProtectionAlarms {
         String oldest = ports.queue()
                 .listQueued(bucket.ref(), ProtectionQueue.Standing.WAITING, Instant.EPOCH, Optional.empty(), 1)
                 .stream().findFirst().map(queued -> queued.version().generation())
-                .map(version -> "%s (%,d bytes) has not reached target %s; the line or its bandwidth limit may be too slow"
+                .map(version -> ("%s (%,d bytes) has not reached target %s; the line or its bandwidth limit may"
+                        + " be too slow")
                         .formatted(Shell.quote(version.key().value()), version.length(), target))
                 .orElse("the backup to target " + target + " has not finished");
         return Optional.of("is at " + point.truncatedTo(ChronoUnit.SECONDS) + ": " + cause.orElse(oldest));

@@ -2,6 +2,7 @@ package io.spillway.tier.protect;
 
 import java.time.Clock;
 
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue;
@@ -10,7 +11,6 @@ import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.Transitions;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.evidence.Readability;
 import io.spillway.tier.journal.IntentJournal;
@@ -28,7 +28,8 @@ import io.spillway.tier.targets.Targets;
  * @param ledCandidates lists only the buckets that this node leads
  */
 public record ProtectionPorts(History history, ProtectionQueue queue, Candidates candidates, Candidates ledCandidates,
-        Transitions transitions, ContainerBackups backupRecords, StateStore stateStore, FormatLevels levels, LocalChunks chunks,
+        Transitions transitions, ContainerBackups backupRecords, StateStore stateStore, FormatLevels levels,
+        LocalChunks chunks,
         LocalPool pool,
         Targets targets, PolicyVersions policies, Leadership leadership, IntentJournal journal, BackupMaker backups,
         HistoryLocks locks, TargetCircuitBreaker breaker, AlarmBook alarms, Clock clock, Runnable wake,

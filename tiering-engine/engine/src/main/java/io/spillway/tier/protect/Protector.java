@@ -27,7 +27,9 @@ import io.spillway.tier.targets.Target;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives each bucket that this node works on the history and protection that its policy asks for, and starts its rounds. */
+/**
+ * Gives each bucket that this node works on the history and protection that its policy asks for, and starts its rounds.
+ */
 public final class Protector implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Protector.class);
     /** Reconciliation repeats in case a bucket has moved from another group, or a step has failed. */

@@ -33,7 +33,10 @@ import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.tier.evidence.Readability;
 
-/** Rollbacks. A job counts first what would change, and waits to be resumed. Each key then changes atomically; the bucket does not. */
+/**
+ * Rollbacks. A job counts first what would change, and waits to be resumed. Each key then changes atomically; the
+ * bucket does not.
+ */
 public final class RollbackJobs extends JobRunner<Rollback> {
     private static final int MAX_FINISHED_JOBS = 20;
     /** After a partial rollback, at most this many pages are searched for remaining changes of a wave. */
@@ -115,10 +118,13 @@ public final class RollbackJobs extends JobRunner<Rollback> {
 
     /** Returns a warning if a wrong clock makes the moment of a rollback ambiguous. */
     public Optional<String> clockWarning(Rollback.Selection selection) throws ObjectStoreException {
-        return history.findUncertainPeriod(selection.container(), selection.moment()).map(period -> ("The clock was wrong"
-                + " between %s and %s, so this moment is ambiguous: the order of the changes is known, but their times"
-                + " are estimates. Roll back to the first of these times to undo all of them, or to the second to keep"
-                + " them.").formatted(period.before(), period.after()));
+        return history.findUncertainPeriod(selection.container(), selection.moment())
+                .map(period -> ("The clock was wrong"
+                        + " between %s and %s, so this moment is ambiguous: the order of the changes is known, but"
+                        + " their times"
+                        + " are estimates. Roll back to the first of these times to undo all of them, or to the"
+                        + " second to keep"
+                        + " them.").formatted(period.before(), period.after()));
     }
 
     /** Ends a bucket's wave without a rollback. */
@@ -216,7 +222,8 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     }
 
     /** Returns whether another page follows. */
-    private boolean processPage(JobRun<Rollback> run, Rollback.Selection selection, Differences pages, RollbackCheck check,
+    private boolean processPage(JobRun<Rollback> run, Rollback.Selection selection, Differences pages,
+            RollbackCheck check,
             RollbackCommits commits)
             throws ObjectStoreException, JobRefusedException, InterruptedException {
         ContainerRef bucket = selection.container();

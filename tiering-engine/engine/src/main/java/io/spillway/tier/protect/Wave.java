@@ -74,8 +74,8 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
     }
 
     /**
-     * A period is unusual if its changes reach a twentieth of the objects, and three times those of any period more than an hour
-     * earlier. In the first hour of a history nothing is known of the usual, so it takes a fifth.
+     * A period is unusual if its changes reach a twentieth of the objects, and three times those of any period more
+     * than an hour earlier. In the first hour of a history nothing is known of the usual, so it takes a fifth.
      */
     private static Optional<Wave> find(List<Activity> activity, long objects, Instant since, Instant settled) {
         NavigableMap<Instant, List<Activity>> all = byPeriod(activity, Instant.MIN);
@@ -93,7 +93,8 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
             boolean unusual = changes >= Math.max(MIN_CHANGES, threshold) && changes > BASELINE_FACTOR * usual;
             if (wave.isPresent()) {
                 Wave open = wave.get();
-                boolean continues = open.last.plus(PERIOD).equals(at) && open.lastBy.equals(busiest.by()) && changes > usual;
+                boolean continues = open.last.plus(PERIOD).equals(at) && open.lastBy.equals(busiest.by())
+                        && changes > usual;
                 wave = Optional.of(unusual || continues ? open.plus(busiest) : open);
             } else if (unusual) {
                 // It may have begun just before this period.

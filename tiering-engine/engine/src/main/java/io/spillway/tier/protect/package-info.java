@@ -1,4 +1,7 @@
-/** Continuous protection and rollback: copies every write to a target, publishes recovery points, and returns buckets to a moment. */
+/**
+ * Continuous protection and rollback: copies every write to a target, publishes recovery points, and returns buckets to
+ * a moment.
+ */
 @NullMarked
 package io.spillway.tier.protect;
 

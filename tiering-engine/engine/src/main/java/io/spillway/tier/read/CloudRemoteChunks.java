@@ -188,11 +188,13 @@ public final class CloudRemoteChunks implements RemoteChunks {
         RemoteBytes open(ByteRange range) throws ObjectStoreException;
     }
 
-    private RemoteBytes openCompressed(RemoteCopy copy, ByteRange range, StoredRangeOpener stored) throws ObjectStoreException {
+    private RemoteBytes openCompressed(RemoteCopy copy, ByteRange range, StoredRangeOpener stored)
+            throws ObjectStoreException {
         if (range.length() == copy.length()) {
             RemoteBytes all = stored.open(new ByteRange(0, copy.stored()));
             try {
-                return new CompressedBytes(copy, range, CompressedBytes.readTable(copy, all), all, () -> invalidateTable(copy));
+                return new CompressedBytes(copy, range, CompressedBytes.readTable(copy, all), all,
+                        () -> invalidateTable(copy));
             } catch (ObjectStoreException e) {
                 all.close();
                 throw e;
@@ -233,10 +235,12 @@ public final class CloudRemoteChunks implements RemoteChunks {
 
     private ReadableTarget target(RemoteCopy copy) throws ObjectStoreException {
         ReadableTarget target = targets.find(copy.target()).orElseThrow(() -> new ObjectStoreException.Unavailable(
-                "the bytes are in target " + copy.target() + ", which this node does not have; add it", OPERATOR_RETRY_DELAY));
+                "the bytes are in target " + copy.target() + ", which this node does not have; add it",
+                OPERATOR_RETRY_DELAY));
         if (!target.identity().is(copy.fingerprint())) {
             throw new ObjectStoreException.Unavailable("target " + copy.target()
-                    + " now points to a different location than the one that holds this object; restore its previous settings",
+                    + " now points to a different location than the one that holds this object; restore its"
+                    + " previous settings",
                     OPERATOR_RETRY_DELAY);
         }
         return target;
@@ -292,7 +296,8 @@ public final class CloudRemoteChunks implements RemoteChunks {
                 new ObjectStoreException.Unavailable(where + away.getMessage(), away.retryAfter(), away)
                         .inTarget(copy.target());
             case CloudException.AccessDenied _,CloudException.Refused _,CloudException.OutcomeUnknown _ ->
-                new ObjectStoreException.Unavailable(where + e.getMessage(), OPERATOR_RETRY_DELAY, e).inTarget(copy.target());
+                new ObjectStoreException.Unavailable(where + e.getMessage(), OPERATOR_RETRY_DELAY,
+                        e).inTarget(copy.target());
         };
     }
 

@@ -13,7 +13,9 @@ import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.StoredObject;
 import org.jspecify.annotations.Nullable;
 
-/** Serves ascending ranges of one pack from one request. After a failure, the next range opens another. For one thread. */
+/**
+ * Serves ascending ranges of one pack from one request. After a failure, the next range opens another. For one thread.
+ */
 final class SpanReader implements CloudReader, AutoCloseable {
     /** Skipping more would cost more than a new request. */
     private static final int MAX_SKIP = 64 << 10;

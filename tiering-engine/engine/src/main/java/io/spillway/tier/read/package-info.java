@@ -1,6 +1,6 @@
 /**
- * Reads of bytes that are in a target, for the object store: its port {@link io.spillway.cluster.api.location.RemoteChunks}
- * over the cloud port. Moves have reads of their own.
+ * Reads of bytes that are in a target, for the object store: its port
+ * {@link io.spillway.cluster.api.location.RemoteChunks} over the cloud port. Moves have reads of their own.
  */
 @NullMarked
 package io.spillway.tier.read;

@@ -86,7 +86,8 @@ final class RecallJobCodec {
                 find(values, "rule"), find(values, "since").map(Instant::parse),
                 find(values, "before").map(Instant::parse),
                 values.keySet().stream().filter(name -> name.startsWith(TAG_PREFIX)).sorted()
-                        .map(name -> URLDecoder.decode(name.substring(TAG_PREFIX.length()), StandardCharsets.UTF_8)).toList(),
+                        .map(name -> URLDecoder.decode(name.substring(TAG_PREFIX.length()), StandardCharsets.UTF_8))
+                        .toList(),
                 Boolean.parseBoolean(values.get("with-staying")), find(values, "rollback-to").map(Long::valueOf));
         Map<String, Amount> found = new HashMap<>();
         values.forEach((name, value) -> {

@@ -30,9 +30,9 @@ import io.spillway.line.pace.Ticker;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.recall.RecallJob.Amount;
 import io.spillway.tier.recall.RecallJob.Cursor;
-import io.spillway.tier.recall.RecallWalk.TieredObject;
 import io.spillway.tier.recall.RecallWalk.Page;
 import io.spillway.tier.recall.RecallWalk.Position;
+import io.spillway.tier.recall.RecallWalk.TieredObject;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,7 +124,10 @@ public final class RecallJobs extends JobRunner<RecallJob> {
         return changed.left() == left ? changed : update(id, job -> job.withRemaining(left));
     }
 
-    /** Cancels a job, and forgets it if it is a mere plan or has found nothing, so that dry runs do not fill the history. */
+    /**
+     * Cancels a job, and forgets it if it is a mere plan or has found nothing, so that dry runs do not fill the
+     * history.
+     */
     public synchronized RecallJob withdraw(String id) throws ObjectStoreException, JobRefusedException {
         RecallJob job = loadJob(id);
         RecallJob last = job.state() == JobState.DONE && job.isEmpty() ? job : control(id, JobAction.CANCEL);
@@ -151,7 +154,8 @@ public final class RecallJobs extends JobRunner<RecallJob> {
             RecallJob job = run.job();
             boolean madeProgress = switch (run.state()) {
                 case PLANNING -> countNextPage(run, job);
-                case CANCELLING -> recalls.abandonOpenIntents(job) == 0 && advance(run, job.withState(JobState.CANCELLED));
+                case CANCELLING -> recalls.abandonOpenIntents(job) == 0 && advance(run,
+                        job.withState(JobState.CANCELLED));
                 default -> job.cursor().at().isPresent() ? requestNextPage(run, job) : checkCompletion(run, job);
             };
             if (!run.job().equals(job)) {
@@ -160,9 +164,11 @@ public final class RecallJobs extends JobRunner<RecallJob> {
             if (!madeProgress) {
                 run.clearWait(true);
                 run.throttle()
-                        .sleep(MIN_POLL_INTERVAL.plus(ticker.since(begun).multipliedBy((long) PAUSE_FACTOR * runs().size())));
+                        .sleep(MIN_POLL_INTERVAL.plus(ticker.since(begun).multipliedBy((long) PAUSE_FACTOR * runs()
+                                .size())));
                 // A job may wait for an archive for days. Its count is late by an eighth of that wait at most.
-                run.throttle().pauseUntil(Collections.min(List.of(ticker.since(changed.get()).dividedBy(8), MAX_POLL_INTERVAL)),
+                run.throttle().pauseUntil(Collections.min(List.of(ticker.since(changed.get()).dividedBy(8),
+                        MAX_POLL_INTERVAL)),
                         () -> batchesEnded.get() != batches);
             }
         };
@@ -171,7 +177,8 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     private boolean countNextPage(JobRun<RecallJob> run, RecallJob job) throws ObjectStoreException {
         Page page = walk.next(job, job.cursor().at().orElse(Position.START));
         Map<String, Amount> found = new HashMap<>(job.found());
-        for (TieredObject object : page.objectsByBucket().stream().flatMap(entry -> entry.getValue().stream()).toList()) {
+        for (TieredObject object : page.objectsByBucket().stream().flatMap(entry -> entry.getValue().stream())
+                .toList()) {
             long length = object.generation().length();
             found.merge(object.target(), object.object().local() && levels.current().isAtLeast(FormatLevel.V25)
                     ? new Amount(1, length, 0, 1, length)
@@ -236,7 +243,8 @@ public final class RecallJobs extends JobRunner<RecallJob> {
         return advance(run, job.withRemaining(asked).withState(JobState.DONE, asked == 0
                 ? Optional.empty()
                 : Optional.of(Plural.count(asked, "object")
-                        + " could not be brought back; spillway status and spillway object lost name them, and spillway object explain shows why")));
+                        + " could not be brought back; spillway status and spillway object lost name them, and"
+                        + " spillway object explain shows why")));
     }
 
     private static boolean advance(JobRun<RecallJob> run, RecallJob next) throws ObjectStoreException {

@@ -58,7 +58,8 @@ public final class RecallRequests {
     }
 
     public RecallRequests(Candidates candidates, Transitions transitions, IntentJournal journal,
-            Readability readability, PreviousLocationCheck formerCopies, VersionStore versions, ArchiveRestores restores) {
+            Readability readability, PreviousLocationCheck formerCopies, VersionStore versions,
+            ArchiveRestores restores) {
         this.formerCopies = formerCopies;
         this.candidates = candidates;
         this.transitions = transitions;
@@ -78,7 +79,10 @@ public final class RecallRequests {
         return recall(container, candidates.current(container, key), cause, speed);
     }
 
-    /** Asks for exactly these versions, current or not, with one log entry for each target. Returns how many are not here yet. */
+    /**
+     * Asks for exactly these versions, current or not, with one log entry for each target. Returns how many are not
+     * here yet.
+     */
     long recall(ContainerRef container, List<Candidate> objects, Cause cause, Speed speed)
             throws ObjectStoreException {
         Map<String, List<Generation>> remote = new TreeMap<>();
@@ -96,7 +100,8 @@ public final class RecallRequests {
                 remote.computeIfAbsent(target, _ -> new ArrayList<>()).add(version);
                 coming++;
             } else {
-                Answer answer = recall(container, candidates.findVersion(container, version.key(), version.version()), cause,
+                Answer answer = recall(container, candidates.findVersion(container, version.key(), version.version()),
+                        cause,
                         speed);
                 coming += answer == Answer.PLANNED || answer == Answer.BUSY ? 1 : 0;
             }

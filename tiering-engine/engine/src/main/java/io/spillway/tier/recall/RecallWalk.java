@@ -85,7 +85,8 @@ public final class RecallWalk {
     record Page(Optional<ContainerRef> container, List<TieredObject> objects, List<Generation> staying,
             Optional<Position> next,
             Map<ContainerRef, List<TieredObject>> segments, long unreadable) {
-        Page(Optional<ContainerRef> container, List<TieredObject> objects, List<Generation> staying, Optional<Position> next) {
+        Page(Optional<ContainerRef> container, List<TieredObject> objects, List<Generation> staying,
+                Optional<Position> next) {
             this(container, objects, staying, next, Map.of(), 0);
         }
 
@@ -164,7 +165,8 @@ public final class RecallWalk {
                 Segments.Content content = readability.segments().content(bucket, version.generation());
                 content.objects().forEach((home, objects) -> objects.stream()
                         .filter(object -> object.tieredTo().isPresent() && seen.add(object.generation()))
-                        .filter(object -> !(selection.bucket().orElse(home).equals(home) && isSelected(selection, object)))
+                        .filter(object -> !(selection.bucket().orElse(home).equals(home) && isSelected(selection,
+                                object)))
                         .forEach(object -> segments.computeIfAbsent(home.ref(), _ -> new ArrayList<>())
                                 .add(toTieredObject(object))));
                 if (!content.missing().isEmpty()) {
@@ -181,13 +183,15 @@ public final class RecallWalk {
             }
         }
         return new Page(Optional.of(bucket.ref()),
-                selected.stream().filter(object -> object.tieredTo().isPresent()).map(RecallWalk::toTieredObject).toList(),
+                selected.stream().filter(object -> object.tieredTo().isPresent()).map(RecallWalk::toTieredObject)
+                        .toList(),
                 versionsNeedingNewStay(job, versions), next, segments, unreadable.size());
     }
 
     private boolean keepsLocal(Policy.PolicyVersion version, Intent move, Facts facts, Instant now)
             throws ObjectStoreException {
-        Facts.Place place = candidates.versionPosition(move.container(), move.generation().key(), move.generation().version())
+        Facts.Place place = candidates.versionPosition(move.container(), move.generation().key(),
+                move.generation().version())
                 .orElse(Facts.Place.CURRENT);
         return Evaluator.evaluate(version, facts.withPlace(place), now).action()
                 .filter(then -> then instanceof Rule.Action.Tier || then instanceof Rule.Action.Expire).isEmpty();

@@ -73,7 +73,8 @@ public final class RequestedRecalls {
     }
 
     /** Whether another request, which is not paused, is bringing any of these objects. */
-    boolean isAnyRecalledByOthers(RecallJob job, ContainerRef container, List<TieredObject> objects) throws ObjectStoreException {
+    boolean isAnyRecalledByOthers(RecallJob job, ContainerRef container, List<TieredObject> objects)
+            throws ObjectStoreException {
         for (TieredObject object : objects) {
             if (transitions.latest(container, object.generation())
                     .filter(intent -> intent.movement() instanceof Movement.Recall

@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent;
@@ -24,7 +25,6 @@ import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.line.Lane;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.backup.Backup;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.fault.Failpoints;
@@ -113,7 +113,10 @@ public final class Releaser {
     private ReleaseCount releaseConcurrently(Target target, List<Intent> due, Runnable heartbeat) {
         ReleaseCount count = ReleaseCount.NONE;
         boolean isCloud = target.members().stream().allMatch(member -> member.store().line().isPresent());
-        try (var threads = Executors.newFixedThreadPool(isCloud ? Math.max(MAX_CONCURRENT_FOLDER_RELEASES, Lane.MAX_STREAMS) : MAX_CONCURRENT_FOLDER_RELEASES,
+        try (var threads = Executors.newFixedThreadPool(isCloud
+                ? Math.max(MAX_CONCURRENT_FOLDER_RELEASES,
+                        Lane.MAX_STREAMS)
+                : MAX_CONCURRENT_FOLDER_RELEASES,
                 Thread.ofPlatform().daemon().name("release-", 0).factory())) {
             List<Future<ReleaseCount>> outcomes = groupByPack(due).values().stream()
                     .map(pack -> threads.submit(() -> {
@@ -215,7 +218,8 @@ public final class Releaser {
     }
 
     /** Releases the objects of one remote object, if it is unchanged since their commit. */
-    private ReleaseCount verifyAndRelease(Target target, List<Intent> pack) throws CloudException, ObjectStoreException {
+    private ReleaseCount verifyAndRelease(Target target, List<Intent> pack) throws CloudException,
+            ObjectStoreException {
         Committed committed = (Committed) pack.getFirst().state();
         if (!committed.remote().fingerprint().equals(target.fingerprint())) {
             alarms.raise("target " + target.name(), "has another identity than the one that holds "

@@ -126,7 +126,8 @@ public final class BackupReader {
                     + "\" is not encrypted, so anyone with write access to target " + target.name()
                     + " could have forged it. If encryption was off there at "
                     + copy.name().createdAt().truncatedTo(ChronoUnit.SECONDS)
-                    + ", add --trust-plain-backups. Otherwise move that object out of the target, and run the restore again");
+                    + ", add --trust-plain-backups. Otherwise move that object out of the target, and run the"
+                    + " restore again");
         }
         CompressedFile.decompress(file);
         return remote;

@@ -29,7 +29,10 @@ import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.restore.Restore.Source;
 import io.spillway.tier.restore.RestoreReport.UnusableBackup;
 
-/** The backups in all targets that a restore can reach. A failure of the named target ends the restore; any other is left unread. */
+/**
+ * The backups in all targets that a restore can reach. A failure of the named target ends the restore; any other is
+ * left unread.
+ */
 final class BackupSources {
     /** A few listings suffice: the owner prunes once per backup, and downloads rarely take that long repeatedly. */
     private static final int MAX_LISTINGS = 5;
@@ -58,7 +61,8 @@ final class BackupSources {
     }
 
     /** @param asOf later backups of buckets are passed over */
-    BackupSources(String namedTarget, Instant asOf, Path scratch, BackupDownloads downloads, BackupReader.Merger merger) {
+    BackupSources(String namedTarget, Instant asOf, Path scratch, BackupDownloads downloads,
+            BackupReader.Merger merger) {
         this.asOf = asOf;
         this.downloads = downloads;
         this.namedTarget = namedTarget;
@@ -67,7 +71,8 @@ final class BackupSources {
     }
 
     void add(Source source, Owner owner, ClusterId cluster) throws CloudException {
-        Map<ClusterId, ClusterBackups> copies = new HashMap<>(Map.of(cluster, ClusterBackups.list(source.target().store(), cluster)));
+        Map<ClusterId, ClusterBackups> copies = new HashMap<>(Map.of(cluster,
+                ClusterBackups.list(source.target().store(), cluster)));
         for (ClusterId other : ClusterFolders.listOtherClusters(cluster, source.target().store())) {
             copies.put(other, ClusterBackups.list(source.target().store(), other));
         }
@@ -138,7 +143,8 @@ final class BackupSources {
     }
 
     List<ContainerRef> containers(ClusterId cluster) {
-        return openTargets().stream().flatMap(target -> target.backupsOf(cluster).containers().keySet().stream()).distinct()
+        return openTargets().stream().flatMap(target -> target.backupsOf(cluster).containers().keySet().stream())
+                .distinct()
                 .filter(container -> !backupsOf(cluster, container).isEmpty()).toList();
     }
 
@@ -156,9 +162,10 @@ final class BackupSources {
      * last, oldest first, because later settings are better than none.
      */
     List<LocatedBackup> namespaceBackups(ClusterId cluster) {
-        List<LocatedBackup> found = newestFirst(target -> NamespaceName.of(target.name()).equals(NamespaceName.of(namedTarget))
-                ? target.backupsOf(cluster).namespace()
-                : List.of());
+        List<LocatedBackup> found = newestFirst(target -> NamespaceName.of(target.name())
+                .equals(NamespaceName.of(namedTarget))
+                        ? target.backupsOf(cluster).namespace()
+                        : List.of());
         return Stream.concat(found.stream().filter(this::isInTime),
                 found.reversed().stream().filter(backup -> !isInTime(backup))).toList();
     }
@@ -170,9 +177,11 @@ final class BackupSources {
 
     /** Returns, for each bucket, the backup that follows the chosen one, if a fast clock has dated it. */
     List<LocatedBackup> misdated(ClusterId cluster, Instant now) {
-        return openTargets().stream().flatMap(target -> target.backupsOf(cluster).containers().keySet().stream()).distinct()
+        return openTargets().stream().flatMap(target -> target.backupsOf(cluster).containers().keySet().stream())
+                .distinct()
                 .flatMap(
-                        bucket -> newestFirst(target -> target.backupsOf(cluster).containers().getOrDefault(bucket, List.of()))
+                        bucket -> newestFirst(target -> target.backupsOf(cluster).containers().getOrDefault(bucket,
+                                List.of()))
                                 .stream().takeWhile(backup -> !isInTime(backup)).reduce((_, older) -> older).stream())
                 .filter(backup -> backup.copy().name().isMisdated(now)).toList();
     }
@@ -206,7 +215,8 @@ final class BackupSources {
 
     /** Announces that the newest backups of these containers will be read, in this order. */
     void expect(ClusterId cluster, List<ContainerRef> containers) {
-        List<LocatedBackup> links = containers.stream().flatMap(container -> backupsOf(cluster, container).stream().limit(1))
+        List<LocatedBackup> links = containers.stream().flatMap(container -> backupsOf(cluster, container).stream()
+                .limit(1))
                 .flatMap(newest -> newest.chain().stream()).toList();
         Work.setRemainingBytes(links.stream().mapToLong(link -> link.copy().length()).sum());
         links
@@ -214,7 +224,8 @@ final class BackupSources {
     }
 
     /** Reads the first usable backup while the owner is still running, listing again if one was pruned. */
-    Optional<LocatedBackup> readFirstUsableWithRelist(Supplier<List<LocatedBackup>> backups, BackupReader.BackupConsumer consumer,
+    Optional<LocatedBackup> readFirstUsableWithRelist(Supplier<List<LocatedBackup>> backups,
+            BackupReader.BackupConsumer consumer,
             Consumer<UnusableBackup> unusable) throws RestoreException, CloudException, IOException {
         for (int listed = 1; listed < MAX_LISTINGS && !backups.get().isEmpty(); listed++) {
             LocatedBackup wanted = backups.get().getFirst();
@@ -248,7 +259,8 @@ final class BackupSources {
     }
 
     /** Hands over the first backup that can be used. */
-    Optional<LocatedBackup> readFirstUsable(List<LocatedBackup> backups, BackupReader.BackupConsumer consumer, Consumer<UnusableBackup> unusable)
+    Optional<LocatedBackup> readFirstUsable(List<LocatedBackup> backups, BackupReader.BackupConsumer consumer,
+            Consumer<UnusableBackup> unusable)
             throws RestoreException, CloudException, IOException {
         Set<String> withoutKey = new HashSet<>();
         for (LocatedBackup found : backups) {

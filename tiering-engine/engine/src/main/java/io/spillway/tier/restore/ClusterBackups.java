@@ -22,7 +22,8 @@ import io.spillway.tier.backup.StoredBackups;
  *
  * @param containers the backups of each container
  */
-public record ClusterBackups(List<StoredBackups.Entry> namespace, Map<ContainerRef, List<StoredBackups.Entry>> containers) {
+public record ClusterBackups(List<StoredBackups.Entry> namespace,
+        Map<ContainerRef, List<StoredBackups.Entry>> containers) {
     private static final int PAGE_SIZE = 1000;
 
     public static ClusterBackups list(CloudReader target, ClusterId cluster) throws CloudException {
@@ -52,7 +53,9 @@ public record ClusterBackups(List<StoredBackups.Entry> namespace, Map<ContainerR
         return new ClusterBackups(namespace, containers);
     }
 
-    /** Versions of one key are listed newest first. The oldest is Spillway's own, and the others have overwritten it. */
+    /**
+     * Versions of one key are listed newest first. The oldest is Spillway's own, and the others have overwritten it.
+     */
     private static void add(List<StoredBackups.Entry> copies, StoredBackups.Entry copy) {
         if (!copies.isEmpty() && copies.getLast().ref().key().equals(copy.ref().key())) {
             copies.removeLast();

@@ -144,7 +144,8 @@ public final class Restore {
         try (var downloads = new BackupDownloads(scratch)) {
             Owner owner = named.ownership().owner().orElseThrow(() -> new RestoreException("target "
                     + named.target().name()
-                    + " belongs to no cluster, so no node has left backups there; see that bucket, folder and prefix are"
+                    + " belongs to no cluster, so no node has left backups there; see that bucket, folder"
+                    + " and prefix are"
                     + " those of the lost node"));
             return restore(rebuild, downloads, lost, owner, wanted.orElse(new ClusterId(owner.cluster())), mode, asOf);
         } catch (RestoreException e) {
@@ -153,7 +154,8 @@ public final class Restore {
         }
     }
 
-    private RestoreReport restore(DirectoryRebuild rebuild, BackupDownloads downloads, LostObjectListener lost, Owner owner,
+    private RestoreReport restore(DirectoryRebuild rebuild, BackupDownloads downloads, LostObjectListener lost,
+            Owner owner,
             ClusterId cluster, Mode mode, Instant asOf)
             throws RestoreException, CloudException, IOException {
         String name = named.target().name();
@@ -161,7 +163,8 @@ public final class Restore {
         sources.add(named, owner, cluster);
         if (sources.openTargets().getFirst().copies().isEmpty()) {
             throw new RestoreException("target " + name + " belongs to cluster " + cluster
-                    + " and holds no backup of it; a backup is made by the first release, or by spillway backup create");
+                    + " and holds no backup of it; a backup is made by the first release, or by spillway"
+                    + " backup create");
         }
         Files.createDirectories(scratch);
         Optional<LocatedBackup> settings = restoreNamespace(sources, cluster, rebuild, mode);
@@ -177,7 +180,8 @@ public final class Restore {
         restoreContainers(sources, cluster, rebuild, mode);
         for (LocatedBackup skipped : sources.misdated(cluster, clock.instant())) {
             unusable.add(new UnusableBackup(skipped.target().name(), skipped.copy().toString(),
-                    "a fast clock dated it " + skipped.copy().name().createdAt() + ", so it may hold writes from before "
+                    "a fast clock dated it " + skipped.copy().name().createdAt()
+                            + ", so it may hold writes from before "
                             + asOf + "; to include them, restore without --as-of",
                     /* shredded= */ false));
         }
@@ -186,7 +190,8 @@ public final class Restore {
             inherit(sources, former, rebuild);
         }
         RebuildResult rebuilt = rebuild.assemble(
-                sources.openTargets().stream().mapToLong(each -> each.backupsOf(cluster).newestTerm()).max().orElse(0), lost);
+                sources.openTargets().stream().mapToLong(each -> each.backupsOf(cluster).newestTerm()).max().orElse(0),
+                lost);
         Instant newest = Stream
                 .concat(namespace.stream().map(copy -> copy.name().createdAt()),
                         rebuilt.containers().stream().map(RebuildResult.Container::asOf))
@@ -219,7 +224,8 @@ public final class Restore {
     /**
      * Loads the newest namespace backup. It repeats, because each one may list further targets that hold a newer one.
      */
-    private Optional<LocatedBackup> restoreNamespace(BackupSources sources, ClusterId cluster, DirectoryRebuild rebuild, Mode mode)
+    private Optional<LocatedBackup> restoreNamespace(BackupSources sources, ClusterId cluster, DirectoryRebuild rebuild,
+            Mode mode)
             throws RestoreException, CloudException, IOException {
         List<StoredBackups.Entry> taken = new ArrayList<>();
         Optional<LocatedBackup> last = Optional.empty();
@@ -237,7 +243,8 @@ public final class Restore {
         }
     }
 
-    private Optional<LocatedBackup> readFirstUsable(BackupSources sources, Mode mode, Supplier<List<LocatedBackup>> backups,
+    private Optional<LocatedBackup> readFirstUsable(BackupSources sources, Mode mode,
+            Supplier<List<LocatedBackup>> backups,
             BackupReader.BackupConsumer consumer) throws RestoreException, CloudException, IOException {
         return mode == Mode.READ_ONLY || mode == Mode.REHEARSAL
                 ? sources.readFirstUsableWithRelist(backups, consumer, unusable::add)
@@ -262,7 +269,8 @@ public final class Restore {
     }
 
     /** A backup may leave out inline objects that an older one has. What stays missing is reported object by object. */
-    private static void fillInline(BackupSources sources, ClusterId cluster, ContainerRef container, LocatedBackup taken,
+    private static void fillInline(BackupSources sources, ClusterId cluster, ContainerRef container,
+            LocatedBackup taken,
             DirectoryRebuild rebuild) throws CloudException, IOException {
         List<LocatedBackup> read = new ArrayList<>(taken.chain());
         for (LocatedBackup other : sources.backupsOf(cluster, container)) {
@@ -285,10 +293,12 @@ public final class Restore {
             throws RestoreException, CloudException, IOException {
         DirectoryRebuild.FormerOwner former = rebuild.formerOwner(owner);
         // Without the namespace backup, the rebuild reports each inherited bucket as uncertain.
-        var _ = sources.readFirstUsable(sources.namespaceBackups(owner), (file, _, _) -> former.addNamespaceBackup(file), _ -> {});
+        var _ = sources.readFirstUsable(sources.namespaceBackups(owner),
+                (file, _, _) -> former.addNamespaceBackup(file), _ -> {});
         // Of two buckets that had one name, the later one is offered first.
         List<ContainerRef> containers = sources.containers(owner).stream()
-                .sorted(Comparator.comparingLong(each -> -sources.backupsOf(owner, each).getFirst().copy().name().millis()))
+                .sorted(Comparator.comparingLong(each -> -sources.backupsOf(owner, each).getFirst().copy().name()
+                        .millis()))
                 .toList();
         sources.expect(owner, containers);
         for (ContainerRef container : containers) {
@@ -315,7 +325,8 @@ public final class Restore {
                                     ? target.source().ownership().takeOver(cluster.value())
                                     : target.owner());
                     if ((mode == Mode.TAKE_OVER || !unusable.isEmpty())
-                            && !ClusterBackups.list(target.source().target().store(), cluster).equals(target.backupsOf(cluster))) {
+                            && !ClusterBackups.list(target.source().target().store(),
+                                    cluster).equals(target.backupsOf(cluster))) {
                         changed.add(target.name());
                     }
                 }

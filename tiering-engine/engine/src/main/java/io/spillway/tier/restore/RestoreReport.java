@@ -24,7 +24,8 @@ import io.spillway.tier.backup.BackupName;
  * @param others other targets that hold these containers' data or garbage
  */
 public record RestoreReport(ClusterId cluster, Owner owner, Optional<String> namespace, Instant newest,
-        List<UnusableBackup> unusable, List<ContainerRef> notBrought, List<RebuildResult.Target> others, RebuildResult rebuilt,
+        List<UnusableBackup> unusable, List<ContainerRef> notBrought, List<RebuildResult.Target> others,
+        RebuildResult rebuilt,
         TargetOutcomes reach) {
     public RestoreReport {
         unusable = List.copyOf(unusable);

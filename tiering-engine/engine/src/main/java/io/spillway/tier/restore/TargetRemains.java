@@ -101,7 +101,8 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
                 });
             } catch (RestoreException _) {
                 problems.unreachable("the backup in target " + target.name()
-                        + " is not encrypted and could be forged; to trust it, turn the target's encryption off meanwhile");
+                        + " is not encrypted and could be forged; to trust it, turn the target's encryption"
+                        + " off meanwhile");
             }
         });
         return taken.reversed().stream().findFirst();
@@ -110,7 +111,8 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
     @Override
     public void scanPacks(Instant since, Consumer<Packed> found) throws IOException {
         forEachTarget(target -> forEachPack(target, since, (stored, bytes) -> {
-            RemoteObject pack = target.toRemoteObject(target.store().recorded(stored.ref().ref()), stored.length(), "00000000");
+            RemoteObject pack = target.toRemoteObject(target.store().recorded(stored.ref().ref()), stored.length(),
+                    "00000000");
             for (PackLayout.Entry entry : PackReader.open(bytes).entries()) {
                 PackIdentity is = entry.identity();
                 found.accept(new Packed(is.key(), is.version(), is.metachunk(), is.length(), is.blocksDigest(),
@@ -193,7 +195,8 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
 
     @Override
     public void removePacksAndBackups() throws IOException {
-        forEachTarget(target -> forEachPack(target, bucket.created(), (stored, _) -> delete(target, List.of(stored.ref()))));
+        forEachTarget(target -> forEachPack(target, bucket.created(), (stored, _) -> delete(target,
+                List.of(stored.ref()))));
         forEachTarget(target -> delete(target, backups(target).stream().map(StoredBackups.Entry::ref).toList()));
     }
 

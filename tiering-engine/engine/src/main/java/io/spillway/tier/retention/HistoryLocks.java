@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.ContainerBackups;
@@ -21,7 +22,6 @@ import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.policy.Protection;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.run.ProtectedBuckets;
 import io.spillway.tier.run.ProtectedBuckets.Bucket;
@@ -75,7 +75,8 @@ public final class HistoryLocks {
         private volatile Instant lockedUntil = Instant.MIN;
     }
 
-    public HistoryLocks(ProtectedBuckets buckets, RemoteObjects objects, ContainerBackups backupRecords, BackupMaker backups,
+    public HistoryLocks(ProtectedBuckets buckets, RemoteObjects objects, ContainerBackups backupRecords,
+            BackupMaker backups,
             TargetCircuitBreaker breaker, AlarmBook alarms, InstantSource clock) {
         this.buckets = buckets;
         this.objects = objects;
@@ -88,8 +89,8 @@ public final class HistoryLocks {
     }
 
     /**
-     * Locks the packs that are new since the last call, and the newest backup if one is due. Call it after a round's backup. It does
-     * nothing unless the bucket's policy locks.
+     * Locks the packs that are new since the last call, and the newest backup if one is due. Call it after a round's
+     * backup. It does nothing unless the bucket's policy locks.
      *
      * @throws CloudException if the target does not answer, or refuses a lock; a refusal also raises an alarm
      */
@@ -105,7 +106,10 @@ public final class HistoryLocks {
         }
     }
 
-    /** Extends the locks that are due, and locks what no round has: merged packs, and an idle bucket's last backup. For one thread. */
+    /**
+     * Extends the locks that are due, and locks what no round has: merged packs, and an idle bucket's last backup. For
+     * one thread.
+     */
     public synchronized void maintainLocks() throws ObjectStoreException {
         List<Bucket> locking = buckets.ledByThisNode(Protection::lock);
         Set<Key> keys = locking.stream().map(Key::new).collect(Collectors.toSet());
@@ -213,7 +217,8 @@ public final class HistoryLocks {
         Optional<Held> last = Optional.empty();
         List<Held> page = objects.page(bucket.entry().ref(), after, RemoteObjects.PAGE_SIZE);
         while (!page.isEmpty()) {
-            List<RemoteObject> packs = page.stream().filter(wanted).flatMap(pack -> target.resolve(pack.object()).stream())
+            List<RemoteObject> packs = page.stream().filter(wanted).flatMap(pack -> target.resolve(pack.object())
+                    .stream())
                     .toList();
             if (!packs.isEmpty()) {
                 // A lock cannot be taken back, so none is set in a target that was taken over.

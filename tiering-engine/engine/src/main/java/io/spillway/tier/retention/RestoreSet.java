@@ -22,8 +22,8 @@ import io.spillway.tier.retention.TargetLocks.Outcome;
 import io.spillway.tier.targets.Target;
 
 /**
- * What a restore needs of one target to bring back one bucket, besides its packs: a backup of the bucket that knows them, a backup of the
- * namespace, the copies of the encryption keys, and the owner's marker.
+ * What a restore needs of one target to bring back one bucket, besides its packs: a backup of the bucket that knows
+ * them, a backup of the namespace, the copies of the encryption keys, and the owner's marker.
  */
 final class RestoreSet {
     /** Accounts and policies change seldom, and each locked backup is paid for until its date. */
@@ -65,8 +65,8 @@ final class RestoreSet {
     }
 
     /**
-     * Locks the set until the latest retention. After new packs the newest backup is locked at once, since releases rely on it. If it
-     * is older than some of those packs, the first backup that knows them all is locked too.
+     * Locks the set until the latest retention. After new packs the newest backup is locked at once, since releases
+     * rely on it. If it is older than some of those packs, the first backup that knows them all is locked too.
      *
      * @param newest of the bucket's backups in the target
      * @return false if a backup was pruned before its lock was set; the next call takes its successor
@@ -81,7 +81,8 @@ final class RestoreSet {
             }
             keysDue = false;
         }
-        boolean knowsAll = requiredSequence.isPresent() && newest.filter(one -> one.sequence() >= requiredSequence.getAsLong()).isPresent();
+        boolean knowsAll = requiredSequence.isPresent()
+                && newest.filter(one -> one.sequence() >= requiredSequence.getAsLong()).isPresent();
         if (newest.isPresent() && (backupsDue || knowsAll)) {
             if (!lockChain(target, target.exactRef(newest.get().object()))
                     || !lockNamespace(target)) {
@@ -113,7 +114,8 @@ final class RestoreSet {
     private boolean lockNamespace(Target target) throws CloudException, ObjectStoreException, IOException {
         Instant now = clock.instant();
         if (namespace.filter(last -> last.made().plus(NAMESPACE_RENEWAL).isAfter(now)).isEmpty()) {
-            namespace = Optional.of(new NamespaceBackup(target.exactRef(backups.backUpNamespace(target).object()), now));
+            namespace = Optional.of(new NamespaceBackup(target.exactRef(backups.backUpNamespace(target).object()),
+                    now));
         }
         if (locks.lock(target, namespace.orElseThrow().ref(), until) == Outcome.GONE) {
             namespace = Optional.empty();

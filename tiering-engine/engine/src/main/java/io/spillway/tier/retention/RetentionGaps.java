@@ -17,7 +17,10 @@ import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.Targets;
 
-/** Warnings for operators: where objects under compliance retention are, or would be, in a target that does not lock them. */
+/**
+ * Warnings for operators: where objects under compliance retention are, or would be, in a target that does not lock
+ * them.
+ */
 public final class RetentionGaps {
     private final RemoteObjects objects;
     private final Targets targets;
@@ -77,7 +80,8 @@ public final class RetentionGaps {
 
     /** Why {@code protect: { lock: true }} would not work with this target, and what to do. Asks the target. */
     public Optional<String> whyLockUnavailable(String target) {
-        return findCause(target, locks::querySupport).map(cause -> "\"lock: true\" cannot protect objects in target " + target + ", "
+        return findCause(target, locks::querySupport).map(cause -> "\"lock: true\" cannot protect objects in target "
+                + target + ", "
                 + cause.why() + "; " + cause.remedy() + ", or leave \"lock\" out");
     }
 

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudRetention.ObjectLockSupport;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
@@ -30,7 +31,6 @@ import io.spillway.cluster.api.transition.ContainerBackups.Recorded;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.TargetCircuitBreaker;
@@ -39,9 +39,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Locks each pack in a target until the latest compliance retention of its versions, together with what a restore needs. A release does so
- * before the local bytes go. Walks over the buckets that have changed find the rest: retentions that were set or extended later, rewritten
- * packs, and what an earlier release or another leader has moved. A target that refuses to lock raises an alarm, and holds nothing up.
+ * Locks each pack in a target until the latest compliance retention of its versions, together with what a restore
+ * needs. A release does so before the local bytes go. Walks over the buckets that have changed find the rest:
+ * retentions that were set or extended later, rewritten packs, and what an earlier release or another leader has moved.
+ * A target that refuses to lock raises an alarm, and holds nothing up.
  */
 public final class RetentionKeeper {
     /** Once in this many passes, all buckets are checked for object lock. */
@@ -181,7 +182,8 @@ public final class RetentionKeeper {
         List<ContainerRef> found = targets.names().stream().flatMap(name -> targets.find(name).stream())
                 .allMatch(target -> target.store().identity().isFolder())
                         ? List.of()
-                        : bucketsWithObjectLock(bucket -> !directory.peers().isLedElsewhere(bucket)).stream().map(ContainerEntry::ref)
+                        : bucketsWithObjectLock(bucket -> !directory.peers().isLedElsewhere(bucket)).stream()
+                                .map(ContainerEntry::ref)
                                 .toList();
         buckets.keySet().retainAll(new HashSet<>(found));
         found.forEach(container -> buckets.computeIfAbsent(container, _ -> new Bucket()));
@@ -258,7 +260,8 @@ public final class RetentionKeeper {
 
     private Optional<ScanCoverage> coverageOf(long change, List<Target> targets) {
         return Optional.of(new ScanCoverage(change,
-                targets.stream().collect(Collectors.toMap(Target::fingerprint, locks::latestLockDate, (one, _) -> one))));
+                targets.stream().collect(Collectors.toMap(Target::fingerprint, locks::latestLockDate,
+                        (one, _) -> one))));
     }
 
     private void lockInAll(ContainerRef container, Bucket bucket, List<Target> lockable,

@@ -16,14 +16,20 @@ import io.spillway.tier.targets.Target;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** Sets locks in targets, and remembers them so that it need not ask again. The targets themselves are the only durable record. */
+/**
+ * Sets locks in targets, and remembers them so that it need not ask again. The targets themselves are the only durable
+ * record.
+ */
 final class TargetLocks {
     /** Enabling object lock on a target's bucket is noticed within this time. */
     private static final Duration SUPPORT_CACHE_TTL = Duration.ofMinutes(10);
     /** A target refuses a date that has passed by its own clock. */
     private static final Duration MIN_LOCK_DURATION = Duration.ofSeconds(5);
     private static final Duration EXTENSION_STEP = Duration.ofDays(365);
-    /** About 15 MiB, for 3 TiB in packs of the usual size. Beyond it, the target is asked for each further object at each walk. */
+    /**
+     * About 15 MiB, for 3 TiB in packs of the usual size. Beyond it, the target is asked for each further object at
+     * each walk.
+     */
     private static final int MAX_CACHED_LOCKS = 200_000;
 
     private final InstantSource clock;
@@ -41,7 +47,9 @@ final class TargetLocks {
     /** Returns the target's object lock support, from the cache if it is fresh. */
     ObjectLockSupport support(Target target) throws CloudException {
         CachedSupport known = support.get(target.fingerprint());
-        return known != null && known.at().plus(SUPPORT_CACHE_TTL).isAfter(clock.instant()) ? known.support() : querySupport(target);
+        return known != null && known.at().plus(SUPPORT_CACHE_TTL).isAfter(clock.instant())
+                ? known.support()
+                : querySupport(target);
     }
 
     ObjectLockSupport querySupport(Target target) throws CloudException {
@@ -57,16 +65,22 @@ final class TargetLocks {
         GONE
     }
 
-    /** The latest date that the target takes. It moves in steps, so that locks are extended once a year and not at each walk. */
+    /**
+     * The latest date that the target takes. It moves in steps, so that locks are extended once a year and not at each
+     * walk.
+     */
     Instant latestLockDate(Target target) {
         long now = clock.instant().getEpochSecond();
         // Subtract a day to allow for clock skew.
         return target.store().longestLock()
-                .map(longest -> Instant.ofEpochSecond(now - now % EXTENSION_STEP.toSeconds()).plus(longest.minusDays(1)))
+                .map(longest -> Instant.ofEpochSecond(now - now % EXTENSION_STEP.toSeconds())
+                        .plus(longest.minusDays(1)))
                 .orElse(Instant.MAX);
     }
 
-    /** Makes sure that the object is locked until this instant, or until the {@link #latestLockDate} if that is earlier. */
+    /**
+     * Makes sure that the object is locked until this instant, or until the {@link #latestLockDate} if that is earlier.
+     */
     Outcome lock(Target target, ExactRef ref, Instant wanted) throws CloudException {
         Instant until = Collections.min(List.of(wanted, latestLockDate(target)));
         long name = UUID.nameUUIDFromBytes((target.fingerprint() + ref).getBytes(UTF_8)).getLeastSignificantBits();

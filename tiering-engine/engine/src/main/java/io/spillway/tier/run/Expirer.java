@@ -97,7 +97,8 @@ public final class Expirer {
     }
 
     void add(Candidate version, Facts facts, String rule, Action.Expire then) {
-        page.computeIfAbsent(new ExpiryRule(rule, then.requires()), _ -> new ArrayList<>()).add(new DueVersion(version, facts));
+        page.computeIfAbsent(new ExpiryRule(rule, then.requires()), _ -> new ArrayList<>()).add(new DueVersion(version,
+                facts));
     }
 
     /**
@@ -106,13 +107,16 @@ public final class Expirer {
      * @param shouldContinue checked while another site verifies its replicas, which may be slow
      * @return whether nothing was left for a later run
      */
-    boolean expire(ContainerEntry container, BooleanSupplier shouldContinue, ExpiryListener listener) throws ObjectStoreException {
+    boolean expire(ContainerEntry container, BooleanSupplier shouldContinue, ExpiryListener listener)
+            throws ObjectStoreException {
         if (page.isEmpty()) {
             return true;
         }
         attemptedExpiry = true;
         boolean done = isInForce();
-        for (Map.Entry<ExpiryRule, List<DueVersion>> due : done ? page.entrySet() : Set.<Map.Entry<ExpiryRule, List<DueVersion>>>of()) {
+        for (Map.Entry<ExpiryRule, List<DueVersion>> due : done
+                ? page.entrySet()
+                : Set.<Map.Entry<ExpiryRule, List<DueVersion>>>of()) {
             ExpiryRule by = due.getKey();
             if (by.site().isPresent()) {
                 done &= expireReplicated(container, by, by.site().get(), due.getValue(), shouldContinue, listener);
@@ -125,7 +129,8 @@ public final class Expirer {
     }
 
     /** Expires versions, and returns how many expired. */
-    private long expire(ContainerEntry container, ExpiryRule by, Optional<String> keeper, List<DueVersion> due, ExpiryListener listener)
+    private long expire(ContainerEntry container, ExpiryRule by, Optional<String> keeper, List<DueVersion> due,
+            ExpiryListener listener)
             throws ObjectStoreException {
         Result result = waiting > 0
                 ? new Result(0, due.size())
@@ -137,13 +142,15 @@ public final class Expirer {
     }
 
     /** Expires each group as soon as its site replicas are verified, because waiting would make that result stale. */
-    private boolean expireReplicated(ContainerEntry container, ExpiryRule by, String site, List<DueVersion> due, BooleanSupplier shouldContinue,
+    private boolean expireReplicated(ContainerEntry container, ExpiryRule by, String site, List<DueVersion> due,
+            BooleanSupplier shouldContinue,
             ExpiryListener listener) throws ObjectStoreException {
         boolean done = true;
         List<DueVersion> left = due;
         long read = 0;
         while (!left.isEmpty() && waiting == 0 && shouldContinue.getAsBoolean()) {
-            switch (copies.verifyReplicas(site, container.ref(), left.stream().map(each -> each.version().generation()).toList(),
+            switch (copies.verifyReplicas(site, container.ref(), left.stream().map(each -> each.version().generation())
+                    .toList(),
                     read)) {
                 case Answer.Wait(String reason) -> {
                     left.forEach(each -> recordMissingReplica(by, reason, each, listener));
@@ -155,7 +162,8 @@ public final class Expirer {
                         if (looked.copies().get(i) == Copy.WHOLE) {
                             copied.add(left.get(i));
                         } else {
-                            recordMissingReplica(by, looked.copies().get(i).describeAtSite(site), left.get(i), listener);
+                            recordMissingReplica(by, looked.copies().get(i).describeAtSite(site), left.get(i),
+                                    listener);
                             done = false;
                         }
                     }
@@ -201,8 +209,9 @@ public final class Expirer {
                             + ExpiryBrakeAlarms.subject(container, policy.policy().name()) + " "
                             + ExpiryBrakeAlarms.message(container, policy.policy())));
         }
-        missingReplicas.forEach((why, count) -> problems.add(new Problem(Problem.Kind.WAITS, "bucket " + container.name() + ": "
-                + count + (count == 1 ? " version is " : " versions are ") + why)));
+        missingReplicas.forEach((why, count) -> problems.add(new Problem(Problem.Kind.WAITS,
+                "bucket " + container.name() + ": "
+                        + count + (count == 1 ? " version is " : " versions are ") + why)));
         return problems;
     }
 

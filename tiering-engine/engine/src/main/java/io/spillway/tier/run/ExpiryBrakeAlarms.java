@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
@@ -14,7 +15,6 @@ import io.spillway.cluster.api.transition.Expiry.Held;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +51,8 @@ public final class ExpiryBrakeAlarms {
 
     static String message(ContainerEntry container, Policy policy) {
         return "waits for approval: more than " + policy.brake()
-                + " % of the bucket would expire within 24 hours. If that is intended, allow it with: spillway object expired allow "
+                + " % of the bucket would expire within 24 hours. If that is intended, allow it with: spillway object"
+                + " expired allow "
                 + container.name()
                 + ". Otherwise correct the policy, and restore what has expired with: spillway object expired restore "
                 + container.name() + " --all";

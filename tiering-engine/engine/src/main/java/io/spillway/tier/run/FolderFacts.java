@@ -26,8 +26,9 @@ import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Pushdown;
 
 /**
- * Looks up the folders that policies ask for in one bucket; free if they ask for none. It remembers the folders of the last page, so a
- * walk in key order adds each folder up once, and judges all its objects by the same sums. For one thread.
+ * Looks up the folders that policies ask for in one bucket; free if they ask for none. It remembers the folders of the
+ * last page, so a walk in key order adds each folder up once, and judges all its objects by the same sums. For one
+ * thread.
  */
 public final class FolderFacts {
     /** This many prefixes fit one query. A rule that matches more folders reads every object. */
@@ -116,8 +117,8 @@ public final class FolderFacts {
     }
 
     /**
-     * What a run has to read of the bucket. A folder's size or recent use says nothing about one object's columns, so a rule that has no
-     * other bound is confined to the folders that it matches.
+     * What a run has to read of the bucket. A folder's size or recent use says nothing about one object's columns, so a
+     * rule that has no other bound is confined to the folders that it matches.
      */
     Predicate candidateFilter(Policy policy, Instant now) throws ObjectStoreException {
         String account = container.account().value();

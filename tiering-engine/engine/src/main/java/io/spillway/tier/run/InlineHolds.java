@@ -39,7 +39,8 @@ public record InlineHolds(PolicyVersions policies, Targets targets, FormatLevels
                 policy + " " + version.orElseThrow().number() + (policies.isFrozen(policy) ? " frozen" : ""),
                 (object, current) -> {
                     var facts = new MemoryEvaluation(ObjectFacts.of(bucket, object), now);
-                    // An increment does not show a version's place among the others, so a hold that asks for it wins in doubt.
+                    // An increment does not show a version's place among the others, so a hold that asks for it wins in
+                    // doubt.
                     return holds.stream()
                             .anyMatch(hold -> hold.when().dependsOnVersionPosition()
                                     ? !current || hold.matches(facts) != Truth.FALSE

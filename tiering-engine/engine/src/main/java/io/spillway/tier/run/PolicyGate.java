@@ -90,10 +90,14 @@ public final class PolicyGate {
             return pool.isNearlyFull();
         }
         return intent.cause() instanceof Cause.ByRule rule
-                && versions.newest(rule.policy()).filter(version -> version.policy().applies().capacityOverlay()).isPresent();
+                && versions.newest(rule.policy()).filter(version -> version.policy().applies().capacityOverlay())
+                        .isPresent();
     }
 
-    /** Whether a hold keeps a version on the premises. Folders are unknown here: a project that is held while in use still gets its copies. */
+    /**
+     * Whether a hold keeps a version on the premises. Folders are unknown here: a project that is held while in use
+     * still gets its copies.
+     */
     public static Predicate<Candidate> isHeld(PolicyVersion version, ContainerEntry container, Instant now) {
         return version.policy().rules().stream().noneMatch(Rule::isHold)
                 ? _ -> false
@@ -126,12 +130,13 @@ public final class PolicyGate {
     }
 
     /**
-     * Returns whether {@link #findKeepLocalReason} can apply to moves with this cause. Most policies have no rule that keeps objects
-     * local.
+     * Returns whether {@link #findKeepLocalReason} can apply to moves with this cause. Most policies have no rule that
+     * keeps objects local.
      */
     public boolean mayKeepLocal(Intent moved) throws ObjectStoreException {
         peers.awaitRoot();
-        return candidates.container(moved.container()).flatMap(entry -> policyWithKeepRules(entry, moved.cause())).isPresent();
+        return candidates.container(moved.container()).flatMap(entry -> policyWithKeepRules(entry, moved.cause()))
+                .isPresent();
     }
 
     /** The policy that governs the object now, if it has a rule that keeps or brings back anything. */
@@ -252,7 +257,8 @@ public final class PolicyGate {
             throws ObjectStoreException {
         Optional<PolicyVersion> version = versions.newest(cause.policy());
         Optional<Place> place = container.isPresent()
-                ? candidates.versionPosition(container.get().ref(), former.generation().key(), former.generation().version())
+                ? candidates.versionPosition(container.get().ref(), former.generation().key(),
+                        former.generation().version())
                 : Optional.empty();
         return version.isPresent() && place.isPresent() && Evaluator.evaluateAtCommit(version.get(),
                 new FolderFacts(candidates, container.orElseThrow(), version.get().policy()).of(former)
@@ -278,7 +284,8 @@ public final class PolicyGate {
     private static Verdict verdict(PolicyVersion version, Facts facts,
             Cause.ByRule cause, Instant now) {
         // A move that frees space is completed even if the pressure has ended.
-        PolicyVersion policyByCause = new PolicyVersion(version.policy().withActiveCapacityRules(Set.of(cause.rule())), version.number());
+        PolicyVersion policyByCause = new PolicyVersion(version.policy().withActiveCapacityRules(Set.of(cause.rule())),
+                version.number());
         return Evaluator.evaluateAtCommit(policyByCause, facts, now, cause.instant());
     }
 

@@ -20,10 +20,10 @@ import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.Problem;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
-import io.spillway.cluster.api.transition.Candidates.IncrementalScan;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
-import io.spillway.cluster.api.transition.Candidates.Placed;
+import io.spillway.cluster.api.transition.Candidates.IncrementalScan;
 import io.spillway.cluster.api.transition.Candidates.NoncurrentCursor;
+import io.spillway.cluster.api.transition.Candidates.Placed;
 import io.spillway.cluster.api.transition.Candidates.Review;
 import io.spillway.cluster.api.transition.Candidates.Standing;
 import io.spillway.cluster.api.transition.Candidates.VersionCursor;
@@ -89,7 +89,8 @@ public final class PolicyRun {
 
     public PolicyRun(Candidates candidates, IntentJournal journal, Targets targets, RunRequest request,
             Spending.Allowance allowance, Expirer expirer, RunControl control) {
-        this(candidates, journal, targets, request, allowance, expirer, control, new RunningCopies(journal, _ -> false));
+        this(candidates, journal, targets, request, allowance, expirer, control, new RunningCopies(journal,
+                _ -> false));
     }
 
     public PolicyRun(Candidates candidates, IntentJournal journal, Targets targets, RunRequest request,
@@ -258,7 +259,8 @@ public final class PolicyRun {
     }
 
     private void applyStoragePolicyChanges(ContainerEntry container) throws ObjectStoreException {
-        needsRescan |= !storagePolicyChanges.applyChanges(container.ref(), (rule, versions) -> tally(rule).addPlanned(versions));
+        needsRescan |= !storagePolicyChanges.applyChanges(container.ref(), (rule, versions) -> tally(rule)
+                .addPlanned(versions));
     }
 
     private void planMoves(ContainerEntry container, List<PendingMove> wanted) throws ObjectStoreException {
@@ -277,7 +279,8 @@ public final class PolicyRun {
     private void plan(ContainerRef container, List<PendingMove> page) throws ObjectStoreException {
         Map<PlanGroup, Map<Generation, Optional<Instant>>> groups = new LinkedHashMap<>();
         for (PendingMove wanted : page) {
-            groups.computeIfAbsent(new PlanGroup(wanted.cause(), wanted.movement(), wanted.tally()), _ -> new LinkedHashMap<>())
+            groups.computeIfAbsent(new PlanGroup(wanted.cause(), wanted.movement(), wanted.tally()),
+                    _ -> new LinkedHashMap<>())
                     .put(wanted.generation(), wanted.fileTime());
         }
         for (var group : groups.entrySet()) {
@@ -301,7 +304,10 @@ public final class PolicyRun {
 
     private boolean isFreeAfterCopy(Generation version) {
         try {
-            Obstacle left = protectedContainer.isEmpty() ? Obstacle.MOVE : copies.await(protectedContainer.get(), version, control);
+            Obstacle left = protectedContainer.isEmpty()
+                    ? Obstacle.MOVE
+                    : copies.await(protectedContainer.get(),
+                            version, control);
             if (left == Obstacle.COPY) {
                 needsRescan = true;
                 problems.add(new Problem(Problem.Kind.WAITS,
@@ -413,7 +419,8 @@ public final class PolicyRun {
             case Action.Recall _ -> candidate.tieredTo().map(Movement.Recall::new);
         };
         // A capacity rule does not wait for protection copies, because it selected only objects without an open intent.
-        if (movement.isEmpty() || candidate.intended() && (candidate.target().isPresent() || isCapacityRule(verdict.rule())
+        if (movement.isEmpty() || candidate.intended() && (candidate.target().isPresent()
+                || isCapacityRule(verdict.rule())
                 || !isFreeAfterCopy(candidate.generation()))) {
             return Optional.empty();
         }

@@ -17,8 +17,8 @@ import java.util.function.LongSupplier;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.text.DataSize;
@@ -31,9 +31,9 @@ import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.policy.CapacityTrigger;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
-import io.spillway.policy.CapacityTrigger;
 import io.spillway.policy.Rule;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.evaluation.Verdict;
@@ -127,7 +127,9 @@ public final class PressureRelief {
     public boolean hasActiveRule(Policy policy) throws ObjectStoreException {
         Map<String, CapacityTrigger> pressures = pressures(policy);
         return !pressures.isEmpty()
-                && !updateActiveRules(policy, pressures, pool.use().get(), policy.applies().capacityOverlay() ? stateStore : copyOfLatch(policy))
+                && !updateActiveRules(policy, pressures, pool.use().get(), policy.applies().capacityOverlay()
+                        ? stateStore
+                        : copyOfLatch(policy))
                         .isEmpty();
     }
 
@@ -176,7 +178,8 @@ public final class PressureRelief {
         pressures.forEach((rule, pressure) -> {
             if (activeRules.contains(rule)) {
                 chosen.put(rule,
-                        new ColdestObjects((long) Math.ceil(pressure.bytesToFree(use) / pool.overhead().getAsDouble()) - leaving));
+                        new ColdestObjects((long) Math.ceil(pressure.bytesToFree(use) / pool.overhead()
+                                .getAsDouble()) - leaving));
             }
         });
         if (chosen.values().stream().anyMatch(coldest -> coldest.needed > 0)) {
@@ -191,12 +194,15 @@ public final class PressureRelief {
             entry.getValue().idleCutoff().ifPresent(start -> bounds.put(entry.getKey(), new Predicate.ElapsedIs(
                     ElapsedFact.IDLE, Relation.GREATER_OR_EQUAL, Duration.between(start, request.instant()))));
         }
-        return new AdjustedRun(withPolicy(request, policy.withActiveCapacityRules(bounds.keySet()).narrowed(bounds)), moved >= needed
-                ? Optional.empty()
-                : Optional.of(
-                        ("the pool is %.0f%% full, and %s more would have to go than its rules can move. The rest is held, matches no"
-                                + " rule, is in old versions or other buckets, or is not Spillway's")
-                                .formatted(100 * use.used(), new DataSize(needed - moved))));
+        return new AdjustedRun(withPolicy(request, policy.withActiveCapacityRules(bounds.keySet()).narrowed(bounds)),
+                moved >= needed
+                        ? Optional.empty()
+                        : Optional.of(
+                                ("the pool is %.0f%% full, and %s more would have to go than its rules can move."
+                                        + " The rest is"
+                                        + " held, matches no"
+                                        + " rule, is in old versions or other buckets, or is not Spillway's")
+                                        .formatted(100 * use.used(), new DataSize(needed - moved))));
     }
 
     private static RunRequest withPolicy(RunRequest request, Policy policy) {
@@ -204,7 +210,8 @@ public final class PressureRelief {
                 RunRequest.Reach.EVERYTHING);
     }
 
-    private static Set<String> updateActiveRules(Policy policy, Map<String, CapacityTrigger> pressures, PoolUse use, StateStore stateStore)
+    private static Set<String> updateActiveRules(Policy policy, Map<String, CapacityTrigger> pressures, PoolUse use,
+            StateStore stateStore)
             throws ObjectStoreException {
         String name = policy.name();
         Set<String> before = Set.copyOf(ROWS.in(stateStore).find(name).orElse(List.of()));
@@ -288,7 +295,8 @@ public final class PressureRelief {
                             candidate.generation().length());
                 }
             }
-            page = candidates.page(container.ref(), filter, Optional.of(page.getLast().generation().key()), OBJECT_PAGE_SIZE);
+            page = candidates.page(container.ref(), filter, Optional.of(page.getLast().generation().key()),
+                    OBJECT_PAGE_SIZE);
         }
     }
 

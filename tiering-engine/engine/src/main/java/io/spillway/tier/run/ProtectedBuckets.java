@@ -23,10 +23,11 @@ public record ProtectedBuckets(PolicyVersions policies, Candidates candidates, T
         List<Bucket> found = new ArrayList<>();
         if (policies.inForce().stream().map(version -> version.policy().protect())
                 .anyMatch(protection -> protection.target().isPresent() && wanted.test(protection))) {
-            GovernedContainers.forEach(candidates, entry -> !peers.isLedElsewhere(entry.ref()), Optional.empty(), entry -> {
-                of(entry).filter(bucket -> wanted.test(bucket.protection())).ifPresent(found::add);
-                return true;
-            });
+            GovernedContainers.forEach(candidates, entry -> !peers.isLedElsewhere(entry.ref()), Optional.empty(),
+                    entry -> {
+                        of(entry).filter(bucket -> wanted.test(bucket.protection())).ifPresent(found::add);
+                        return true;
+                    });
         }
         return found;
     }

@@ -63,7 +63,10 @@ public final class Retainer {
                 .map(wanted -> facts.lockedAtLeastUntil(wanted.until())).orElse(facts);
     }
 
-    /** Whether a run changes the version's lock. It never weakens one, and never makes one stricter or longer than the rule says. */
+    /**
+     * Whether a run changes the version's lock. It never weakens one, and never makes one stricter or longer than the
+     * rule says.
+     */
     public static boolean isDue(Candidate version, Policy.Retained wanted, Instant now) {
         Retention retention = retention(wanted);
         return version.retention().filter(has -> has.until().isAfter(now))
@@ -97,7 +100,8 @@ public final class Retainer {
             problems.add(new Problem(Problem.Kind.HINDERS, noObjectLockMessage(container.name().value())));
         } else if (missed > 0) {
             problems.add(new Problem(Problem.Kind.WAITS,
-                    "bucket %s: %,d of its versions are not locked yet, because they or the policy changed during the run; the next run tries again"
+                    ("bucket %s: %,d of its versions are not locked yet, because they or the policy changed during the"
+                            + " run; the next run tries again")
                             .formatted(container.name(), missed)));
         }
         if (conflicts > 0) {

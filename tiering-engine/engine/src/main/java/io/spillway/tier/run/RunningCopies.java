@@ -12,7 +12,10 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.tier.journal.IntentJournal;
 
-/** Lets a node's runs wait for protecting copies. A version has one open intent at most, so its move must follow its copy. */
+/**
+ * Lets a node's runs wait for protecting copies. A version has one open intent at most, so its move must follow its
+ * copy.
+ */
 public final class RunningCopies {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     /** All runs share this waiting time in each period, because they also wait for one another. */

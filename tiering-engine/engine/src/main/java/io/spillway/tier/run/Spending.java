@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.Problem;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.policy.Budget;
@@ -99,7 +99,10 @@ public final class Spending {
 
     /** Returns the budget available to a run of the policy now. */
     public Allowance allowance(Policy policy) throws ObjectStoreException {
-        return policy.budget().limits().isEmpty() ? Allowance.UNLIMITED : new BudgetAllowance(policy, loadUsage(policy, time.instant()));
+        return policy.budget().limits().isEmpty()
+                ? Allowance.UNLIMITED
+                : new BudgetAllowance(policy, loadUsage(policy,
+                        time.instant()));
     }
 
     /** Returns why the policy's moves are blocked by its budget, if they are. */

@@ -132,7 +132,8 @@ final class ConcurrencyLimit {
         lastActivityNanos = nanos.getAsLong();
         sampleBytes += work;
         sampleMoves++;
-        if (sampleMoves >= MIN_MOVES_PER_SLOT * slots && lastActivityNanos - sampleStartNanos >= MIN_SAMPLE_TIME.toNanos()) {
+        if (sampleMoves >= MIN_MOVES_PER_SLOT * slots
+                && lastActivityNanos - sampleStartNanos >= MIN_SAMPLE_TIME.toNanos()) {
             if (wasSaturated && lineConcurrency == 0) {
                 adjustLimit((double) sampleBytes / (lastActivityNanos - sampleStartNanos));
             }

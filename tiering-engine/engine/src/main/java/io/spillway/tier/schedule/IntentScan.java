@@ -122,7 +122,8 @@ final class IntentScan implements OpenIntents.Visitor {
                     release(intent, committed);
                 }
             }
-            case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _ -> {
+            case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,
+                    TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _ -> {
                 // An intent that waits for its window is not counted. A later scan finds it again.
                 if (mustWait(intent)) {
                     return;
@@ -216,7 +217,8 @@ final class IntentScan implements OpenIntents.Visitor {
         ReleaseGroup group = new ReleaseGroup(committed.remote().target(), awaited.test(intent));
         List<Intent> intents = due.computeIfAbsent(group, _ -> new ArrayList<>());
         // Never split a pack between batches, or it would be verified twice.
-        if (intents.size() >= RELEASE_BATCH_SIZE && !((Committed) intents.getLast().state()).remote().equals(committed.remote())) {
+        if (intents.size() >= RELEASE_BATCH_SIZE && !((Committed) intents.getLast().state()).remote()
+                .equals(committed.remote())) {
             release(intent.container(), group, intents);
             intents.clear();
         }

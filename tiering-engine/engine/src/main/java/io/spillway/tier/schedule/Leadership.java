@@ -10,7 +10,9 @@ public interface Leadership extends BucketEpochs {
     /** Returns whether this node is the leader. */
     boolean isLeader();
 
-    /** With several metadata groups, {@link #isLeader} is about the root, and each group's leader works on its buckets. */
+    /**
+     * With several metadata groups, {@link #isLeader} is about the root, and each group's leader works on its buckets.
+     */
     default Peers peers() {
         return Peers.NONE;
     }

@@ -71,7 +71,8 @@ final class MoveWorkers {
      * @param maxPerRoute the maximum concurrent batches per route
      * @param wake called when a skipped route has a free slot
      */
-    MoveWorkers(int maxPerRoute, Executor movers, ToIntFunction<List<Intent>> toFillLine, BatchMover mover, Runnable wake) {
+    MoveWorkers(int maxPerRoute, Executor movers, ToIntFunction<List<Intent>> toFillLine, BatchMover mover,
+            Runnable wake) {
         this.toFillLine = toFillLine;
         this.maxPerRoute = maxPerRoute;
         this.movers = movers;
@@ -86,7 +87,8 @@ final class MoveWorkers {
 
     /** Returns whether the round should restart to retry a skipped target, now that the others have had their time. */
     boolean shouldRestartRound() {
-        return firstStartAfterSkip.isPresent() && System.nanoTime() - firstStartAfterSkip.getAsLong() >= ROUND_RESTART_DELAY.toNanos();
+        return firstStartAfterSkip.isPresent()
+                && System.nanoTime() - firstStartAfterSkip.getAsLong() >= ROUND_RESTART_DELAY.toNanos();
     }
 
     /** Must be called before a scan reads any intent. */
@@ -96,7 +98,8 @@ final class MoveWorkers {
 
     /** Starts a batch if a slot frees up in time, leaving out intents that are running or were when the scan began. */
     void start(List<Intent> batch, Duration limit) throws InterruptedException {
-        if (batch.stream().allMatch(intent -> running.contains(intent.id()) || runningAtScanStart.contains(intent.id()))) {
+        if (batch.stream().allMatch(intent -> running.contains(intent.id())
+                || runningAtScanStart.contains(intent.id()))) {
             return;
         }
         ConcurrencyLimit target = slots.computeIfAbsent(Route.of(batch.getFirst()),

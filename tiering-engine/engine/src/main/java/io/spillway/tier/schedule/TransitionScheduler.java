@@ -72,9 +72,11 @@ public final class TransitionScheduler {
     private volatile boolean closed;
 
     /** Creates an idle scheduler; {@code wake} asks for the next round at once. */
-    public TransitionScheduler(Transitions transitions, InstantSource time, Leadership leadership, IntentJournal journal,
+    public TransitionScheduler(Transitions transitions, InstantSource time, Leadership leadership,
+            IntentJournal journal,
             MovePipeline moves, RecallJobs jobs, ReleaseWorkers releases, PendingRestores restores,
-            PolicyGate gate, Evacuator evacuator, MoveThrottle throttle, TargetCircuitBreaker breaker, int parallelMoves,
+            PolicyGate gate, Evacuator evacuator, MoveThrottle throttle, TargetCircuitBreaker breaker,
+            int parallelMoves,
             Executor movers, Runnable wake) {
         this.transitions = transitions;
         this.time = time;
@@ -180,7 +182,9 @@ public final class TransitionScheduler {
         while (true) {
             Optional<ScanResult> result = scan(round, newIdleContainers(), instant,
                     cause -> cause instanceof Cause.ByRule rule && belongsToPolicy(rule, policy),
-                    intent -> intent.cause() instanceof Cause.ByRule rule ? belongsToPolicy(rule, policy) : !isBlockedByTarget(intent),
+                    intent -> intent.cause() instanceof Cause.ByRule rule
+                            ? belongsToPolicy(rule, policy)
+                            : !isBlockedByTarget(intent),
                     Duration.ofNanos(Math.max(0, end - System.nanoTime())));
             if (result.isPresent()) {
                 round.recordStop(result.get().stopped());
@@ -272,7 +276,8 @@ public final class TransitionScheduler {
                 // Meanwhile its window may have closed, its budget be used up, or its evacuation paused.
                 yield gate.blockedUntil(batch.getFirst()).isPresent()
                         || IntentScan.isPaused(batch.getFirst(), evacuator.pausedTargets())
-                                ? new MoveResult.Waiting("its window has closed, its budget is used up, or its evacuation is paused")
+                                ? new MoveResult.Waiting("its window has closed, its budget is used up, or its"
+                                        + " evacuation is paused")
                                 : moves.move(batch, partDone);
             }
             case Movement.Recall _ -> moves.move(batch, partDone);

@@ -11,7 +11,9 @@ import io.spillway.cloud.api.StoredSource;
 import io.spillway.tier.encryption.DecryptingReader;
 import io.spillway.tier.pack.PackBytes;
 
-/** A pack in a target, decrypted. Small reads share requests. A failure of the target is the cause of the IOException. */
+/**
+ * A pack in a target, decrypted. Small reads share requests. A failure of the target is the cause of the IOException.
+ */
 public final class RemotePack implements PackBytes {
     /** Holds the identities of several small objects, and costs about as much as a request. */
     private static final int READ_WINDOW_BYTES = 64 << 10;

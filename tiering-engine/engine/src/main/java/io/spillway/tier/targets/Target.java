@@ -139,8 +139,9 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
             throw new IllegalStateException("target " + name + " is not a pair");
         }
         return isEncrypted(cloudKey(remote.key()))
-                ? both.repair(exactRef(remote), remote.crc32c(), (member, object, length, crc32c) -> new DecryptingReader(
-                        member, keys).storedSource(object, length, crc32c))
+                ? both.repair(exactRef(remote), remote.crc32c(), (member, object, length,
+                        crc32c) -> new DecryptingReader(
+                                member, keys).storedSource(object, length, crc32c))
                 : both.repair(exactRef(remote), remote.crc32c());
     }
 
@@ -238,7 +239,8 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
         return target.equals(name)
                 ? Optional.of(fingerprint).filter(fingerprint()::equals)
                         .map(_ -> new ExactRef(cloudKey(key), generation))
-                : mirrorTag(target, fingerprint, generation).map(half -> new ExactRef(new CloudKey(key), half.generation()));
+                : mirrorTag(target, fingerprint, generation).map(half -> new ExactRef(new CloudKey(key),
+                        half.generation()));
     }
 
     /** Returns this target's index in a pair, or -1. */
@@ -283,7 +285,8 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
      * Returns a key's versions with this mark, newest first. It checks each one, because others may write to the key.
      */
     public List<StoredObject> markedVersions(CloudKey key, String mark) throws CloudException {
-        return markedVersions(versions(key)).stream().filter(stored -> stored.mark().equals(Optional.of(mark))).toList();
+        return markedVersions(versions(key)).stream().filter(stored -> stored.mark().equals(Optional.of(mark)))
+                .toList();
     }
 
     /** Returns the versions that have any mark. Their bytes are not verified, so damaged ones are included. */

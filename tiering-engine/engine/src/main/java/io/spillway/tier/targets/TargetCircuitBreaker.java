@@ -16,15 +16,15 @@ import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
-import io.spillway.line.pace.Backoff;
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.line.pace.Backoff;
 
 /**
- * Pauses a failing target. It opens, with one alarm, after {@value #FAILURE_THRESHOLD} consecutive failures, or at once on a
- * denial or refusal. After the pause, one probe without user data closes it or doubles the pause. The probe reads the
- * owner marker, and after a denial also writes, since credentials or a full disk may allow only reads. A failure never
- * counts against the object being moved.
+ * Pauses a failing target. It opens, with one alarm, after {@value #FAILURE_THRESHOLD} consecutive failures, or at once
+ * on a denial or refusal. After the pause, one probe without user data closes it or doubles the pause. The probe reads
+ * the owner marker, and after a denial also writes, since credentials or a full disk may allow only reads. A failure
+ * never counts against the object being moved.
  */
 public final class TargetCircuitBreaker {
     /** A single timeout is normal; three in a row are not. */
@@ -61,7 +61,9 @@ public final class TargetCircuitBreaker {
         }
     }
 
-    /** @param nodeLabel this node's name for alarms, since a fault such as an unmounted folder may affect only this node */
+    /**
+     * @param nodeLabel this node's name for alarms, since a fault such as an unmounted folder may affect only this node
+     */
     public TargetCircuitBreaker(Clock clock, AlarmBook alarms, Supplier<Optional<String>> nodeLabel) {
         this.clock = clock;
         this.alarms = alarms;
@@ -257,7 +259,8 @@ public final class TargetCircuitBreaker {
     /** A target that sends an error response is reachable, and may still serve reads. */
     private static boolean isUnreachable(CloudException failure) {
         return (failure instanceof CloudException.Unavailable || failure instanceof CloudException.OutcomeUnknown)
-                && (failure.getCause() == null || Stream.iterate(failure.getCause(), Objects::nonNull, Throwable::getCause)
+                && (failure.getCause() == null || Stream.iterate(failure.getCause(), Objects::nonNull,
+                        Throwable::getCause)
                         .anyMatch(cause -> cause instanceof IOException || cause instanceof TimeoutException));
     }
 }

@@ -26,6 +26,7 @@ import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.ForwardingCloudReader;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.pair.PairedReader;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ContainerName;
@@ -39,7 +40,6 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Metachunks;
 import io.spillway.cluster.api.transition.Transitions;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackName;
 import org.slf4j.Logger;
@@ -118,12 +118,14 @@ public final class TargetWatch {
      */
     public void awaitNextCheck(BooleanSupplier isStalled) throws InterruptedException {
         TimeUnit.MILLISECONDS.sleep(MIN_CHECK_INTERVAL.toMillis());
-        for (Duration waited = MIN_CHECK_INTERVAL; waited.compareTo(CHECK_INTERVAL) < 0; waited = waited.plus(MIN_CHECK_INTERVAL)) {
+        for (Duration waited = MIN_CHECK_INTERVAL; waited.compareTo(CHECK_INTERVAL) < 0; waited = waited
+                .plus(MIN_CHECK_INTERVAL)) {
             if (checkRequests.tryAcquire(MIN_CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
                 checkRequests.drainPermits();
                 return;
             }
-            if (waited.compareTo(STALLED_CHECK_INTERVAL) >= 0 && (isStalled.getAsBoolean() || !runningChecks.isEmpty())) {
+            if (waited.compareTo(STALLED_CHECK_INTERVAL) >= 0 && (isStalled.getAsBoolean()
+                    || !runningChecks.isEmpty())) {
                 return;
             }
         }
@@ -154,7 +156,8 @@ public final class TargetWatch {
         names.forEach(name -> runningChecks.computeIfPresent(name, (_, check) -> {
             if (nanos.getAsLong() - check.begun >= ALARM_AFTER.toNanos()) {
                 alarms.raiseUnreachable("target " + name,
-                        "does not answer" + breaker.nodeSuffix() + " since " + check.since.truncatedTo(ChronoUnit.SECONDS)
+                        "does not answer" + breaker.nodeSuffix() + " since "
+                                + check.since.truncatedTo(ChronoUnit.SECONDS)
                                 + "; moves to and from it and reads of objects that are only there wait");
             }
             return check;
@@ -215,7 +218,8 @@ public final class TargetWatch {
     /** Returns when an overdue health check of the target began; empty if none is overdue. */
     public Optional<Instant> unresponsiveSince(String target) {
         return Optional.ofNullable(runningChecks.get(target))
-                .filter(check -> nanos.getAsLong() - check.begun >= UNRESPONSIVE_AFTER.toNanos()).map(RunningCheck::since);
+                .filter(check -> nanos.getAsLong() - check.begun >= UNRESPONSIVE_AFTER.toNanos())
+                .map(RunningCheck::since);
     }
 
     /**
@@ -247,7 +251,10 @@ public final class TargetWatch {
             // The object that the pack is named after has left it, but others may still need it.
             subject = Optional.empty();
         }
-        boolean wanted = subject.isPresent() ? pointed : known.read().plus(UNIDENTIFIED_ALARM_TTL).isAfter(clock.instant());
+        boolean wanted = subject.isPresent()
+                ? pointed
+                : known.read().plus(UNIDENTIFIED_ALARM_TTL)
+                        .isAfter(clock.instant());
         String alarm = alarmSubject(missed);
         Optional<Target> target = targets.find(missed.target());
         if (target.isEmpty() || !wanted) {
@@ -265,7 +272,8 @@ public final class TargetWatch {
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt e) {
             missing.put(missed, new FailedRead(subject, known.read()));
             alarms.raise(alarm,
-                    "is missing or was replaced, so that reads of %s fail; put it back (%s), try spillway target extract, or delete that"
+                    ("is missing or was replaced, so that reads of %s fail; put it back (%s), try spillway target"
+                            + " extract, or delete that")
                             .formatted(subject.map(found -> found.name() + "/" + found.generation().key())
                                     .map(name -> isShared(missed) ? name + " and the other objects in this pack" : name)
                                     .orElse("an object"), e.getMessage())
@@ -337,7 +345,8 @@ public final class TargetWatch {
     /** Wraps a reader so that its failures are reported here, including those that a pair's other mirror hides. */
     public CloudReader monitorReads(String target, CloudReader given) {
         CloudReader reader = given instanceof PairedReader pair
-                ? pair.withDamageListener((member, key) -> recordBadMirror(TargetRecords.members(target).get(member), key))
+                ? pair.withDamageListener((member, key) -> recordBadMirror(TargetRecords.members(target).get(member),
+                        key))
                 : given;
         return new ForwardingCloudReader(reader) {
             @Override

@@ -297,7 +297,8 @@ public final class Timeline {
     }
 
     private void requireUndiverged() throws CloudException.Refused {
-        Optional<String> diverged = divergedAt().map(_ -> target).or(() -> timelines.outdatedIn(NamespaceName.of(target)));
+        Optional<String> diverged = divergedAt().map(_ -> target)
+                .or(() -> timelines.outdatedIn(NamespaceName.of(target)));
         if (diverged.isPresent()) {
             throw new CloudException.Refused("this appliance is fenced",
                     "another copy of it has written to target " + diverged.get()

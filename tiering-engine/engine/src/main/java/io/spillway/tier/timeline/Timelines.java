@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -27,7 +28,6 @@ import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.line.pace.Ticker;
-import io.spillway.cluster.api.alarm.Alarm;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +52,8 @@ public final class Timelines {
     private record Key(String target, String fingerprint, long epoch) {}
 
     /** @param isRootLeader whether this node leads the root group */
-    public record Host(ClusterId cluster, StateStore stateStore, ReadBarrier barrier, BooleanSupplier isRootLeader, Peers peers,
+    public record Host(ClusterId cluster, StateStore stateStore, ReadBarrier barrier, BooleanSupplier isRootLeader,
+            Peers peers,
             FormatLevels levels, Machine machine, InstantSource clock, Ticker ticker) {}
 
     public interface ReadBarrier {

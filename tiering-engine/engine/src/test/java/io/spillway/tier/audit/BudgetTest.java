@@ -19,10 +19,12 @@ class BudgetTest {
         state.begin(Instant.EPOCH);
         AuditBudget budget = new AuditBudget(AuditSettings.DEFAULT, state);
 
-        AuditBudget.VerificationPlan aim = budget.planVerification(new TreeMap<>(Map.of(1L, new AuditBudget.DayTotals(packs, packs << 24))),
+        AuditBudget.VerificationPlan aim = budget.planVerification(
+                new TreeMap<>(Map.of(1L, new AuditBudget.DayTotals(packs, packs << 24))),
                 AuditBudget.requestsToList(packs), AuditVerifier.MAX_REQUESTS_PER_OBJECT, false);
         state.add(Figure.OBJECTS, packs);
-        state.add(Figure.REQUESTS, AuditBudget.requestsToList(packs) + aim.lastDayLimit() * AuditVerifier.MAX_REQUESTS_PER_OBJECT);
+        state.add(Figure.REQUESTS,
+                AuditBudget.requestsToList(packs) + aim.lastDayLimit() * AuditVerifier.MAX_REQUESTS_PER_OBJECT);
         state.end(Instant.EPOCH);
 
         assertThat(aim.lastDayLimit()).isEqualTo(16_663);

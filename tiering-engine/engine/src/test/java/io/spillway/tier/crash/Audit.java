@@ -167,7 +167,8 @@ final class Audit {
     /** What is current, and former versions. */
     private List<Candidate> candidates() throws Exception {
         return Stream.concat(current().stream(),
-                node.directory().candidates().noncurrentVersions(node.bucket().ref(), Optional.empty(), 100).stream()).toList();
+                node.directory().candidates().noncurrentVersions(node.bucket().ref(), Optional.empty(), 100).stream())
+                .toList();
     }
 
     private List<Candidate> current() throws Exception {

@@ -344,7 +344,9 @@ public abstract class PackCrashMatrix extends CrashMatrix {
     }
 
     private static List<GarbageNote> notes(TestNode node) throws ObjectStoreException {
-        return node.directory().garbage().dueNotes(node.bucket().ref(), node.clock().instant().plus(Duration.ofDays(36_500)),
-                Optional.empty(), 1000).stream().filter(note -> !(note instanceof GarbageNote.LocalChunks)).toList();
+        return node.directory().garbage()
+                .dueNotes(node.bucket().ref(), node.clock().instant().plus(Duration.ofDays(36_500)),
+                        Optional.empty(), 1000)
+                .stream().filter(note -> !(note instanceof GarbageNote.LocalChunks)).toList();
     }
 }

@@ -256,7 +256,8 @@ class EncryptedObjectTest {
                     .isEqualTo(Arrays.copyOf(bytes(100_000), 10));
         }
         put(new BytesSource(Arrays.copyOf(all, all.length - STORED)));
-        assertThatExceptionOfType(CloudException.Corrupt.class).isThrownBy(() -> reader.openPack(REF, all.length - STORED));
+        assertThatExceptionOfType(CloudException.Corrupt.class)
+                .isThrownBy(() -> reader.openPack(REF, all.length - STORED));
     }
 
     /** Key and nonce are right in both cases, so only the associated data can tell. */

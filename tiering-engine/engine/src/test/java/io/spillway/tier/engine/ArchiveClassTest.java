@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.location.Location;
@@ -23,7 +24,6 @@ import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.store.ClusterObjectStore;
 import io.spillway.cluster.store.LocalNode;
 import io.spillway.cluster.store.RestoreEvents;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.move.PackLimits;

@@ -458,7 +458,8 @@ class BetweenTargetsTest extends EngineScenario {
         assertThat(report.rules()).extracting(RuleCount::planned).containsExactlyInAnyOrder(0L, SMALL + 2L);
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(targets()).containsExactly("deep");
-        assertThat(node.directory().objects().usageByTarget(node.bucket().ref()).get("deep")).extracting(RemoteUsage::objects)
+        assertThat(node.directory().objects().usageByTarget(node.bucket().ref()).get("deep"))
+                .extracting(RemoteUsage::objects)
                 .isEqualTo(SMALL + 2L);
         coldIsEmptyInTheEnd();
     }

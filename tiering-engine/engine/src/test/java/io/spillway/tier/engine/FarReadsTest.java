@@ -257,7 +257,8 @@ class FarReadsTest extends FarTargetScenario {
                 node.engine().recall(node.bucket().ref(), new ObjectKey(key(i)), "job");
             }
             node.workUntil(
-                    () -> node.directory().transitions().openIntents(node.bucket().ref(), Optional.empty(), 1).isEmpty());
+                    () -> node.directory().transitions().openIntents(node.bucket().ref(), Optional.empty(), 1)
+                            .isEmpty());
         }
         read(IntStream.range(0, 40));
         assertThat(asked).hasSize(2);
@@ -303,7 +304,8 @@ class FarReadsTest extends FarTargetScenario {
         for (int i = 0; i < 3; i++) {
             node.engine().recall(node.bucket().ref(), new ObjectKey("z" + i), "job");
         }
-        node.workUntil(() -> node.directory().transitions().openIntents(node.bucket().ref(), Optional.empty(), 1).isEmpty());
+        node.workUntil(
+                () -> node.directory().transitions().openIntents(node.bucket().ref(), Optional.empty(), 1).isEmpty());
 
         for (int i = 0; i < 3; i++) {
             assertReads("z" + i, objects.get(i));

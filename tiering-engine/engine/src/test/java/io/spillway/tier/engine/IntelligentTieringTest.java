@@ -71,7 +71,8 @@ class IntelligentTieringTest extends EngineScenario {
         RemoteObjects.Held pack = objects.page(node.bucket().ref(), 0, 1).getFirst();
         var damaged = new RemoteObjects.Proof(RemoteObjects.Grade.WHOLE, now(),
                 Optional.of(new RemoteObjects.Doubt(RemoteObjects.Cause.ALTERED, now())));
-        objects.saveVerifications(node.bucket().ref(), List.of(new RemoteObjects.Note(pack.id(), pack.object().key(), damaged)));
+        objects.saveVerifications(node.bucket().ref(),
+                List.of(new RemoteObjects.Note(pack.id(), pack.object().key(), damaged)));
 
         node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
         var _ = node.engine().auditor().requestAudit("cold").orElseThrow();

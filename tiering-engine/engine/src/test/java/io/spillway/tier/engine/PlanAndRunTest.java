@@ -143,7 +143,8 @@ class PlanAndRunTest extends EngineScenario {
                   - { name: cold, when: 'object.age > days(20)', then: { tier: cold } }""");
 
         PlanResult found = find(plan(next, now()));
-        assertThat(found.uncopied()).containsExactly(new UnreplicatedObjects(TestNode.BUCKET, 11, "there is no site paris"));
+        assertThat(found.uncopied())
+                .containsExactly(new UnreplicatedObjects(TestNode.BUCKET, 11, "there is no site paris"));
         assertThat(found.braked()).as("nothing expires, so the brake holds nothing").isEmpty();
         assertThat(run(next).problems()).containsExactly(new Problem(Problem.Kind.WAITS, "bucket " + TestNode.BUCKET
                 + ": 11 versions are due by rule \"old\" and stay: there is no site paris"));

@@ -99,8 +99,10 @@ class ReleaseBackupsTest extends EngineScenario {
         var backups = node.directory().backups();
         Recorded last = backups.latestBackups(node.bucket().ref()).getFirst();
         RemoteObject object = last.object();
-        backups.recordBackup(node.bucket().ref(), new RemoteObject(object.target(), object.fingerprint(), object.bucket(),
-                object.key(), object.version(), object.etag(), length, object.crc32c()), last.sequence(),
+        backups.recordBackup(node.bucket().ref(),
+                new RemoteObject(object.target(), object.fingerprint(), object.bucket(),
+                        object.key(), object.version(), object.etag(), length, object.crc32c()),
+                last.sequence(),
                 Optional.empty());
     }
 

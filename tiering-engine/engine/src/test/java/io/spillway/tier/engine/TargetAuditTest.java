@@ -31,6 +31,7 @@ import io.spillway.cloud.api.TargetCapabilities;
 import io.spillway.cloud.api.TargetCapabilities.Evidence;
 import io.spillway.cloud.api.TargetCapabilities.StatEvidence;
 import io.spillway.cloud.api.UploadJournal;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -40,10 +41,9 @@ import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Grade;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.RemoteObjects.Version;
-import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tier.audit.AuditReport;
-import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
+import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditSettings;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.evidence.LostVersions;
@@ -689,7 +689,8 @@ class TargetAuditTest extends EngineScenario {
         for (int day = 1; day < 30; day++) {
             node.clock().advance(Duration.ofDays(1));
             node.engine().auditor().runDueAudits();
-            assertThat(node.engine().auditor().lastComparedAt("cold").orElseThrow()).as("the last listing on day %d", day)
+            assertThat(node.engine().auditor().lastComparedAt("cold").orElseThrow())
+                    .as("the last listing on day %d", day)
                     .isAfter(node.clock().instant().minus(Duration.ofDays(11)));
         }
 

@@ -16,6 +16,7 @@ public final class FolderTarget implements TestTarget {
     public CloudStore open(Path folder) throws IOException {
         Path bucket = folder.resolve("target");
         return new DirectoryCloudStore(
-                new DirectoryTarget(bucket, DirectoryCloudStore.initializeTarget(bucket), TestNode.PREFIX), RESUMABLE_FROM);
+                new DirectoryTarget(bucket, DirectoryCloudStore.initializeTarget(bucket), TestNode.PREFIX),
+                RESUMABLE_FROM);
     }
 }

@@ -556,7 +556,8 @@ public final class TestNode implements AutoCloseable {
 
     /** What expires objects in a run that is not the engine's own. */
     public Expirer expirer(PolicyVersion version) {
-        return new Expirer(directory().expiry(), SiteReplicaVerifier.NONE, _ -> Optional.of(version), directory().time(),
+        return new Expirer(directory().expiry(), SiteReplicaVerifier.NONE, _ -> Optional.of(version),
+                directory().time(),
                 _ -> {}, version);
     }
 

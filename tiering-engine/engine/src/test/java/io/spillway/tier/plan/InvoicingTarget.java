@@ -70,7 +70,8 @@ final class InvoicingTarget extends ForwardingCloudStore {
 
     Traffic counted(Instant from, Instant until) {
         return BilledCalls.of(meters).plus(before.times(-1))
-                .withByteDays(objects.values().stream().mapToDouble(kept -> kept.length * kept.days(from, until, 0)).sum());
+                .withByteDays(
+                        objects.values().stream().mapToDouble(kept -> kept.length * kept.days(from, until, 0)).sum());
     }
 
     double invoice(ZonedDateTime from, int months) {

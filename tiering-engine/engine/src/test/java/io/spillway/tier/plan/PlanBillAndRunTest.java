@@ -36,18 +36,18 @@ import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.bill.Bill;
+import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.bill.RemoteLayout;
-import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.forecast.Conditions;
 import io.spillway.policy.forecast.Traffic;
 import io.spillway.policy.forecast.TrafficLog;
 import io.spillway.policy.forecast.TrafficLog.Purpose;
 import io.spillway.policy.price.Money;
 import io.spillway.policy.price.PairPrices;
-import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.Tariff;
+import io.spillway.policy.price.TariffId;
 import io.spillway.tier.audit.AuditSettings;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.move.PackLimits;
@@ -187,7 +187,8 @@ class PlanBillAndRunTest {
         clock.advance(PAUSE);
         Tariff tariff = tariff(list.storageClass());
         List<Tariff> others = List.of(tariff("STANDARD"));
-        prices = new BillingTerms(now, PairPrices.addPairs(Map.of("cold", tariff, "deep", tariff)), Map.of(), Optional.empty(),
+        prices = new BillingTerms(now, PairPrices.addPairs(Map.of("cold", tariff, "deep", tariff)), Map.of(),
+                Optional.empty(),
                 Map.of("cold", others, "deep", others),
                 0, new BillingTerms.Growth.None(), Optional.of(END),
                 new RemoteLayout(RandomEstate.PACK, 100, Long.MAX_VALUE, 1), 0);
@@ -202,11 +203,13 @@ class PlanBillAndRunTest {
     }
 
     private BillingTerms terms(PolicyVersion policy, Instant until) throws ObjectStoreException {
-        return new BillingTerms(now, prices.targets(), Map.of(), Optional.empty(), prices.alternatives(), 0, prices.growth(),
+        return new BillingTerms(now, prices.targets(), Map.of(), Optional.empty(), prices.alternatives(), 0,
+                prices.growth(),
                 Optional.of(until), prices.layout(), 0)
                 .withConditions(new Conditions(Optional.of(node.engine().previewUnderPressure(policy, now, _ -> {})),
                         node.engine().spending().spent(policy.policy(), now), Conditions.IDEAL.links(),
-                        Optional.of(new Conditions.Upkeep(TestNode.RELEASE_GRACE, Expiry.UNDELETE_PERIOD, TestNode.GARBAGE_GRACE,
+                        Optional.of(new Conditions.Upkeep(TestNode.RELEASE_GRACE, Expiry.UNDELETE_PERIOD,
+                                TestNode.GARBAGE_GRACE,
                                 TestNode.DEAD,
                                 DAY.multipliedBy(BACKUP_DAYS), DAY, AUDITS.every(), AUDITS.requests(), AUDITS.bytes(),
                                 8 << 10, Optional.empty(), DAY))));
@@ -273,7 +276,8 @@ class PlanBillAndRunTest {
             throws Exception {
         Instant begun = clock.instant();
         clock.advance(STEP);
-        var plan = new PolicyPlan(node.directory().candidates(), node.directory().transitions(), node.engine().siteReplicas(),
+        var plan = new PolicyPlan(node.directory().candidates(), node.directory().transitions(),
+                node.engine().siteReplicas(),
                 Optional.of(version),
                 Optional.of(version), now, new NextRun(() -> terms(version, now.plus(DAY))));
         PolicyPlan.PlanResult found = plan.evaluate(_ -> {}, () -> true);
@@ -285,7 +289,8 @@ class PlanBillAndRunTest {
             node.directory().expiry().listExpired(bucket.ref(), "", Optional.empty(), 500).stream()
                     .filter(gone -> gone.bytes() > 0 && gone.at().isAfter(begun))
                     .forEach(gone -> done.merge(gone.rule(), gone.bytes(), Long::sum));
-            node.directory().expiry().releaseBrake(bucket.ref(), Duration.ofHours(1)).forEach(_ -> braked.add(bucket.name()));
+            node.directory().expiry().releaseBrake(bucket.ref(), Duration.ofHours(1))
+                    .forEach(_ -> braked.add(bucket.name()));
         }
         if (!braked.isEmpty()) {
             everBraked = true;

@@ -15,13 +15,13 @@ import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.policy.Policy;
 import io.spillway.policy.bill.Bill;
-import io.spillway.policy.bill.RemoteLayout;
 import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.bill.BillingTerms.Growth;
+import io.spillway.policy.bill.RemoteLayout;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
-import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
+import io.spillway.policy.price.TariffId;
 import io.spillway.tier.node.BytesSource;
 import io.spillway.tier.node.TestNode;
 import org.assertj.core.data.Percentage;
@@ -94,7 +94,8 @@ class PolicyBillTest {
                         Optional.empty(), WriteCondition.ALWAYS),
                 new BytesSource(new byte[7]));
         node.put("later", new byte[8]);
-        node.cluster().store().setTags(node.context(), ObjectRef.current(TestNode.BUCKET, new ObjectKey("later")), apollo);
+        node.cluster().store().setTags(node.context(), ObjectRef.current(TestNode.BUCKET, new ObjectKey("later")),
+                apollo);
 
         Bill bill = bill("tag(\"project\") == \"apollo\"").calculate(new PolicyBill.ProgressListener() {
         });

@@ -84,7 +84,8 @@ class CopiesAndMovesTest extends ProtectedScenario {
         Optional<PolicyVersion> policy = Optional.of(protect(BOTH, ALL));
         beginCopy();
 
-        var plan = new PolicyPlan(node.directory().candidates(), node.directory().transitions(), SiteReplicaVerifier.NONE,
+        var plan = new PolicyPlan(node.directory().candidates(), node.directory().transitions(),
+                SiteReplicaVerifier.NONE,
                 policy,
                 policy, now(), new NextRun(() -> BillingTerms.unpriced(now())));
 

@@ -92,7 +92,9 @@ final class LostNode {
                 new Restore.Source(target, TargetOwnership.of(cloud), Restore.PlainBackups.TRUSTED, false),
                 Map::of, folder.resolve("scratch"),
                 clock, (_, _) -> {});
-        return asOf.isPresent() ? restore.restoreReadOnly(asOf.get(), rebuild, lost::add) : restore.run(rebuild, lost::add);
+        return asOf.isPresent()
+                ? restore.restoreReadOnly(asOf.get(), rebuild, lost::add)
+                : restore.run(rebuild, lost::add);
     }
 
     /** What the last restore could not bring the bytes of. */
@@ -106,7 +108,8 @@ final class LostNode {
                 && report.reach().emptied().isEmpty()
                 && report.unusable().isEmpty()
                 && report.notBrought().isEmpty() && report.others().isEmpty()
-                && report.rebuilt().dropped().equals(RebuildResult.Dropped.NOTHING) && report.rebuilt().totals().lost() == 0
+                && report.rebuilt().dropped().equals(RebuildResult.Dropped.NOTHING)
+                && report.rebuilt().totals().lost() == 0
                 && report.rebuilt().totals().abortedUploads() == 0
                 && report.rebuilt().findings().stream().allMatch(RebuildResult.Finding.Removed.class::isInstance);
     }

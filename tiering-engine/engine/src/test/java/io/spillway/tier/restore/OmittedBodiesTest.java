@@ -51,7 +51,8 @@ class OmittedBodiesTest extends ProtectedScenario {
         node.put(KEY, BODY);
         node.put("chunk", bytes(2, SMALL));
         backUp("cold");
-        sentInline = node.cluster().directory().stream().readSlot(bucket, new ObjectKey(KEY), VersionId.NULL).orElseThrow();
+        sentInline = node.cluster().directory().stream().readSlot(bucket, new ObjectKey(KEY), VersionId.NULL)
+                .orElseThrow();
         beforeMove = moment();
         clock.advance(Duration.ofDays(1));
         tier(node);
@@ -147,8 +148,10 @@ class OmittedBodiesTest extends ProtectedScenario {
         DirectoryStream stream = node.cluster().directory().stream();
         Section.Standing at = stream.stopWriting(bucket);
         if (released) {
-            stream.applySection(bucket, new Section(at.epochs(), at.position(), at.position() + 1, now(), Optional.empty(),
-                    Optional.empty(), List.of(sentInline), Optional.empty(), Optional.empty(), Optional.empty()),
+            stream.applySection(bucket,
+                    new Section(at.epochs(), at.position(), at.position() + 1, now(), Optional.empty(),
+                            Optional.empty(), List.of(sentInline), Optional.empty(), Optional.empty(),
+                            Optional.empty()),
                     List.of());
         }
         stream.startWriting(bucket, 3, Optional.of(Section.SITE));

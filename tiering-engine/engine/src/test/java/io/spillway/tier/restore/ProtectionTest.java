@@ -165,7 +165,8 @@ class ProtectionTest extends ProtectedScenario {
 
         assertThat(burnAndRestore(line).lost()).extracting(lost -> lost.key().value()).contains("k", "new");
         assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
-        assertThat(report.rebuilt().containers().getFirst().protection()).contains(new RebuildResult.Protected(published, 1));
+        assertThat(report.rebuilt().containers().getFirst().protection())
+                .contains(new RebuildResult.Protected(published, 1));
         assertThat(node.list()).as("a lost object stays listed").contains("new");
         isCurrent();
         assertThat(rollBack(good.plusSeconds(3600)).done().count(History.Action.GONE)).isOne();

@@ -42,8 +42,9 @@ class RecallAtOtherSiteTest extends RestoreScenario {
                     ByteBuffer.wrap(body), TransferMemory.NODE);
             WriteId write = stream.incomingWrite(bucket, stat.version()).write();
             var arrived = new Arrived(stat.version(), write, arriving.findUncommitted(bucket, write).stream().toList());
-            stream.applySection(bucket, new Section(at.epochs(), at.position(), at.position() + 1, now(), Optional.empty(),
-                    Optional.empty(), List.of(recalled), Optional.empty(), Optional.empty(), Optional.empty()),
+            stream.applySection(bucket,
+                    new Section(at.epochs(), at.position(), at.position() + 1, now(), Optional.empty(),
+                            Optional.empty(), List.of(recalled), Optional.empty(), Optional.empty(), Optional.empty()),
                     List.of(arrived));
             stream.startWriting(bucket, 3, Optional.of(Section.SITE));
             assertThat(node.candidate("k").tieredTo()).isEmpty();

@@ -72,7 +72,8 @@ class RestoreTest extends RestoreScenario {
         assertThat(report.unusable()).isEmpty();
         assertThat(report.rebuilt().findings()).isEmpty();
         assertThat(report.rebuilt().containers()).singleElement()
-                .extracting(RebuildResult.Container::name, RebuildResult.Container::objects).containsExactly(TestNode.BUCKET, 7L);
+                .extracting(RebuildResult.Container::name, RebuildResult.Container::objects)
+                .containsExactly(TestNode.BUCKET, 7L);
         assertThat(lost.lost()).extracting(object -> object.key().value(), LostObject::size)
                 .containsExactly(tuple("here", 150_000L));
         assertThat(report.rebuilt().totals().abortedUploads()).isOne();

@@ -28,9 +28,11 @@ class RestoredStayTest {
         try (TestNode node = TestNode.open(folder, setup)) {
             node.createBucket();
             node.put("k", new byte[1000]);
-            node.directory().transitions().pinLocal(node.bucket().ref(), List.of(node.candidate("k").generation()), until);
+            node.directory().transitions().pinLocal(node.bucket().ref(), List.of(node.candidate("k").generation()),
+                    until);
             node.put("for-good", new byte[1000]);
-            node.directory().transitions().pinLocal(node.bucket().ref(), List.of(node.candidate("for-good").generation()),
+            node.directory().transitions().pinLocal(node.bucket().ref(),
+                    List.of(node.candidate("for-good").generation()),
                     Transitions.FOREVER);
             assertThat(node.engine().backUp("cold", _ -> {})).isPresent();
         }

@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.Set;
 
 import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.History.Action;
 import io.spillway.cluster.api.job.JobContract;
@@ -27,7 +28,6 @@ import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.policy.Policy.PolicyVersion;
-import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.protect.Rollback;
 import io.spillway.tier.protect.RollbackJobs;

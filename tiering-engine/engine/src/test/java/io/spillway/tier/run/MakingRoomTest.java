@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.policy.Policy.PolicyVersion;
-import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.node.FolderTarget;

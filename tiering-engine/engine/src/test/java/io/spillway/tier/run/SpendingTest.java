@@ -5,16 +5,16 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
-import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.Problem;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.bill.RemoteLayout;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
-import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
+import io.spillway.policy.price.TariffId;
 import io.spillway.tier.run.Spending.Allowance;
 import org.junit.jupiter.api.Test;
 

@@ -87,6 +87,7 @@ class MoveBatcherTest {
 
         assertThat(loads.add(intent(40, 10, new Movement.Recall("deep")))).isEmpty();
 
-        assertThat(loads.drainPartialBatches()).as("one target may hang").extracting(List::size).containsExactlyInAnyOrder(2, 1);
+        assertThat(loads.drainPartialBatches()).as("one target may hang").extracting(List::size)
+                .containsExactlyInAnyOrder(2, 1);
     }
 }

@@ -29,12 +29,12 @@ import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cloud.api.memory.InMemoryCloudStore;
 import io.spillway.cloud.api.owner.Owner;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.schedule.Peers;
-import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tier.backup.BackupKeys;
 import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.targets.TargetWatch;
@@ -232,7 +232,8 @@ class TimelineTest {
         assertThat(original.snapshot(true).backsUp("cold")).isTrue();
         original.nanos += round.toNanos();
 
-        assertThatThrownBy(() -> original.timeline("cold").checkForSecondWriter(round)).hasMessageContaining("another copy");
+        assertThatThrownBy(() -> original.timeline("cold").checkForSecondWriter(round))
+                .hasMessageContaining("another copy");
     }
 
     @Test

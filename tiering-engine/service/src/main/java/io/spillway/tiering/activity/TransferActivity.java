@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The long transfers of all nodes. What moves and recalls have left is counted in the journal, and only while somebody watches. */
+/**
+ * The long transfers of all nodes. What moves and recalls have left is counted in the journal, and only while somebody
+ * watches.
+ */
 public final class TransferActivity {
     private static final Logger LOG = LoggerFactory.getLogger(TransferActivity.class);
 
@@ -59,7 +62,10 @@ public final class TransferActivity {
         this.evacuations = evacuations;
     }
 
-    /** Includes moves and recalls that wait, also those that have not begun. The running transfers come first, then the newest. */
+    /**
+     * Includes moves and recalls that wait, also those that have not begun. The running transfers come first, then the
+     * newest.
+     */
     public List<Reading> list() throws InterruptedException {
         Map<TransferId, Reading> all = Stream
                 .concat(Stream.of(TransferMeters.NODE.read()), others.atOthers(MeterCalls::readings).stream())

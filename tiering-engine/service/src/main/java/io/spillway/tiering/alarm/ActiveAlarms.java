@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.keys.AccountKeys;
-import io.spillway.cluster.api.alarm.Alarm;
-import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.status.ServiceAlarms;
 import io.spillway.tiering.status.TierStatistics;
@@ -60,7 +60,8 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
         String state = alarm.subject() + (unreachable ? " is unreachable: " : " fails requests: ");
         String objects = stranded.map(number -> Plural.count(number, "object")).orElse("its objects");
         return stranded.equals(Optional.of(0L))
-                ? AlarmNotice.of(alarm).withSeverityAndEffect(AlarmNotice.Severity.WARNING, state + "moves and backups wait")
+                ? AlarmNotice.of(alarm).withSeverityAndEffect(AlarmNotice.Severity.WARNING,
+                        state + "moves and backups wait")
                 : AlarmNotice.of(alarm).withSeverityAndEffect(AlarmNotice.Severity.CRITICAL,
                         state + objects + (unreachable ? " cannot be read" : " may be unreadable"));
     }
@@ -82,7 +83,8 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
         }
         return Stream.of(new Alarm("master key", keys.master().configuredVaultKey()
                 .map(name -> "It is not wrapped by the Vault key " + name + " yet. Run")
-                .orElse("Vault wraps it, but encryption.vault.master-key is unset. Set that, or store the key as plaintext")
+                .orElse("Vault wraps it, but encryption.vault.master-key is unset. Set that, or store the key"
+                        + " as plaintext")
                 + ": spillway key master rotate", clock.instant(), 1));
     }
 
@@ -96,7 +98,8 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
         return keys.recovery().filter(recovery -> recovery.confirmed().isEmpty()).stream()
                 .map(recovery -> new Alarm("recovery key",
                         "It has not been confirmed. If this node is lost, its encrypted objects are lost"
-                                + " without it. Confirm it: spillway key recovery check. If you have no copy: spillway key recovery rotate",
+                                + " without it. Confirm it: spillway key recovery check. If you have no copy:"
+                                + " spillway key recovery rotate",
                         recovery.made(), 1));
     }
 

@@ -75,7 +75,8 @@ public final class BackupSchedule {
 
     /** Makes a backup due at once, because the target's backups so far belong to another branch. */
     public synchronized void makeDue(String target) {
-        saveTime(lastBackup(target).isPresent() ? LAST_BACKUP_PREFIX : FIRST_SEEN_PREFIX, target, now().minus(interval));
+        saveTime(lastBackup(target).isPresent() ? LAST_BACKUP_PREFIX : FIRST_SEEN_PREFIX, target,
+                now().minus(interval));
     }
 
     boolean isDue(String target) {

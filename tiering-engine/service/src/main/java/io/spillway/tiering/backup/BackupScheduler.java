@@ -111,7 +111,8 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
     }
 
     private boolean isBusy(String target) {
-        return settingsThreads.containsKey(target) || runs().stream().anyMatch(run -> run.job().target().equals(target));
+        return settingsThreads.containsKey(target) || runs().stream().anyMatch(run -> run.job().target()
+                .equals(target));
     }
 
     private Revisions currentRevisions() {
@@ -144,7 +145,8 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
 
     /** Returns the time since the last successful restore check, or since the target was first seen. */
     public Duration checkAge(String target) {
-        return Duration.between(lastCheck(target).orElseGet(() -> schedule.firstSeen(target)), host().clock().instant());
+        return Duration.between(lastCheck(target).orElseGet(() -> schedule.firstSeen(target)),
+                host().clock().instant());
     }
 
     /** When a target had its last backup, and has its next one. */
@@ -166,7 +168,8 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
         }
         if (countActive(target) >= MAX_QUEUED_PER_TARGET) {
             throw new TierException(
-                    MAX_QUEUED_PER_TARGET + " backups to target " + target + " are waiting already; try again when some are over");
+                    MAX_QUEUED_PER_TARGET + " backups to target " + target
+                            + " are waiting already; try again when some are over");
         }
         try {
             return add(new BackupRun(UUID.randomUUID().toString(), target, host().clock().instant(), JobState.RUNNING,

@@ -20,8 +20,8 @@ import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.targets.OpenTargets;
 
 /**
- * Establishes that a target holds all that a restore with the current recovery key needs. It follows a full backup, which has verified
- * or replaced each bucket's backup, and relies on the audit's listings for the packs.
+ * Establishes that a target holds all that a restore with the current recovery key needs. It follows a full backup,
+ * which has verified or replaced each bucket's backup, and relies on the audit's listings for the packs.
  */
 public final class RestoreCheck {
     private static final RowCodec<Instant> LAST_PASSED_PREFIX = RowLayout.RESTORE_CHECK.ofTime();
@@ -80,7 +80,8 @@ public final class RestoreCheck {
     private Optional<String> findProblem(String target) throws ObjectStoreException {
         if (!keys.damagedFiles().isEmpty()) {
             return Optional.of(
-                    "the key file " + keys.damagedFiles().getFirst() + " is damaged, so its copy there cannot be verified");
+                    "the key file " + keys.damagedFiles().getFirst()
+                            + " is damaged, so its copy there cannot be verified");
         }
         if (keys.recovery().isEmpty() && targets.anyEncrypted()) {
             return Optional.of("the file of the recovery key is missing, so no copy of a key can be verified");

@@ -18,10 +18,10 @@ import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.Bill.RuleBill;
-import io.spillway.policy.bill.DiskFullForecast;
 import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.bill.BillingTerms.Growth;
 import io.spillway.policy.bill.BreakEven;
+import io.spillway.policy.bill.DiskFullForecast;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.scope.Scope;
 import io.spillway.tier.plan.PolicyBill;
@@ -87,7 +87,8 @@ public final class CostEstimates implements AutoCloseable {
                 BreakEven.of(terms.targets(), terms.sourceTariff(), terms
                         .layout()))) {
             case CheckResult.Accepted(var policy) -> {
-                BillingTerms own = terms.inOneCurrency(targetsOf(Stream.of(policy))).withMarket(request.providerTariffs(prices.books()));
+                BillingTerms own = terms.inOneCurrency(targetsOf(Stream.of(policy)))
+                        .withMarket(request.providerTariffs(prices.books()));
                 yield begin(scans, List.of(PolicyBill.of(candidates, policies.previewVersion(policy), own)),
                         policy.name(),
                         own);
@@ -124,16 +125,19 @@ public final class CostEstimates implements AutoCloseable {
                 .toList();
         boolean isOld = latest.isEmpty() || !outlookInputs.equals(now) || latest.get().state() instanceof State.Failed
                 || Duration.between(latest.get().subject().terms().from(), clock.instant())
-                        .compareTo(latest.get().state() instanceof State.Done<Bill>(Bill bill) && bill.objects() < SMALL_STORE_OBJECTS
-                                ? SMALL_STORE_OUTLOOK_AGE
-                                : MAX_OUTLOOK_AGE) > 0;
+                        .compareTo(latest.get().state() instanceof State.Done<Bill>(Bill bill)
+                                && bill.objects() < SMALL_STORE_OBJECTS
+                                        ? SMALL_STORE_OUTLOOK_AGE
+                                        : MAX_OUTLOOK_AGE) > 0;
         if (isOld && latest.filter(job -> job.state() instanceof State.Running).isEmpty()) {
-            BillingTerms terms = terms(new BillRequest(Map.of(), Optional.empty(), 0, new Growth.RecentTrend(), Optional.empty(),
+            BillingTerms terms = terms(new BillRequest(Map.of(), Optional.empty(), 0, new Growth.RecentTrend(),
+                    Optional.empty(),
                     Optional.empty(), 0))
                     .inOneCurrency(targetsOf(policies.running().stream().map(PolicyVersion::policy)));
             EstimateJob next = begin(outlooks, billsForAllBuckets(terms), "", terms);
             outlook = Optional.of(next);
-            Optional<EstimateJob> former = latest.filter(job -> job.state() instanceof State.Done && outlookInputs.equals(now));
+            Optional<EstimateJob> former = latest.filter(job -> job.state() instanceof State.Done
+                    && outlookInputs.equals(now));
             outlookInputs = now;
             return former.orElse(next);
         }
@@ -164,14 +168,17 @@ public final class CostEstimates implements AutoCloseable {
         return conditions.terms(request, clock.instant());
     }
 
-    private EstimateJob begin(BackgroundScans<Subject, Bill> scans, List<PolicyBill> bills, String name, BillingTerms terms) {
+    private EstimateJob begin(BackgroundScans<Subject, Bill> scans, List<PolicyBill> bills, String name,
+            BillingTerms terms) {
         return toJob(scans.begin(new Subject(name, terms), course -> {
             List<Bill> done = new ArrayList<>();
             long before = 0;
             for (PolicyBill bill : bills) {
                 Bill one = bill.withTerms(conditions.of(bill.policy(), terms))
                         .calculate(new PartProgress(course, before, bills.size() == 1));
-                done.add(bills.size() > 1 && bill.policy().applies().capacityOverlay() ? movesOnly(bill.policy(), one) : one);
+                done.add(bills.size() > 1 && bill.policy().applies().capacityOverlay()
+                        ? movesOnly(bill.policy(), one)
+                        : one);
                 before += done.getLast().objects();
             }
             Bill whole = Bill.combine(done);
@@ -186,7 +193,8 @@ public final class CostEstimates implements AutoCloseable {
                 .withWarnings(bill.weeks().isEmpty()
                         ? List.of()
                         : List.of("an object that both policy " + capacity.name()
-                                + " and its bucket's policy would move counts twice, so the cost may be lower and the disks full sooner"));
+                                + " and its bucket's policy would move counts twice, so the cost may be lower and the"
+                                + " disks full sooner"));
     }
 
     /**
@@ -213,7 +221,9 @@ public final class CostEstimates implements AutoCloseable {
      * @param before the objects scanned by the earlier ones
      * @param alone whether it is the only one
      */
-    private record PartProgress(BackgroundScans.ScanProgress<Bill> whole, long before, boolean alone) implements PolicyBill.ProgressListener {
+    private record PartProgress(BackgroundScans.ScanProgress<Bill> whole, long before, boolean alone)
+            implements
+                PolicyBill.ProgressListener {
         @Override
         public void onProgress(long objects) {
             whole.reportScanned(before + objects);

@@ -58,7 +58,10 @@ public final class Insights implements AutoCloseable {
         this.scans = new BackgroundScans<>("insights", scanLock);
     }
 
-    /** Returns the report of one bucket or all. During a scan, the previous report is the estimate. A failure is returned once, then retried. */
+    /**
+     * Returns the report of one bucket or all. During a scan, the previous report is the estimate. A failure is
+     * returned once, then retried.
+     */
     public synchronized State<Report> of(Selection selection) {
         latest.values().removeIf(scan -> scans.find(scan.id()).isEmpty());
         Scan scan = latest.get(selection);

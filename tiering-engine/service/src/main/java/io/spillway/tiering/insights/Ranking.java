@@ -15,8 +15,9 @@ import io.spillway.policy.fact.Facts;
 import io.spillway.tiering.insights.Histogram.Amount;
 import io.spillway.tiering.insights.Histogram.Bar;
 /**
- * Finds the groups with the most bytes in bounded memory, by the weighted Misra-Gries algorithm. If there are too many groups, the
- * first pass only selects candidates, including every group with over 0.1% of the bytes, and a second pass counts those exactly.
+ * Finds the groups with the most bytes in bounded memory, by the weighted Misra-Gries algorithm. If there are too many
+ * groups, the first pass only selects candidates, including every group with over 0.1% of the bytes, and a second pass
+ * counts those exactly.
  */
 final class Ranking<K> {
 

@@ -13,7 +13,10 @@ import io.spillway.cluster.api.transition.Candidates;
  */
 public record Suggestions(List<Alternative> alternatives, List<String> reasons, double readRate) {
     private static final List<String> NAMES = List.of("eager", "balanced", "cautious");
-    /** Small objects stay while they hold no more than this share of the bytes: moving them frees little, and slows many reads. */
+    /**
+     * Small objects stay while they hold no more than this share of the bytes: moving them frees little, and slows many
+     * reads.
+     */
     private static final double NEGLIGIBLE_SHARE = 0.01;
     /** The first bar of a month or more. */
     private static final int MONTH_BAR = 2;
@@ -35,7 +38,8 @@ public record Suggestions(List<Alternative> alternatives, List<String> reasons, 
             balanced++;
         }
         reasons.add("%.0f%% of the bytes have not been read or written for %s."
-                .formatted(100.0 * totalFromBar(idle, balanced).bytes() / total, Ranges.DAYS.get(balanced - 1).label()));
+                .formatted(100.0 * totalFromBar(idle, balanced).bytes() / total, Ranges.DAYS.get(balanced - 1)
+                        .label()));
 
         int large = 0;
         while (large < Ranges.BYTES.size() && Ranges.BYTES.get(large).value() <= 1 << 20
@@ -53,7 +57,8 @@ public record Suggestions(List<Alternative> alternatives, List<String> reasons, 
         double readRate = read == 0 ? 0 : (double) read / old;
         reasons.add(read == 0
                 ? "No read of an object older than 30 days is recorded for the last 30 days, so the bills assume none."
-                : "%.1f%% of the bytes older than 30 days were read in the last 30 days; the bills assume the same of tiered data."
+                : ("%.1f%% of the bytes older than 30 days were read in the last 30 days; the bills assume the same of"
+                        + " tiered data.")
                         .formatted(100 * readRate));
         if (archive) {
             reasons.add("Target " + target + " is an archive: each read needs a restore, which takes hours.");
@@ -80,7 +85,8 @@ public record Suggestions(List<Alternative> alternatives, List<String> reasons, 
                   - name: tier idle objects
                     when: %s
                     then: { tier: "%s" }
-                """.formatted(policy, NamespaceName.local(bucket.account().value()), bucket.name().localName(), condition,
+                """.formatted(policy, NamespaceName.local(bucket.account().value()), bucket.name().localName(),
+                condition,
                 target)
                 + (recalls ? """
                           - name: recall hot objects

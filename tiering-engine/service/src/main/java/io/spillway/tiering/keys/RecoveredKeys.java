@@ -55,7 +55,8 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
      * @param given the recovery key, if any
      * @throws CredentialsException if a recovery key is needed but is missing or wrong
      */
-    public static RecoveredKeys unwrapFrom(CloudReader target, String name, ClusterId cluster, Optional<RecoveryKey> given,
+    public static RecoveredKeys unwrapFrom(CloudReader target, String name, ClusterId cluster,
+            Optional<RecoveryKey> given,
             MissingKeyPolicy missing)
             throws CredentialsException, CloudException {
         Map<EncryptionKey, String> owners = new LinkedHashMap<>();
@@ -69,14 +70,16 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
         }
         if (given.isEmpty() && !copies.isEmpty() && missing == MissingKeyPolicy.REFUSED) {
             throw new CredentialsException(
-                    "the lost node has encrypted objects in other targets, or with server-side encryption; name a file with the recovery key:"
+                    "the lost node has encrypted objects in other targets, or with server-side encryption; name a"
+                            + " file with the recovery key:"
                             + " --recovery-key FILE. If the node never had one, name its master.key: --master-key FILE."
                             + " If it is lost, give those objects up: --without-recovery-key");
         }
         if (given.isPresent() && !copies.isEmpty() && copies.stream().noneMatch(copy -> copy.target().equals(name))) {
             throw new CredentialsException(
                     ("the keys there were written for a target named \"%s\", not \"%s\". If the lost node"
-                            + " used that name, restore by that name. Otherwise its keys have been replaced; restore from another target")
+                            + " used that name, restore by that name. Otherwise its keys have been replaced; restore"
+                            + " from another target")
                             .formatted(copies.getFirst().target(), name));
         }
         Set<String> destroyed = copies.stream().filter(WrappedKey::isDestroyed).map(WrappedKey::id)
@@ -93,7 +96,10 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
         return new RecoveredKeys(copies.isEmpty() ? Optional.empty() : given, owners, destroyed, targetEncryption);
     }
 
-    /** Adds what a recovery key opens in another folder of keys. A key that either side knows to be destroyed is dropped. */
+    /**
+     * Adds what a recovery key opens in another folder of keys. A key that either side knows to be destroyed is
+     * dropped.
+     */
     public RecoveredKeys withKeysFrom(CloudReader target, ClusterId cluster, RecoveryKey given) throws CloudException {
         List<WrappedKey> copies = readWrappedKeys(target, cluster, Optional.of(given.signingSecret()));
         Set<String> gone = new HashSet<>(destroyed);
@@ -101,7 +107,8 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
         Map<EncryptionKey, String> all = new LinkedHashMap<>(owners);
         all.keySet().removeIf(known -> gone.contains(known.id()));
         copies.stream().filter(copy -> !gone.contains(copy.id())).forEach(copy -> unwrap(copy, given, all));
-        return new RecoveredKeys(key.or(() -> Optional.of(given).filter(_ -> !copies.isEmpty())), all, gone, targetEncryption);
+        return new RecoveredKeys(key.or(() -> Optional.of(given).filter(_ -> !copies.isEmpty())), all, gone,
+                targetEncryption);
     }
 
     /** False if the target has later keys, wrapped for another recovery key, that the restore cannot do without. */
@@ -122,7 +129,8 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
         return readWrappedKeys(target, WrappedKey.folder(cluster), signing);
     }
 
-    static List<WrappedKey> readWrappedKeys(CloudReader target, String prefix, Optional<byte[]> signing) throws CloudException {
+    static List<WrappedKey> readWrappedKeys(CloudReader target, String prefix, Optional<byte[]> signing)
+            throws CloudException {
         List<WrappedKey> copies = new ArrayList<>();
         for (Listing.Item item : target.listAll(prefix, PAGE_SIZE)) {
             if (item instanceof Listing.Stored stored && stored.length() <= WrappedKey.MAX_BYTES) {

@@ -198,7 +198,8 @@ public final class TargetKeys implements EncryptionKeys {
         if (signing.isPresent()) {
             for (ClusterId owner : ClusterFolders.listOtherClusters(cluster, store)) {
                 keys.completeShreds(NamespaceName.of(target),
-                        RecoveredKeys.readWrappedKeys(store, WrappedKey.folder(owner) + WrappedKey.TOMBSTONE_PREFIX, signing)
+                        RecoveredKeys.readWrappedKeys(store, WrappedKey.folder(owner) + WrappedKey.TOMBSTONE_PREFIX,
+                                signing)
                                 .stream().filter(WrappedKey::isDestroyed).map(WrappedKey::id)
                                 .collect(Collectors.toSet()));
             }
@@ -230,8 +231,8 @@ public final class TargetKeys implements EncryptionKeys {
     }
 
     /**
-     * Finds former owners that may have had a key of their own for an account. A copy does not tell whose it is, but a site shares all
-     * keys of an account or none, and keeps only that of its namespace to itself.
+     * Finds former owners that may have had a key of their own for an account. A copy does not tell whose it is, but a
+     * site shares all keys of an account or none, and keeps only that of its namespace to itself.
      *
      * @param ids of the account's keys here
      */
@@ -250,8 +251,10 @@ public final class TargetKeys implements EncryptionKeys {
     private void uploadKey(AccountKeys.StoredKey storedKey) throws CloudException, IOException {
         AccountKeys.RecoveryKeyState recovery = keys.wrappingKey()
                 .filter(now -> now.publicHalf().equals(storedKey.recovery()))
-                .orElseThrow(() -> new IOException("the recovery key was rotated during the upload, which will be retried"));
-        WrappedKey copy = new WrappedKey(storedKey.key().id(), storedKey.recovery(), target, encryption, storedKey.wrapped());
+                .orElseThrow(
+                        () -> new IOException("the recovery key was rotated during the upload, which will be retried"));
+        WrappedKey copy = new WrappedKey(storedKey.key().id(), storedKey.recovery(), target, encryption,
+                storedKey.wrapped());
         put(copy, recovery);
         if (keys.find(copy.id()).isEmpty()) {
             remove(copy.id());
@@ -296,8 +299,8 @@ public final class TargetKeys implements EncryptionKeys {
     }
 
     /**
-     * Takes the keys out of a target that is being removed, where no later shredding would reach them. The copies of a key
-     * that is not here stay: they may be all that is left of it.
+     * Takes the keys out of a target that is being removed, where no later shredding would reach them. The copies of a
+     * key that is not here stay: they may be all that is left of it.
      */
     public void deleteKnownKeys() throws CloudException {
         if (keys.wrappingKey().isEmpty()) {

@@ -35,7 +35,8 @@ record WrappedKey(String id, RecoveryPublicKey recovery, String target, Encrypti
 
     /** Extracts the key ID from a key file's name. */
     static String id(CloudKey name) {
-        String file = name.value().substring(name.value().lastIndexOf('/') + 1).replaceFirst("^" + TOMBSTONE_PREFIX, "");
+        String file = name.value().substring(name.value().lastIndexOf('/') + 1).replaceFirst("^" + TOMBSTONE_PREFIX,
+                "");
         return file.substring(0, Math.max(0, file.indexOf('-')));
     }
 
@@ -84,6 +85,7 @@ record WrappedKey(String id, RecoveryPublicKey recovery, String target, Encrypti
     private String signature(byte[] signing) {
         Mac mac = Digests.hmac(new SecretKeySpec(signing, "HmacSHA256"));
         return HexFormat.of().formatHex(mac.doFinal(
-                String.join("\n", id, target, targetEncryption.toString(), wrapped).getBytes(StandardCharsets.US_ASCII)));
+                String.join("\n", id, target, targetEncryption.toString(),
+                        wrapped).getBytes(StandardCharsets.US_ASCII)));
     }
 }

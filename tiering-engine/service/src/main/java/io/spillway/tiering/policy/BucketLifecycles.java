@@ -185,7 +185,8 @@ public final class BucketLifecycles {
         return aborts;
     }
 
-    private LifecyclePause resolvePause(Optional<AccountName> account, Optional<ContainerName> bucket) throws TierException {
+    private LifecyclePause resolvePause(Optional<AccountName> account, Optional<ContainerName> bucket)
+            throws TierException {
         if (account.isPresent() && containers.containersOf(account.get()).isEmpty()) {
             throw new TierException("account " + account.get() + " has no buckets; see: spillway account list");
         }
@@ -248,7 +249,8 @@ public final class BucketLifecycles {
     public Optional<String> accessWarning(ContainerEntry bucket) throws ObjectStoreException {
         return candidates.lifecycle(bucket.ref()).flatMap(stored -> deniedClasses(bucket, stored.parseRules()).stream()
                 .map(name -> policies.targetFor(bucket.name().namespace(), name)).findFirst())
-                .map(target -> "lifecycle rules of bucket %s move nothing to target %s, which account %s may not use; allow it with: spillway target accounts %s --add %s"
+                .map(target -> ("lifecycle rules of bucket %s move nothing to target %s, which account %s may not use;"
+                        + " allow it with: spillway target accounts %s --add %s")
                         .formatted(bucket.name(), target, bucket.account(), target, bucket.account()));
     }
 

@@ -8,7 +8,10 @@ import io.spillway.policy.DurationText;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 
-/** Finds the changes of policies that shorten or end a history, or end its locks or copies. Only an operator may make those. */
+/**
+ * Finds the changes of policies that shorten or end a history, or end its locks or copies. Only an operator may make
+ * those.
+ */
 final class HistoryCuts {
     private HistoryCuts() {}
 

@@ -17,8 +17,9 @@ import io.spillway.cluster.api.state.StateTable;
 import io.spillway.cluster.directory.ContainerEntries;
 
 /**
- * Lifecycle pauses for the second site. An ID is {@code *}, {@code ACCOUNT} or {@code BUCKET/REFERENCE}. Outside the default namespace, a
- * pause of the whole appliance travels as one for each account, since the peer's other namespaces are not this site's.
+ * Lifecycle pauses for the second site. An ID is {@code *}, {@code ACCOUNT} or {@code BUCKET/REFERENCE}. Outside the
+ * default namespace, a pause of the whole appliance travels as one for each account, since the peer's other namespaces
+ * are not this site's.
  */
 public record LifecyclePauseTable(PolicyRecords records, ContainerEntries directory) implements StateTable {
     @Override

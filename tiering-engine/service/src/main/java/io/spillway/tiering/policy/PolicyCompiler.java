@@ -51,7 +51,8 @@ final class PolicyCompiler {
     }
 
     private PolicyChecker.KnownNames known(NamespaceName namespace, Set<String> more) {
-        return new PolicyChecker.KnownNames(Stream.concat(targets.list().stream().map(TargetRecord::name), more.stream())
+        return new PolicyChecker.KnownNames(Stream.concat(targets.list().stream().map(TargetRecord::name),
+                more.stream())
                 .filter(namespace::contains).map(NamespaceName::local).collect(Collectors.toSet()),
                 storagePolicies.apply(namespace));
     }

@@ -122,7 +122,8 @@ public final class PolicyPlans implements AutoCloseable {
             throws ObjectStoreException {
         Instant instant = at.orElseGet(clock::instant);
         var pool = new AtomicReference<Optional<String>>(Optional.empty());
-        var plan = new PolicyPlan(candidates, transitions, engine.siteReplicas(), policies.newest(policy), next, instant,
+        var plan = new PolicyPlan(candidates, transitions, engine.siteReplicas(), policies.newest(policy), next,
+                instant,
                 new NextRun(() -> next.isPresent()
                         ? terms(next.get().policy(), instant, note -> pool.set(Optional.of(note)))
                         : BillingTerms.unpriced(instant)));
@@ -133,7 +134,8 @@ public final class PolicyPlans implements AutoCloseable {
     private BillingTerms terms(Policy policy, Instant instant, Consumer<String> notes) throws ObjectStoreException {
         try {
             return conditions.of(policy,
-                    conditions.terms(BillRequest.NO_ASSUMPTIONS, instant).inOneCurrency(policy.targets().toList()), notes);
+                    conditions.terms(BillRequest.NO_ASSUMPTIONS, instant).inOneCurrency(policy.targets().toList()),
+                    notes);
         } catch (TierException _) {
             // An invalid price book has its own alarm, and runs have no prices then either.
             return conditions.of(policy, BillingTerms.unpriced(instant), notes);
@@ -187,14 +189,16 @@ public final class PolicyPlans implements AutoCloseable {
             after.ifPresent(site -> warnings.add("site " + site + " gets all that these buckets hold"));
         }
         before.filter(site -> !after.equals(before) || !buckets.lost().isEmpty()).ifPresent(site -> warnings.add(
-                "site %s keeps its copies of %s, and no later change reaches them, unless \"spillway site replicate\" names these buckets"
+                ("site %s keeps its copies of %s, and no later change reaches them, unless \"spillway site replicate\""
+                        + " names these buckets")
                         .formatted(site, after.equals(before)
                                 ? "the buckets that the policy loses"
                                 : "the policy's buckets")));
         planned.change().plan().to().ifPresent(version -> warnings.addAll(lockGapWarnings(version.policy(), buckets)));
         found.braked().stream().limit(MAX_BUCKET_WARNINGS).forEach(bucket -> warnings.add(
                 ("%,d of the %,d objects and old versions in bucket %s are due to be deleted now. %,d go, and"
-                        + " %,d wait%s: the brake allows no more within 24 hours, until you run: spillway object expired allow %s")
+                        + " %,d wait%s: the brake allows no more within 24 hours, until you run: spillway object"
+                        + " expired allow %s")
                         .formatted(bucket.expiring() + bucket.waiting(), bucket.objects(), bucket.bucket(),
                                 bucket.expiring(), bucket.waiting(), bucket.waiting() == 1 ? "s" : "",
                                 bucket.bucket())));
@@ -206,12 +210,14 @@ public final class PolicyPlans implements AutoCloseable {
                         bucket.objects() == 1 ? "" : "s", bucket.bucket() + (bucket.objects() == 1 ? " is" : " are"),
                         bucket.reason())));
         if (found.uncopied().size() > MAX_BUCKET_WARNINGS) {
-            warnings.add("objects would stay in %,d more buckets".formatted(found.uncopied().size() - MAX_BUCKET_WARNINGS));
+            warnings.add("objects would stay in %,d more buckets".formatted(found.uncopied()
+                    .size() - MAX_BUCKET_WARNINGS));
         }
         found.fetched().forEach((target, amount) -> {
             if (prices.isArchive(target)) {
                 warnings.add(
-                        "%,d object%s (%s) must be restored from target %s before moving, since its class is an archive. %s"
+                        ("%,d object%s (%s) must be restored from target %s before moving, since its class is an"
+                                + " archive. %s")
                                 .formatted(amount.objects(), amount.objects() == 1 ? "" : "s",
                                         new DataSize(amount.bytes()),
                                         target, describeRestoreCost(target, amount)));
@@ -228,7 +234,8 @@ public final class PolicyPlans implements AutoCloseable {
         return protecting.flatMap(one -> one.protect().target().stream()).distinct().flatMap(target -> policy.rules()
                 .stream()
                 .filter(rule -> rule.then() instanceof Action.Tier tier && !tier.targets().contains(target))
-                .map(rule -> "objects that rule \"%s\" moves lose their copy in target %s, and count as protected by the rule's target. If that is not off-site, name both: tier: [%s, OTHER]"
+                .map(rule -> ("objects that rule \"%s\" moves lose their copy in target %s, and count as protected by"
+                        + " the rule's target. If that is not off-site, name both: tier: [%s, OTHER]")
                         .formatted(rule.name(), target, target)))
                 .toList();
     }
@@ -238,7 +245,8 @@ public final class PolicyPlans implements AutoCloseable {
                 .map(action -> String.join("+", new TreeSet<>(((Action.Tier) action).targets())))
                 .collect(Collectors.toSet());
         try {
-            return engine.retention().gaps().plannedGaps(Stream.concat(buckets.gained().stream(), buckets.kept().stream())
+            return engine.retention().gaps().plannedGaps(Stream.concat(buckets.gained().stream(),
+                    buckets.kept().stream())
                     .collect(Collectors.toSet()), targets).stream().limit(MAX_BUCKET_WARNINGS)
                     .map(gap -> gap.what() + "; " + gap.remedy()).toList();
         } catch (ObjectStoreException e) {
@@ -249,7 +257,8 @@ public final class PolicyPlans implements AutoCloseable {
     private String describeRestoreCost(String target, Amount amount) {
         return prices.tariffOf(target).map(tariff -> {
             Tariff.RecallEstimate recall = tariff.estimateRecall(amount.objects(),
-                    prices.layout().forTarget(target).remoteObjects(amount.objects(), amount.bytes()), amount.bytes(), RESTORE_SPEED);
+                    prices.layout().forTarget(target).remoteObjects(amount.objects(), amount.bytes()), amount.bytes(),
+                    RESTORE_SPEED);
             return "That takes an estimated %d hours and costs %s".formatted(recall.hours(),
                     recall.cost().format(tariff.book().currency()));
         }).orElse("That takes hours, and its provider may charge for it; no prices are known");
@@ -304,7 +313,8 @@ public final class PolicyPlans implements AutoCloseable {
         BillingTerms terms = planned.change().plan().run().terms();
         // A plan as of another day promises nothing about the days from now on.
         found.bill().filter(_ -> Duration.between(terms.from(), clock.instant()).toDays() == 0)
-                .ifPresent(bill -> promises.saveForecast(policies.newest(next.policy().name()).orElse(next), bill, terms));
+                .ifPresent(bill -> promises.saveForecast(policies.newest(next.policy().name()).orElse(next), bill,
+                        terms));
         engine.alarmBook().clear("policy " + planned.change().policy());
         engine.brakes().refresh();
         reconcileProtection();

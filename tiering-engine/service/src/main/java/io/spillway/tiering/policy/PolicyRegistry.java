@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cloud.api.provider.TargetOptions;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -40,7 +41,6 @@ import io.spillway.policy.check.PolicyChecker.LoadedPolicy;
 import io.spillway.policy.language.TargetPrices;
 import io.spillway.policy.scope.QualifiedName;
 import io.spillway.policy.scope.Scope;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.run.PolicyVersions;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.cost.price.PriceCatalog;
@@ -123,7 +123,9 @@ public final class PolicyRegistry implements PolicyVersions {
         return withInheritedHolds(version);
     }
 
-    /** Puts the other site's policy in force. If this site refuses its text, it is frozen and still holds its buckets. */
+    /**
+     * Puts the other site's policy in force. If this site refuses its text, it is frozen and still holds its buckets.
+     */
     synchronized void adopt(String name, String text) throws StateTable.Overridden {
         SyncRecord sync = syncRecord(name);
         for (String other : overlapping(
@@ -147,7 +149,8 @@ public final class PolicyRegistry implements PolicyVersions {
 
     /** The version that a text would be, for a plan that changes nothing. */
     public PolicyVersion previewVersion(Policy policy) {
-        return withInheritedHolds(new PolicyVersion(policy, records.activeVersion(policy.name()).map(PolicyRecord::number).orElse(0L) + 1));
+        return withInheritedHolds(new PolicyVersion(policy, records.activeVersion(policy.name())
+                .map(PolicyRecord::number).orElse(0L) + 1));
     }
 
     /** Ends a policy; moves that it has planned and that are not committed are given up. */
@@ -218,7 +221,8 @@ public final class PolicyRegistry implements PolicyVersions {
 
     /** A policy that came from the other site names this one. It keeps the buckets replicated after a promotion. */
     private boolean namesEitherSite(Policy policy, String named, String otherSite) {
-        return named.equals(otherSite) || syncRecord(policy.name()).find(SyncRecord.OWN_NAME).equals(Optional.of(named));
+        return named.equals(otherSite) || syncRecord(policy.name()).find(SyncRecord.OWN_NAME)
+                .equals(Optional.of(named));
     }
 
     private boolean replicatesTo(Policy policy, String site) {
@@ -246,7 +250,8 @@ public final class PolicyRegistry implements PolicyVersions {
             }
         }
         Optional<String> known = named.isEmpty() ? Optional.empty() : otherSite(NamespaceName.of(policy.name()));
-        return named.keySet().stream().filter(site -> known.filter(other -> namesEitherSite(policy, site, other)).isEmpty())
+        return named.keySet().stream().filter(site -> known.filter(other -> namesEitherSite(policy, site, other))
+                .isEmpty())
                 .findFirst()
                 .map(site -> "policy %s says %s, and there is no site %s; ".formatted(policy.name(), named.get(site),
                         site)
@@ -280,8 +285,8 @@ public final class PolicyRegistry implements PolicyVersions {
     }
 
     /**
-     * The target that stands for a storage class of S3: the one that the operator named, else the first whose objects are stored
-     * in the class or shown with it, else the one that is called like it, such as {@code glacier}.
+     * The target that stands for a storage class of S3: the one that the operator named, else the first whose objects
+     * are stored in the class or shown with it, else the one that is called like it, such as {@code glacier}.
      */
     public Optional<String> targetOf(NamespaceName namespace, String storageClass) {
         return Optional.ofNullable(storageClasses.get(storageClass)).map(namespace::qualify).filter(this::targetExists)
@@ -345,7 +350,8 @@ public final class PolicyRegistry implements PolicyVersions {
     /** The capacity policy for all accounts that covers a bucket. */
     public Optional<PolicyVersion> capacityPolicyFor(String account, String container) {
         return inForce().stream().filter(
-                version -> version.policy().applies().capacityOverlay() && version.policy().applies().covers(account, container))
+                version -> version.policy().applies().capacityOverlay() && version.policy().applies().covers(account,
+                        container))
                 .findFirst();
     }
 
@@ -371,7 +377,8 @@ public final class PolicyRegistry implements PolicyVersions {
     public List<String> evacuationWarnings(Policy policy) {
         return evacuatingTargets(policy)
                 .map(target -> "target " + target + " is being emptied, so policy " + policy.name()
-                        + " moves nothing there; name another target in the policy, or keep this one with: spillway job cancel"
+                        + " moves nothing there; name another target in the policy, or keep this one with:"
+                        + " spillway job cancel"
                         + " evacuation:" + target)
                 .toList();
     }
@@ -382,8 +389,8 @@ public final class PolicyRegistry implements PolicyVersions {
     }
 
     /**
-     * Raises an alarm for each policy in force that names a target which is being emptied, and one for all S3 lifecycles that do; clears
-     * the others.
+     * Raises an alarm for each policy in force that names a target which is being emptied, and one for all S3
+     * lifecycles that do; clears the others.
      */
     public void updateEvacuationAlarms(AlarmBook alarms) {
         inForce().stream().map(PolicyVersion::policy)
@@ -456,7 +463,10 @@ public final class PolicyRegistry implements PolicyVersions {
 
     @Override
     public Optional<PolicyVersion> newest(String policy) {
-        return BucketLifecycles.isLifecyclePolicy(policy) ? lifecycles.newest(policy) : asWritten(policy).map(this::withInheritedHolds);
+        return BucketLifecycles.isLifecyclePolicy(policy)
+                ? lifecycles.newest(policy)
+                : asWritten(policy)
+                        .map(this::withInheritedHolds);
     }
 
     private PolicyVersion withInheritedHolds(PolicyVersion version) {

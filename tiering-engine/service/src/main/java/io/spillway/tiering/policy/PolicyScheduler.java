@@ -179,7 +179,8 @@ public final class PolicyScheduler implements AutoCloseable {
      *
      * @throws TierException if the text deletes or replicates: that is applied only after its plan was shown
      */
-    public synchronized RequestedRun registerAndRequestRun(Policy policy, String text, Optional<Instant> at) throws TierException {
+    public synchronized RequestedRun registerAndRequestRun(Policy policy, String text, Optional<Instant> at)
+            throws TierException {
         Optional<String> obstacle = policies.activationProblem(policy);
         if (obstacle.isPresent()) {
             throw new TierException(obstacle.get());
@@ -365,7 +366,8 @@ public final class PolicyScheduler implements AutoCloseable {
             LOG.error("run {} of policy {} failed because of an internal error", entered.number(), entered.policy(), e);
             recordFailure(entered, "internal error, see the appliance's log: " + e);
             engine.alarmBook().raise(lastRunAlarmSubject(entered.policy()), "run " + entered.number()
-                    + " ended early because of an internal error; the log has more. The policy runs again at its next time");
+                    + " ended early because of an internal error; the log has more. The policy runs again at"
+                    + " its next time");
         } finally {
             queueFor(entered.policy()).current = null;
         }

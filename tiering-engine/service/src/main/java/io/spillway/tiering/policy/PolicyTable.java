@@ -74,12 +74,16 @@ public record PolicyTable(PolicyRegistry policies, PolicyRecords records, SiteDi
                 .toList();
     }
 
-    /** An unpaired secondary, or a copy that is no longer replicated, may be the only copy of what the policy would expire. */
+    /**
+     * An unpaired secondary, or a copy that is no longer replicated, may be the only copy of what the policy would
+     * expire.
+     */
     @Override
     public void unpair(String id) {
         if (new SyncRecord(directory, NamespaceName.of(id)).isSecondary() || governsKeptCopy(id)) {
             records.timing(id)
-                    .ifPresent(timing -> records.setTiming(id, new Timing(Optional.of(clock.instant()), timing.counted())));
+                    .ifPresent(timing -> records.setTiming(id, new Timing(Optional.of(clock.instant()),
+                            timing.counted())));
         }
     }
 

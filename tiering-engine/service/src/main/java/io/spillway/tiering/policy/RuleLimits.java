@@ -16,7 +16,10 @@ import io.spillway.policy.Rule.Action;
 import io.spillway.tier.run.GovernedContainers;
 import io.spillway.tier.run.Retainer;
 
-/** What keeps valid rules from working on this appliance: its format level, its longest retention, and buckets without object lock. */
+/**
+ * What keeps valid rules from working on this appliance: its format level, its longest retention, and buckets without
+ * object lock.
+ */
 public record RuleLimits(RegistryDirectory directory, Candidates candidates, Duration longestRetention) {
     /** This is early in the year in every time zone, so a retention until the year's end is longest from here. */
     private static final Instant START_OF_YEAR = Instant.parse("1970-01-02T00:00:00Z");
@@ -39,7 +42,8 @@ public record RuleLimits(RegistryDirectory directory, Candidates candidates, Dur
                         && Duration.between(START_OF_YEAR, retain.date().from(START_OF_YEAR)).toDays() > days
                                 + Math.ceilDiv(days, DAYS_PER_LEAP_DAY))
                 .findFirst()
-                .map(rule -> "rule \"%s\" would lock objects for more than the %,d days of store.max-retention; shorten it, or raise that setting"
+                .map(rule -> ("rule \"%s\" would lock objects for more than the %,d days of store.max-retention;"
+                        + " shorten it, or raise that setting")
                         .formatted(rule.name(), days));
     }
 

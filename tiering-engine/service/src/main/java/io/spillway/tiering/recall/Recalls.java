@@ -111,7 +111,8 @@ public final class Recalls {
     public record RecallOutcome(Answer answer, Optional<String> failure) {}
 
     /** Asks for an object and, if it is a Swift large object, for its segments. The least advanced of them decides. */
-    public RecallOutcome recallWithSegments(ContainerName bucket, ObjectKey key, Optional<Instant> wanted, String requestId,
+    public RecallOutcome recallWithSegments(ContainerName bucket, ObjectKey key, Optional<Instant> wanted,
+            String requestId,
             Speed speed) throws ObjectStoreException {
         Optional<String> failure = lastFailure(bucket, key);
         Set<Answer> answers = EnumSet.of(recall(bucket, key, wanted, requestId, speed));
@@ -139,7 +140,8 @@ public final class Recalls {
                 answers.add(recall(home.getKey().name(), its, wanted, requestId, speed));
             }
         }
-        return new RecallOutcome(Stream.of(Answer.LOST, Answer.BUSY, Answer.PLANNED).filter(answers::contains).findFirst()
+        return new RecallOutcome(Stream.of(Answer.LOST, Answer.BUSY, Answer.PLANNED).filter(answers::contains)
+                .findFirst()
                 .orElse(Answer.LOCAL), failure);
     }
 
@@ -220,7 +222,8 @@ public final class Recalls {
     private Download download(String target, Amount all) {
         Amount amount = all.released();
         if (amount.objects() == 0) {
-            return new Download(0, 0, Math.ceilDiv(all.objects(), ASSUMED_OBJECTS_PER_SECOND), "using their local copies");
+            return new Download(0, 0, Math.ceilDiv(all.objects(), ASSUMED_OBJECTS_PER_SECOND),
+                    "using their local copies");
         }
         // A large object comes in ranges, and a pack whole.
         long slices = amount.bytes() / Storage.DEFAULT.metachunkBytes();
@@ -233,11 +236,13 @@ public final class Recalls {
     }
 
     private Download download(String target, Amount amount, long least, long most) {
-        TargetRateLimit rateLimit = TargetRateLimit.of(targets.find(target).map(TargetRecord::settings).orElse(Map.of()));
+        TargetRateLimit rateLimit = TargetRateLimit.of(targets.find(target).map(TargetRecord::settings)
+                .orElse(Map.of()));
         LineSpeeds.Estimate line = lines.download(target, amount.released().bytes());
         String rate = lines.find(target).isPresent() || rateLimit.limitsBytesAlways()
                 ? line.basis() + ", and an assumed "
-                : rateLimit.describeLimits().map(limits -> "the target's limit of " + limits + ", and ").orElse("") + "an assumed "
+                : rateLimit.describeLimits().map(limits -> "the target's limit of " + limits + ", and ").orElse("")
+                        + "an assumed "
                         + LineSpeeds.ASSUMED_RATE + " and ";
         Instant now = clock.instant();
         double seconds = Math.max((double) line.seconds(),

@@ -24,8 +24,8 @@ import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Directory;
 
 /**
- * Lists, searches and sorts the keys of one bucket, holding two pages in memory at most. It checks no permission. An instance stays
- * with its bucket, even if another account later takes the name.
+ * Lists, searches and sorts the keys of one bucket, holding two pages in memory at most. It checks no permission. An
+ * instance stays with its bucket, even if another account later takes the name.
  */
 public final class BucketIndex {
     /** Below the two minutes that a node waits for the leader. */

@@ -190,7 +190,8 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
                 case Movement.Tier tier -> tier.target();
                 case Movement.Recall _ -> RECALLS_KEY;
             }, new Moves(0, 0, 0, 0, 1));
-            case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _ ->
+            case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,
+                    TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _ ->
                 {
                 }
         }
@@ -334,12 +335,14 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
     }
 
     @Override
-    public List<Intent> listIntents(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {
+    public List<Intent> listIntents(ContainerRef container, Optional<IntentId> after, int limit)
+            throws ObjectStoreException {
         return transitions.listIntents(container, after, limit);
     }
 
     @Override
-    public List<Intent> openIntents(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {
+    public List<Intent> openIntents(ContainerRef container, Optional<IntentId> after, int limit)
+            throws ObjectStoreException {
         return transitions.openIntents(container, after, limit);
     }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -49,7 +50,6 @@ import io.spillway.policy.fact.Facts.Place;
 import io.spillway.policy.lifecycle.LifecyclePolicy;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.price.Money;
-import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.plan.PolicyPlan;
 import io.spillway.tier.run.FolderFacts;
@@ -96,7 +96,8 @@ public final class ObjectHistory {
      * @param expired the key's expired versions that can be recovered
      * @param holdingSite the other site, if it still has the last expired version
      */
-    public record ObjectStatus(Optional<Intent> latest, Optional<LastVerification> verification, Optional<Instant> stays,
+    public record ObjectStatus(Optional<Intent> latest, Optional<LastVerification> verification,
+            Optional<Instant> stays,
             Optional<PolicyEvaluation> outlook,
             Optional<PolicyEvaluation> lifecycle, Optional<Cost> readCost, Optional<Deletion> deleted,
             List<Expired> expired, Optional<String> holdingSite, Optional<PolicyEvaluation> capacity) {}
@@ -179,7 +180,8 @@ public final class ObjectHistory {
         for (Candidate object : page) {
             Facts facts = folders.of(object);
             listed.add(
-                    new ListedObject(object, policy.flatMap(version -> PolicyPlan.nextAction(version.policy(), facts, object, now))
+                    new ListedObject(object, policy.flatMap(version -> PolicyPlan.nextAction(version.policy(), facts,
+                            object, now))
                             .filter(due -> !isAlreadyApplied(object, due.then()))));
         }
         return listed;
@@ -230,7 +232,8 @@ public final class ObjectHistory {
     }
 
     /** @param version the current one if it is empty */
-    public ObjectStatus of(ContainerName bucket, ObjectKey key, Optional<VersionId> version) throws ObjectStoreException {
+    public ObjectStatus of(ContainerName bucket, ObjectKey key, Optional<VersionId> version)
+            throws ObjectStoreException {
         ContainerRef ref = find(bucket);
         Optional<ContainerEntry> container = candidates.container(ref);
         Optional<Candidate> candidate = version.isPresent()
@@ -242,17 +245,21 @@ public final class ObjectHistory {
         List<Expired> expired = expired(ref, key);
         if (container.isEmpty() || candidate.isEmpty() || place.isEmpty()) {
             Optional<Deletion> deletion = deletion(ref, key, version);
-            return new ObjectStatus(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(),
+            return new ObjectStatus(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(),
                     Optional.empty(),
-                    deletion, expired, siteHoldingExpired(ref, key, expired, deletion.flatMap(Deletion::behind)), Optional.empty());
+                    Optional.empty(),
+                    deletion, expired, siteHoldingExpired(ref, key, expired, deletion.flatMap(Deletion::behind)),
+                    Optional.empty());
         }
         Optional<PolicyVersion> governing = policies.governing(container.get().account().value(), bucket.value());
         Facts facts = folders(container.get(), governing).of(candidate.get()).withPlace(place.get());
         Optional<Intent> latest = transitions.latest(ref, candidate.get().generation());
-        Optional<PolicyVersion> capacity = policies.capacityPolicyFor(container.get().account().value(), bucket.value());
+        Optional<PolicyVersion> capacity = policies.capacityPolicyFor(container.get().account().value(),
+                bucket.value());
         return new ObjectStatus(latest,
                 objects.findByVersion(ref, candidate.get().generation().version())
-                        .map(held -> new LastVerification(lastVerification(held, latest), engine.auditor().lastListedAt(held))),
+                        .map(held -> new LastVerification(lastVerification(held, latest),
+                                engine.auditor().lastListedAt(held))),
                 candidate.get().stays().filter(clock.instant()::isBefore),
                 governing.isPresent()
                         ? Optional.of(evaluate(governing.get(), ref, facts, candidate.get(), clock.instant()))
@@ -290,7 +297,8 @@ public final class ObjectHistory {
     /** The latest version of a deleted object, if its bucket has one. */
     public Optional<VersionId> newestHiddenVersion(ContainerRef ref, ObjectKey key) throws ObjectStoreException {
         // The key itself is the first of those that begin with it.
-        return directory.versions(ref, new VersionListRequest(key.value(), "", "", Optional.empty(), MAX_VERSIONS_SCANNED)).entries()
+        return directory.versions(ref, new VersionListRequest(key.value(), "", "", Optional.empty(),
+                MAX_VERSIONS_SCANNED)).entries()
                 .stream().filter(entry -> entry.key().equals(key) && entry instanceof VersionListing.Version)
                 .map(VersionListing.Entry::id).findFirst();
     }
@@ -305,7 +313,8 @@ public final class ObjectHistory {
      *
      * @param behind what stands behind a delete marker that the rule has made
      */
-    private Optional<String> siteHoldingExpired(ContainerRef ref, ObjectKey key, List<Expired> expired, Optional<VersionId> behind)
+    private Optional<String> siteHoldingExpired(ContainerRef ref, ObjectKey key, List<Expired> expired,
+            Optional<VersionId> behind)
             throws ObjectStoreException {
         Optional<String> site = expired.isEmpty()
                 ? Optional.empty()
@@ -313,13 +322,18 @@ public final class ObjectHistory {
         Optional<VersionId> last = site.isEmpty()
                 ? Optional.empty()
                 : expired.getLast().marked() ? behind : Optional.of(expired.getLast().version());
-        Optional<ObjectVersion> gone = last.isEmpty() ? Optional.empty() : directory.findIncludingExpired(ref, key, last.get());
-        return site.filter(name -> gone.isPresent() && siteHasVersion(name, ref, new Generation(key, gone.get().version(),
+        Optional<ObjectVersion> gone = last.isEmpty()
+                ? Optional.empty()
+                : directory.findIncludingExpired(ref, key,
+                        last.get());
+        return site.filter(name -> gone.isPresent() && siteHasVersion(name, ref, new Generation(key,
+                gone.get().version(),
                 gone.get().head().size(), gone.get().digest())));
     }
 
     private boolean siteHasVersion(String site, ContainerRef ref, Generation version) {
-        return checkSiteReplica(site, ref, version) instanceof Answer.Checked looked && looked.copies().equals(List.of(Copy.WHOLE));
+        return checkSiteReplica(site, ref, version) instanceof Answer.Checked looked && looked.copies()
+                .equals(List.of(Copy.WHOLE));
     }
 
     /**
@@ -360,10 +374,12 @@ public final class ObjectHistory {
         };
         Optional<Due> next = PolicyPlan.nextAction(version.policy(), facts, candidate, now);
         Optional<WaitReason> spared = next.filter(due -> due.then() instanceof Action.Expire)
-                .flatMap(due -> lockDelay(facts, candidate, now).or(() -> siteReplicaDelay(container, candidate, due, now)));
+                .flatMap(due -> lockDelay(facts, candidate, now).or(() -> siteReplicaDelay(container, candidate, due,
+                        now)));
         boolean alreadyApplied = next.isPresent() && isAlreadyApplied(candidate, next.get().then());
         return new PolicyEvaluation(version, now, rule, next, alreadyApplied,
-                spared.isPresent() || alreadyApplied ? spared : moveDelay(version.policy(), next), reasons(version, facts, now));
+                spared.isPresent() || alreadyApplied ? spared : moveDelay(version.policy(), next), reasons(version,
+                        facts, now));
     }
 
     private static List<Reason> reasons(PolicyVersion version, Facts facts, Instant now) {

@@ -6,6 +6,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.text.DataSize;
@@ -14,8 +16,6 @@ import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.cluster.api.view.ClusterView.NodeReport;
 import io.spillway.cluster.api.view.ClusterView.VolumeReport;
 import io.spillway.cluster.directory.topology.GroupPlanner;
-import io.spillway.cluster.api.alarm.Alarm;
-import io.spillway.cluster.api.alarm.AlarmBook;
 
 /** Raises alarms for unresponsive nodes, and for volumes that are unwritable or nearly full. */
 public final class ServiceAlarms implements AutoCloseable {
@@ -26,7 +26,8 @@ public final class ServiceAlarms implements AutoCloseable {
 
     /** Starts checking in the background, so that the log has an alarm before anybody asks for the status. */
     public ServiceAlarms(ClusterView cluster, AlarmBook alarms) {
-        check = PeriodicTask.diskBound("service-alarms", Duration.ofSeconds(15), () -> updateAlarms(cluster.status(), alarms))
+        check = PeriodicTask.diskBound("service-alarms", Duration.ofSeconds(15), () -> updateAlarms(cluster.status(),
+                alarms))
                 .start();
     }
 

@@ -120,7 +120,10 @@ public final class TierStatistics {
         }
     }
 
-    /** An account's objects in a target or pair, by the policy that moved them; that is empty for a manual move and a protecting copy. */
+    /**
+     * An account's objects in a target or pair, by the policy that moved them; that is empty for a manual move and a
+     * protecting copy.
+     */
     public record Share(AccountName account, String target, String policy) {}
 
     /**
@@ -134,7 +137,8 @@ public final class TierStatistics {
      * @param deadBytes stored bytes of objects that were deleted, moved or repacked
      * @param backup the time of the newest bucket metadata backup
      */
-    public record TargetTotals(long objects, long bytes, long bytesOnlyThere, long moving, long releasing, long shredded,
+    public record TargetTotals(long objects, long bytes, long bytesOnlyThere, long moving, long releasing,
+            long shredded,
             long deadBytes,
             Optional<Instant> backup) {
         public static final TargetTotals NONE = new TargetTotals(0, 0, 0, 0, 0, 0, 0, Optional.empty());
@@ -180,7 +184,8 @@ public final class TierStatistics {
     }
 
     /**
-     * A count for sampling, which may be minutes old. It is not shared, so {@link #latest} stays as fresh as without sampling.
+     * A count for sampling, which may be minutes old. It is not shared, so {@link #latest} stays as fresh as without
+     * sampling.
      *
      * @param previous what the caller got last
      */
@@ -309,12 +314,14 @@ public final class TierStatistics {
                 moves -> count(moves, byPolicy.computeIfAbsent(moves.group().policy(), _ -> new HashMap<>())),
                 packs -> {
                     if (packs.versions() > 0) {
-                        live.merge(packs.target(), new RemoteObjects.RemoteUsage(packs.versions(), 0, packs.liveBytes()),
+                        live.merge(packs.target(), new RemoteObjects.RemoteUsage(packs.versions(), 0,
+                                packs.liveBytes()),
                                 RemoteObjects.RemoteUsage::plus);
                     }
                     if (packs.deadBytes() > 0) {
                         targets.merge(packs.target(),
-                                new TargetTotals(0, 0, 0, 0, 0, 0, packs.deadBytes(), Optional.empty()), TargetTotals::plus);
+                                new TargetTotals(0, 0, 0, 0, 0, 0, packs.deadBytes(), Optional.empty()),
+                                TargetTotals::plus);
                     }
                 });
         countProtectionCopies(container, live, byPolicy);
@@ -346,7 +353,10 @@ public final class TierStatistics {
         }
     }
 
-    /** Protecting copies have no intents. They are the other versions in the packs, and count with their share of the stored bytes. */
+    /**
+     * Protecting copies have no intents. They are the other versions in the packs, and count with their share of the
+     * stored bytes.
+     */
     private void countProtectionCopies(ContainerRef container, Map<String, RemoteObjects.RemoteUsage> live,
             Map<String, Map<String, TargetTotals>> byPolicy) throws ObjectStoreException {
         for (Map.Entry<String, RemoteObjects.RemoteUsage> there : live.entrySet()) {
@@ -376,12 +386,14 @@ public final class TierStatistics {
         long shredded = moves.group().keyId().filter(keys::isShredded).isPresent() ? objects : 0;
         switch (moves.group().stage()) {
             case COMMITTED -> targets.merge(target,
-                    new TargetTotals(objects, moves.bytes(), 0, 0, objects, 0, 0, Optional.empty()), TargetTotals::plus);
+                    new TargetTotals(objects, moves.bytes(), 0, 0, objects, 0, 0, Optional.empty()),
+                    TargetTotals::plus);
             case RELEASED -> targets.merge(target,
                     new TargetTotals(objects, moves.bytes(), moves.bytes(), 0, 0, shredded, 0, Optional.empty()),
                     TargetTotals::plus);
             case PLANNED, UPLOADING, UPLOADED, VERIFIED, FETCHING, FETCHED ->
-                targets.merge(target, new TargetTotals(0, 0, 0, objects, 0, 0, 0, Optional.empty()), TargetTotals::plus);
+                targets.merge(target, new TargetTotals(0, 0, 0, objects, 0, 0, 0, Optional.empty()),
+                        TargetTotals::plus);
             case RECALLED, ABANDONED -> {
             }
         }

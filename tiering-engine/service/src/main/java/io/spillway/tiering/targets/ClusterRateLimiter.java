@@ -16,8 +16,9 @@ import io.spillway.line.pace.RateLimiter;
 import io.spillway.line.pace.Ticker;
 
 /**
- * Makes a target's rate limits hold for all nodes together. The root's leader keeps one timeline for each limit, and nodes reserve
- * slices of it. So a busy node gets all that the others leave, and a limit costs at most twenty reservations a second.
+ * Makes a target's rate limits hold for all nodes together. The root's leader keeps one timeline for each limit, and
+ * nodes reserve slices of it. So a busy node gets all that the others leave, and a limit costs at most twenty
+ * reservations a second.
  */
 final class ClusterRateLimiter {
     private static final long SLICE_NANOS = Duration.ofMillis(50).toNanos();

@@ -135,7 +135,8 @@ public record LineSpeeds(StateStore stateStore, TargetRecords targets, FormatLev
 
     private Estimate estimate(String target, long bytes, Optional<Long> measured) {
         TargetRateLimit limit = TargetRateLimit.of(targets.find(target).map(TargetRecord::settings).orElse(Map.of()));
-        double seconds = limit.estimateSeconds(bytes, clock.instant(), measured.orElse(ASSUMED_RATE.bytes()).doubleValue(),
+        double seconds = limit.estimateSeconds(bytes, clock.instant(), measured.orElse(ASSUMED_RATE.bytes())
+                .doubleValue(),
                 measured.map(Long::doubleValue).orElse(Double.POSITIVE_INFINITY));
         Optional<String> line = measured.map(rate -> "the measured " + new DataSize(rate) + "/s")
                 .or(() -> Optional.of("an assumed " + ASSUMED_RATE + "/s").filter(_ -> !limit.limitsBytesAlways()));

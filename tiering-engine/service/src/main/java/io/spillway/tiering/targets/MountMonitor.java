@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.provider.TargetProvider;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -17,7 +18,6 @@ import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.engine.port.MemberDirectory;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +30,8 @@ public final class MountMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MountMonitor.class);
     private static final String ALARM = "folder targets";
     private static final RowCodec<Long> MISSING_MOUNTS_PREFIX = RowLayout.MISSING_MOUNTS.ofNumber();
-    private static final RowCodec<Boolean> ACCESS_DENIED_PREFIX = RowLayout.DENIED_MOUNTS.of((_, text) -> Boolean.valueOf(text),
+    private static final RowCodec<Boolean> ACCESS_DENIED_PREFIX = RowLayout.DENIED_MOUNTS.of((_,
+            text) -> Boolean.valueOf(text),
             Object::toString);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     /** The leader waits this many checks, so that other nodes can report a share that is missing everywhere. */
@@ -102,7 +103,8 @@ public final class MountMonitor implements AutoCloseable {
         directory.groups().mayLead(better.isEmpty());
         if (!better.isEmpty() && cooldown == 0 && directory.isLeader()) {
             LOG.warn(
-                    "the folder of a target is not mounted on this node{}, so it gives up leadership. Mount it here too",
+                    "the folder of a target is not mounted on this node{}, so it gives up leadership. Mount"
+                            + " it here too",
                     denied ? " with permission for its user" : "");
             cooldown = COOLDOWN_CHECKS;
             directory.handOver(better::contains);
@@ -127,11 +129,13 @@ public final class MountMonitor implements AutoCloseable {
             alarms.clear(ALARM);
         } else if (!denied.isEmpty()) {
             alarms.raise(ALARM,
-                    ("permission to read the folder of target %s is denied on %s. Run all nodes under the UID that owns the folder:"
+                    ("permission to read the folder of target %s is denied on %s. Run all nodes under the UID that"
+                            + " owns the folder:"
                             + " compare \"id spillway\" with \"ls -ln\"").formatted(names, String.join(", ", denied)));
         } else {
             alarms.raise(ALARM,
-                    "the folder of target %s is not mounted on %d of %d nodes (%s), which cannot read or move its objects. Mount it there"
+                    ("the folder of target %s is not mounted on %d of %d nodes (%s), which cannot read or move its"
+                            + " objects. Mount it there")
                             .formatted(
                                     names,
                                     nodes.size(), conscience.nodeCount(), String.join(", ", nodes)));

@@ -31,6 +31,7 @@ import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cloud.api.pair.PairedCloudStore;
 import io.spillway.cloud.api.pair.PairedReader;
 import io.spillway.cloud.api.provider.TargetOptions;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -43,7 +44,6 @@ import io.spillway.keys.AccountKeys;
 import io.spillway.line.Line;
 import io.spillway.policy.Budget;
 import io.spillway.policy.forecast.Traffic;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import io.spillway.tier.targets.BilledCalls;
 import io.spillway.tier.targets.Compression;
@@ -253,7 +253,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
     @Override
     public boolean isNearBudget(String name) {
         return TargetRecords.members(name).stream().anyMatch(
-                member -> openIfExists(member).filter(target -> budget.isNearlyUsedUp(member, target.rateLimit())).isPresent());
+                member -> openIfExists(member).filter(target -> budget.isNearlyUsedUp(member, target.rateLimit()))
+                        .isPresent());
     }
 
     private Optional<MovePause> budgetPause(String name) {
@@ -525,7 +526,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
             alarms.raise("recovery key",
                     "its file is missing, so nothing moves to encrypted targets; put back the folder "
                             + SecretFiles.ACCOUNT_KEYS
-                            + " of the data directory and restart. Only if it is permanently lost: spillway key recovery rotate");
+                            + " of the data directory and restart. Only if it is permanently lost: spillway key"
+                            + " recovery rotate");
         }
     }
 }

@@ -24,7 +24,10 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.evidence.PackEvidence;
 import io.spillway.tier.targets.Target;
 
-/** Finds out whether the targets still have the packs that restored metadata points to. It lists each target once. For one thread. */
+/**
+ * Finds out whether the targets still have the packs that restored metadata points to. It lists each target once. For
+ * one thread.
+ */
 public final class PackCheck {
     /** 200,000 packs, 3 TiB at their usual size: about a minute of listing, which a restore may cost. */
     private static final int MAX_PAGES = 200;

@@ -249,7 +249,8 @@ public final class RestoreSource implements AutoCloseable {
                 mergeSettings(request, settings, former, level), request.credentials());
     }
 
-    static Map<String, String> mergeSettings(TargetRequest request, Map<String, String> settings, Map<String, String> former,
+    static Map<String, String> mergeSettings(TargetRequest request, Map<String, String> settings,
+            Map<String, String> former,
             FormatLevel level) {
         Map<String, String> all = new HashMap<>(settings);
         if (request.setting(TargetOptions.PROXY).isEmpty()

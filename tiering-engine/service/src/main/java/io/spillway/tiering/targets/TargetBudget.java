@@ -100,7 +100,8 @@ public final class TargetBudget implements AutoCloseable {
                 // The error below covers invalid numbers too.
             }
             throw new TierException("\"" + written
-                    + "\" is not a valid budget; write it like \"500GiB/day, 10TiB/month, 100000 calls/day\"; none lifts it").forOption("budget");
+                    + "\" is not a valid budget; write it like \"500GiB/day, 10TiB/month, 100000 calls/day\";"
+                    + " none lifts it").forOption("budget");
         }
     }
 
@@ -212,10 +213,11 @@ public final class TargetBudget implements AutoCloseable {
 
     synchronized Map<Budget.Limit, Double> spentBytes(String target, TargetRateLimit rateLimit) {
         Usage used = clusterUsage(target, rateLimit.zone());
-        return rateLimit.budget().stream().filter(limit -> limit.unit() == Unit.BYTES).distinct().collect(Collectors.toMap(
-                limit -> new Budget.Limit(Budget.Period.valueOf(limit.period().name()), (double) limit.max(),
-                        Optional.empty(), limit.written()),
-                limit -> (double) used.of(limit)));
+        return rateLimit.budget().stream().filter(limit -> limit.unit() == Unit.BYTES).distinct()
+                .collect(Collectors.toMap(
+                        limit -> new Budget.Limit(Budget.Period.valueOf(limit.period().name()), (double) limit.max(),
+                                Optional.empty(), limit.written()),
+                        limit -> (double) used.of(limit)));
     }
 
     /** Whether a limit has less left than a full line has in flight. */

@@ -36,7 +36,8 @@ public final class TargetRateLimit {
     private static final long WEEK_SECONDS = 7 * 24 * 3600;
     /** An estimate assumes a constant rate within each step. */
     private static final long STEP_SECONDS = 15 * 60;
-    private static final String REMEDY = "write it like 20MiB/s, or with other rates for some hours: \"20MiB/s, 5MiB/s mon-fri 08:00-18:00\"; none lifts it";
+    private static final String REMEDY = "write it like 20MiB/s, or with other rates for some hours: \"20MiB/s,"
+            + " 5MiB/s mon-fri 08:00-18:00\"; none lifts it";
 
     private final Map<String, String> settings;
     private final List<Rate> rates;
@@ -84,7 +85,8 @@ public final class TargetRateLimit {
         });
         if (own.containsKey(CALLS) && !own.getOrDefault(CALLS, "").matches("[1-9]\\d{0,5}")) {
             throw new TierException(
-                    "\"" + own.get(CALLS) + "\" is not a valid number of calls a second; write 1 to 999999, or none").forOption(CALLS);
+                    "\"" + own.get(CALLS) + "\" is not a valid number of calls a second; write 1 to 999999, or none")
+                    .forOption(CALLS);
         }
         return new TargetRateLimit(own);
     }
@@ -98,7 +100,8 @@ public final class TargetRateLimit {
             rates.add(rate(written.strip(), zone));
         }
         if (rates.stream().filter(rate -> rate.when().isEmpty()).count() > 1) {
-            throw new TierException("two rates of \"" + own.get(BANDWIDTH) + "\" hold at all times; " + REMEDY).forOption(BANDWIDTH);
+            throw new TierException("two rates of \"" + own.get(BANDWIDTH) + "\" hold at all times; " + REMEDY)
+                    .forOption(BANDWIDTH);
         }
         return rates;
     }
@@ -107,9 +110,11 @@ public final class TargetRateLimit {
         try {
             return ZoneId.of(written);
         } catch (ZoneRulesException e) {
-            throw new TierException("there is no time zone \"" + written + "\"; write one like Europe/Paris", e).forOption("zone");
+            throw new TierException("there is no time zone \"" + written + "\"; write one like Europe/Paris",
+                    e).forOption("zone");
         } catch (DateTimeException e) {
-            throw new TierException("\"" + written + "\" is not a valid time zone; write one like Europe/Paris", e).forOption("zone");
+            throw new TierException("\"" + written + "\" is not a valid time zone; write one like Europe/Paris",
+                    e).forOption("zone");
         }
     }
 

@@ -108,7 +108,8 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     public static PackSize packSize(Map<String, String> settings) {
         return new PackSize(
                 Optional.ofNullable(settings.get(PACK_SIZE)).map(Long::parseLong).orElse(DEFAULT_PACK_SIZE.bytes()),
-                Optional.ofNullable(settings.get(PACK_OBJECTS)).map(Integer::parseInt).orElse(DEFAULT_PACK_SIZE.objects()));
+                Optional.ofNullable(settings.get(PACK_OBJECTS)).map(Integer::parseInt)
+                        .orElse(DEFAULT_PACK_SIZE.objects()));
     }
 
     /** Validates the requested pack limits, and returns them as settings. */
@@ -126,7 +127,8 @@ public record TargetRequest(String name, String type, Map<String, String> settin
             if (bytes < MIN_PACK_SIZE.bytes() || bytes > MAX_PACK_SIZE.bytes()) {
                 throw new TierException(
                         "--pack-size is %s; choose %s to %s, or --pack-objects 1 for no packs".formatted(
-                                new DataSize(bytes), MIN_PACK_SIZE, MAX_PACK_SIZE)).forOption(PACK_SIZE);
+                                new DataSize(bytes), MIN_PACK_SIZE, MAX_PACK_SIZE))
+                        .forOption(PACK_SIZE);
             }
         }
         Optional<String> most = setting(PACK_OBJECTS);
@@ -135,7 +137,8 @@ public record TargetRequest(String name, String type, Map<String, String> settin
             if (objects < 1 || objects > SharedPack.MAX_INTENTS) {
                 throw new TierException(
                         "--pack-objects " + most.get() + " is not a valid number of objects; write one from 1 to "
-                                + SharedPack.MAX_INTENTS).forOption(PACK_OBJECTS);
+                                + SharedPack.MAX_INTENTS)
+                        .forOption(PACK_OBJECTS);
             }
         }
         return Map.of(PACK_SIZE, Long.toString(bytes), PACK_OBJECTS, Integer.toString(objects));
@@ -181,7 +184,8 @@ public record TargetRequest(String name, String type, Map<String, String> settin
         String layout = setting(TargetOptions.LAYOUT).orElse("packs");
         if (!List.of("packs", "native").contains(layout)) {
             throw new TierException(
-                    "--layout " + layout + " is not valid; write --layout packs or --layout native").forOption("layout");
+                    "--layout " + layout + " is not valid; write --layout packs or --layout native")
+                    .forOption("layout");
         }
         return layout(settings);
     }
@@ -195,7 +199,8 @@ public record TargetRequest(String name, String type, Map<String, String> settin
             if (setting(ENCRYPTION).filter("on"::equals).isPresent()) {
                 throw new TierException("target " + name
                         + " cannot have --layout native and --encryption on: other programs could not read what is"
-                        + " there. Add --encryption off, and names and data are stored as plaintext, or --layout packs").forOption("layout");
+                        + " there. Add --encryption off, and names and data are stored as plaintext, or"
+                        + " --layout packs").forOption("layout");
             }
             return Encryption.OFF;
         }
@@ -204,7 +209,8 @@ public record TargetRequest(String name, String type, Map<String, String> settin
             case "off" -> Encryption.OFF;
             case "" -> usual;
             case String other -> throw new TierException(
-                    "--encryption " + other + " is not valid; write --encryption on or --encryption off").forOption("encryption");
+                    "--encryption " + other + " is not valid; write --encryption on or --encryption off")
+                    .forOption("encryption");
         };
     }
 
@@ -213,7 +219,8 @@ public record TargetRequest(String name, String type, Map<String, String> settin
         String wanted = setting(COMPRESSION).orElse("on");
         if (!wanted.equals("on") && !wanted.equals("off")) {
             throw new TierException(
-                    "--compression " + wanted + " is not valid; write --compression on or --compression off").forOption("compression");
+                    "--compression " + wanted + " is not valid; write --compression on or --compression off")
+                    .forOption("compression");
         }
         return wanted;
     }
@@ -227,7 +234,8 @@ public record TargetRequest(String name, String type, Map<String, String> settin
         for (String given : settings.keySet()) {
             if (setting(given).isPresent() && !COMMON_OPTIONS.contains(given) && !keys.contains(given)) {
                 throw new TierException(
-                        "--" + given + " means nothing to a target of type " + type + "; leave it out").forOption(given);
+                        "--" + given + " means nothing to a target of type " + type + "; leave it out")
+                        .forOption(given);
             }
         }
     }

@@ -123,7 +123,8 @@ class AccountKeysTest {
         targetKeys().keyForAccount(ALICE);
 
         assertThatExceptionOfType(CredentialsException.class)
-                .isThrownBy(() -> RecoveredKeys.unwrapFrom(store, "cold", CLUSTER, Optional.empty(), MissingKeyPolicy.ACCEPTED))
+                .isThrownBy(() -> RecoveredKeys.unwrapFrom(store, "cold", CLUSTER, Optional.empty(),
+                        MissingKeyPolicy.ACCEPTED))
                 .withMessageContaining("--recovery-key");
         assertThatExceptionOfType(CredentialsException.class)
                 .isThrownBy(() -> recover(RecoveryKey.create(new SecureRandom())))
@@ -159,7 +160,8 @@ class AccountKeysTest {
         RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
         Path other = Files.createDirectory(folder.resolve("other"));
         EncryptionKey alice = new TargetKeys(keys,
-                new DirectoryCloudStore(new DirectoryTarget(other, DirectoryCloudStore.initializeTarget(other), "")), OURS, CLUSTER,
+                new DirectoryCloudStore(new DirectoryTarget(other, DirectoryCloudStore.initializeTarget(other), "")),
+                OURS, CLUSTER,
                 "other",
                 Encryption.ON).keyForAccount(ALICE).orElseThrow();
 
@@ -168,9 +170,12 @@ class AccountKeysTest {
         assertThat(recover(recovery).find(alice.id())).isPresent();
         assertThat(recover(recovery).targetEncryption()).isEqualTo(Encryption.OFF);
         assertThatExceptionOfType(CredentialsException.class)
-                .isThrownBy(() -> RecoveredKeys.unwrapFrom(store, "cold", CLUSTER, Optional.empty(), MissingKeyPolicy.REFUSED))
+                .isThrownBy(() -> RecoveredKeys.unwrapFrom(store, "cold", CLUSTER, Optional.empty(),
+                        MissingKeyPolicy.REFUSED))
                 .withMessageContaining("--without-recovery-key");
-        assertThat(RecoveredKeys.unwrapFrom(store, "cold", CLUSTER, Optional.empty(), MissingKeyPolicy.ACCEPTED).owners()).isEmpty();
+        assertThat(
+                RecoveredKeys.unwrapFrom(store, "cold", CLUSTER, Optional.empty(), MissingKeyPolicy.ACCEPTED).owners())
+                .isEmpty();
     }
 
     @Test
@@ -246,7 +251,8 @@ class AccountKeysTest {
         RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
         Path other = Files.createDirectory(folder.resolve("other"));
         var away = new DirectoryCloudStore(new DirectoryTarget(other, DirectoryCloudStore.initializeTarget(other), ""));
-        String alice = new TargetKeys(keys, away, OURS, CLUSTER, "away", Encryption.ON).keyForAccount(ALICE).orElseThrow().id();
+        String alice = new TargetKeys(keys, away, OURS, CLUSTER, "away", Encryption.ON).keyForAccount(ALICE)
+                .orElseThrow().id();
         String bob = targetKeys().keyForAccount(BOB).orElseThrow().id();
         keys.destroy(ALICE);
         targetKeys().remove(alice);
@@ -260,7 +266,8 @@ class AccountKeysTest {
         new TargetKeys(restored, away, OURS, CLUSTER, "away", Encryption.ON).syncAllKeys();
 
         assertThat(restored.destroyedIds()).containsExactly(alice);
-        assertThat(RecoveredKeys.unwrapFrom(away, "away", CLUSTER, Optional.of(recovery), MissingKeyPolicy.REFUSED).owners().values())
+        assertThat(RecoveredKeys.unwrapFrom(away, "away", CLUSTER, Optional.of(recovery), MissingKeyPolicy.REFUSED)
+                .owners().values())
                 .containsExactly("bob");
         assertThat(filesWith("key=")).noneMatch(file -> file.contains("/keys/" + alice));
     }

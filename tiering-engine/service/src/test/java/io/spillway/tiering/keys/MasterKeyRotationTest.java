@@ -204,7 +204,8 @@ class MasterKeyRotationTest {
     private void requireThatNothingOpensWith(Path former) throws IOException {
         MasterKey old = MasterKey.load(former, false, MasterKeySource.LOCAL, dice);
         assertThat(directory.accessKeys()).hasSize(2).allSatisfy(key -> assertThatThrownBy(
-                () -> SealedAccessKeys.requireDecryptable(List.of(key), old)).hasMessageContaining("another master key"));
+                () -> SealedAccessKeys.requireDecryptable(List.of(key), old))
+                .hasMessageContaining("another master key"));
         assertThatThrownBy(() -> SealedTargets.requireDecryptable(directory.targets(), old))
                 .hasMessageContaining("another master key");
         assertThat(AccountKeys.open(folder, old, dice, Clock.systemUTC()).damagedFiles())
@@ -322,6 +323,7 @@ class MasterKeyRotationTest {
         assertThat(Files.size(file)).isEqualTo(32);
         MasterKey old = MasterKey.load(former, false, MasterKeySource.LOCAL, dice);
         assertThat(directory.accessKeys()).allSatisfy(key -> assertThatThrownBy(
-                () -> SealedAccessKeys.requireDecryptable(List.of(key), old)).hasMessageContaining("another master key"));
+                () -> SealedAccessKeys.requireDecryptable(List.of(key), old))
+                .hasMessageContaining("another master key"));
     }
 }

@@ -46,7 +46,8 @@ class MeteredTransitionsTest {
             try (MeteredTransitions counted = at(NOON)) {
                 counted.advance(RECALL, new TransitionState.Recalled());
                 assertThat(counted.today()).containsEntry(MeteredTransitions.RECALLS_KEY, new Moves(0, 0, 0, start, 0));
-                assertThat(counted.sinceStart()).containsEntry(MeteredTransitions.RECALLS_KEY, new Moves(0, 0, 0, 1, 0));
+                assertThat(counted.sinceStart()).containsEntry(MeteredTransitions.RECALLS_KEY,
+                        new Moves(0, 0, 0, 1, 0));
             }
         }
         try (MeteredTransitions counted = at(NOON.plus(Duration.ofDays(1)))) {

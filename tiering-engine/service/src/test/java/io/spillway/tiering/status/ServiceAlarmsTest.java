@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -12,8 +14,6 @@ import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.cluster.api.view.ClusterView.NodeReport;
 import io.spillway.cluster.api.view.ClusterView.VolumeReport;
-import io.spillway.cluster.api.alarm.Alarm;
-import io.spillway.cluster.api.alarm.AlarmBook;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,8 +25,10 @@ class ServiceAlarmsTest {
     private final AlarmBook alarms = new AlarmBook(Clock.systemUTC());
 
     private void look(List<NodeReport> nodes, VolumeReport... volumes) {
-        ServiceAlarms.updateAlarms(new ClusterStatus(new ClusterId(new UUID(0, 0)), new StoragePolicyName("twice"), List.of(),
-                List.of(volumes), nodes, true, List.of(), Optional.empty()), alarms);
+        ServiceAlarms.updateAlarms(
+                new ClusterStatus(new ClusterId(new UUID(0, 0)), new StoragePolicyName("twice"), List.of(),
+                        List.of(volumes), nodes, true, List.of(), Optional.empty()),
+                alarms);
     }
 
     private static NodeReport well(int node) {

@@ -34,7 +34,8 @@ class TargetRateLimitTest {
         Instant five = Instant.parse("2026-12-21T17:00:00Z");
 
         assertThat(pace.estimateSeconds(4200L << 20, five, 10 * MIB, 10 * MIB)).isEqualTo(3600 + 60);
-        assertThat(pace.estimateSeconds((14 * (10 + 14 * 10) * 3600L) << 20, five, 10 * MIB, 10 * MIB)).isEqualTo(14 * 86_400);
+        assertThat(pace.estimateSeconds((14 * (10 + 14 * 10) * 3600L) << 20, five, 10 * MIB, 10 * MIB))
+                .isEqualTo(14 * 86_400);
     }
 
     @Test

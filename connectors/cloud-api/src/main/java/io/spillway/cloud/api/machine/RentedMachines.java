@@ -13,7 +13,10 @@ import io.spillway.cloud.api.CloudException;
  * is no local state and every call can be retried.
  */
 public interface RentedMachines extends AutoCloseable {
-    /** A cloud that rents out machines. {@link java.util.ServiceLoader} finds it, and only commands that rent machines load it. */
+    /**
+     * A cloud that rents out machines. {@link java.util.ServiceLoader} finds it, and only commands that rent machines
+     * load it.
+     */
     interface Cloud {
         /** Returns the value of {@code --provider} that selects this cloud. */
         String name();
@@ -48,7 +51,8 @@ public interface RentedMachines extends AutoCloseable {
      * @param processor that the package is for: x86_64 or arm64
      * @param sha256 of the package, in hexadecimal digits
      * @param invitation by which the appliance there will know its first site; empty if it restores
-     * @param namespace that the sites pair for; the instance creates it with this S3 {@code region}, unless it is {@code default}
+     * @param namespace that the sites pair for; the instance creates it with this S3 {@code region}, unless it is
+     *     {@code default}
      * @param port of S3 there
      * @param clients from where that port can be reached: an address and its prefix, such as 203.0.113.7/32
      * @param restore present if the machine restores from a target instead of following a site
@@ -62,7 +66,8 @@ public interface RentedMachines extends AutoCloseable {
     }
 
     /**
-     * The arguments of {@code spillway backup restore} on a new machine. They are secret, and reach it by an address that expires.
+     * The arguments of {@code spillway backup restore} on a new machine. They are secret, and reach it by an address
+     * that expires.
      *
      * @param files the options that name a file, with its contents
      */
@@ -119,7 +124,10 @@ public interface RentedMachines extends AutoCloseable {
     /** Stops the machine. Its disk is kept and still billed. */
     void stop(Machine machine) throws CloudException;
 
-    /** Removes the machine of a site, its disk and all that was made for it. Returns when they are gone; without any, at once. */
+    /**
+     * Removes the machine of a site, its disk and all that was made for it. Returns when they are gone; without any, at
+     * once.
+     */
     void terminate(String site) throws CloudException;
 
     /** Returns the machine's installation output; empty until the cloud provides it. */

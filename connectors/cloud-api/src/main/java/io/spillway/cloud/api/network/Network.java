@@ -72,7 +72,10 @@ public record Network(Route route, List<X509Certificate> authorities) {
         return pem.toString();
     }
 
-    /** Adds authorities for all connections of this process that use the JVM's default or {@link #trustManagers}. Links between nodes use neither. */
+    /**
+     * Adds authorities for all connections of this process that use the JVM's default or {@link #trustManagers}. Links
+     * between nodes use neither.
+     */
     public static void trustEverywhere(List<X509Certificate> authorities) {
         globalAuthorities = List.copyOf(authorities);
         SSLContext.setDefault(DEFAULT.tls());
@@ -127,6 +130,7 @@ public record Network(Route route, List<X509Certificate> authorities) {
 
     /** What an operator can do when {@link #isUntrusted} holds. */
     public static String untrustedRemedy() {
-        return "the service's certificate is not trusted; if a private CA issued it, add --ca FILE to target add, or set network.ca-file";
+        return "the service's certificate is not trusted; if a private CA issued it, add --ca FILE to target add, or"
+                + " set network.ca-file";
     }
 }

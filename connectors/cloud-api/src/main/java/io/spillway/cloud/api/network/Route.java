@@ -40,7 +40,8 @@ public sealed interface Route {
     /**
      * Parses {@code [http://][user:password@]host[:port]}.
      *
-     * @throws IllegalArgumentException if it is something else; the message does not repeat it, since it may hold a password
+     * @throws IllegalArgumentException if it is something else; the message does not repeat it, since it may hold a
+     *     password
      */
     static Proxied parse(String url) {
         try {
@@ -63,9 +64,9 @@ public sealed interface Route {
     }
 
     /**
-     * Follows {@code https.proxyHost} with {@code http.nonProxyHosts}, or else {@code HTTPS_PROXY} with {@code NO_PROXY}; for a
-     * service without TLS, their counterparts for HTTP. Loopback addresses are always reached directly, and a variable that names
-     * no HTTP proxy is ignored.
+     * Follows {@code https.proxyHost} with {@code http.nonProxyHosts}, or else {@code HTTPS_PROXY} with
+     * {@code NO_PROXY}; for a service without TLS, their counterparts for HTTP. Loopback addresses are always reached
+     * directly, and a variable that names no HTTP proxy is ignored.
      */
     static Route fromEnvironment(URI service, Map<String, String> environment, Properties properties) {
         String host = service.getHost().toLowerCase(Locale.ROOT);

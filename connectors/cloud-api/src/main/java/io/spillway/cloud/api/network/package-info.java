@@ -1,4 +1,7 @@
-/** How a connector reaches its service: the proxy, and the certificate authorities that it trusts. No HTTP client lives here. */
+/**
+ * How a connector reaches its service: the proxy, and the certificate authorities that it trusts. No HTTP client lives
+ * here.
+ */
 @NullMarked
 package io.spillway.cloud.api.network;
 

@@ -23,9 +23,10 @@ import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.line.pace.Backoff;
 
 /**
- * A marker on a target with neither conditions nor versions, written under mutual exclusion. Each rival puts a claim under a key of its
- * own, and then lists all claims. Only one that sees no other claim writes the marker; the others withdraw and try again. Of two that
- * overlap, the later listing shows both claims, since the target's listings show every finished put.
+ * A marker on a target with neither conditions nor versions, written under mutual exclusion. Each rival puts a claim
+ * under a key of its own, and then lists all claims. Only one that sees no other claim writes the marker; the others
+ * withdraw and try again. Of two that overlap, the later listing shows both claims, since the target's listings show
+ * every finished put.
  */
 record ExclusiveMarker(CloudStore store) implements OwnerMarker {
     private static final CloudKey CLAIMS = new CloudKey(TargetOwnership.MARKER + "-claims");
@@ -57,7 +58,8 @@ record ExclusiveMarker(CloudStore store) implements OwnerMarker {
     }
 
     /** Returns the resulting owner; empty if another claim was present or ours took too long. */
-    private Optional<Owner> tryWriteExclusively(Owner wanted, Optional<Owner> found) throws CloudException, IOException {
+    private Optional<Owner> tryWriteExclusively(Owner wanted, Optional<Owner> found) throws CloudException,
+            IOException {
         long begun = System.nanoTime();
         StoredObject claim = put(CLAIMS.child(UUID.randomUUID().toString()), wanted);
         List<ExactRef> toDelete = new ArrayList<>(List.of(claim.ref()));
@@ -93,7 +95,8 @@ record ExclusiveMarker(CloudStore store) implements OwnerMarker {
         Instant now = claims.stream().filter(one -> one.key().equals(claim.key())).findFirst()
                 .orElseThrow(() -> new CloudException.Refused("claiming " + store.identity(),
                         "it has neither conditional"
-                                + " writes nor versions, and its listings lag behind its writes; enable versioning on the bucket"))
+                                + " writes nor versions, and its listings lag behind its writes; enable versioning"
+                                + " on the bucket"))
                 .modified();
         List<ExactRef> old = claims.stream().filter(one -> one.modified().isBefore(now.minus(CLAIM_EXPIRY)))
                 .map(Listing.Stored::ref).toList();

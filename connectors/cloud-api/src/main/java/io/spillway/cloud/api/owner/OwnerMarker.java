@@ -40,7 +40,8 @@ sealed interface OwnerMarker permits ConditionalMarker, EarliestMarker, Exclusiv
             return Owner.decode(Arrays.copyOf(bytes.array(), bytes.position()))
                     .orElseThrow(() -> new CloudException.Refused("reading the owner of the target",
                             "\"" + ref.key()
-                                    + "\" is not a marker that this version of Spillway can read; a newer one may have written it"));
+                                    + "\" is not a marker that this version of Spillway can read; a newer one may"
+                                    + " have written it"));
         }
     }
 

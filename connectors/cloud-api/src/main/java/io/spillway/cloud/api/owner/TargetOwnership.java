@@ -81,7 +81,8 @@ public final class TargetOwnership {
         if (owner.cluster().equals(expected.cluster()) && owner.epoch() < expected.epoch()) {
             throw new CloudException.Refused("using " + store.identity(), "its marker has the earlier epoch "
                     + owner.epoch()
-                    + ", as after a restore that could not read it. It may hold newer backups than were restored; restore again to use"
+                    + ", as after a restore that could not read it. It may hold newer backups than were restored;"
+                    + " restore again to use"
                     + " them, or give them up: spillway target take-over NAME");
         }
         if (!owner.equals(expected)) {
@@ -89,7 +90,10 @@ public final class TargetOwnership {
         }
     }
 
-    /** Confirms the owner and writes its marker again in the same epoch, which updates the metadata that the store adds to it. */
+    /**
+     * Confirms the owner and writes its marker again in the same epoch, which updates the metadata that the store adds
+     * to it.
+     */
     public void rewrite(Owner expected) throws CloudException, IOException {
         confirm(expected);
         Owner owner = marker.write(expected, Optional.of(expected));

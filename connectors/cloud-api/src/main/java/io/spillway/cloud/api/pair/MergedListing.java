@@ -78,7 +78,9 @@ final class MergedListing<T> {
         CloudKey next = peekKey().orElseThrow();
         List<Optional<T>> same = new ArrayList<>();
         for (TargetCursor pages : targets) {
-            same.add(pages.peekKey().filter(next::equals).isPresent() ? Optional.of(pages.consumeKey()) : Optional.empty());
+            same.add(pages.peekKey().filter(next::equals).isPresent()
+                    ? Optional.of(pages.consumeKey())
+                    : Optional.empty());
         }
         return same;
     }

@@ -92,7 +92,8 @@ public record PairTag(long length, List<Optional<MirrorTag>> mirrors) {
         String[] parts = text.split("\\+", -1);
         try {
             return parts.length == 3
-                    ? Optional.of(new PairTag(Long.parseLong(parts[0]), List.of(parseMirror(parts[1]), parseMirror(parts[2]))))
+                    ? Optional.of(new PairTag(Long.parseLong(parts[0]), List.of(parseMirror(parts[1]),
+                            parseMirror(parts[2]))))
                     : Optional.empty();
         } catch (IllegalArgumentException _) {
             return Optional.empty();

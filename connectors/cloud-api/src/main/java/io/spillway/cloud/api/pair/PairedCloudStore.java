@@ -453,7 +453,8 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
     }
 
     /** Returns a member's mirror if it is intact. An archived mirror is judged by its stored checksum. */
-    private Optional<StoredObject> findIntactMirror(int index, CloudKey key, PairTag tag, String crc32c, MirrorOpener opening)
+    private Optional<StoredObject> findIntactMirror(int index, CloudKey key, PairTag tag, String crc32c,
+            MirrorOpener opening)
             throws CloudException, IOException {
         Optional<MirrorTag> half = tag.mirrors().get(index);
         if (half.isEmpty()) {

@@ -72,7 +72,9 @@ public final class PairedReader implements CloudReader {
         }
 
         boolean isPreferredTo(MemberHealth other) {
-            return isOffline() == other.isOffline() ? latencyNanos.get() <= other.latencyNanos.get() : other.isOffline();
+            return isOffline() == other.isOffline()
+                    ? latencyNanos.get() <= other.latencyNanos.get()
+                    : other.isOffline();
         }
 
         private boolean isOffline() {
@@ -201,11 +203,14 @@ public final class PairedReader implements CloudReader {
                 }
                 try {
                     long begun = member.health().time.getAsLong();
-                    CallTimeout.Call<CloudContent, CloudException> open = () -> member.reader().open(candidate.originalGeneration()
-                            ? new CloudRef(key, half.get().generation())
-                            : findMirror(member.reader()::recorded, key, tag.length(), half.get()).ref().ref(), range);
+                    CallTimeout.Call<CloudContent, CloudException> open = () -> member.reader()
+                            .open(candidate.originalGeneration()
+                                    ? new CloudRef(key, half.get().generation())
+                                    : findMirror(member.reader()::recorded, key, tag.length(), half.get()).ref().ref(),
+                                    range);
                     CloudContent content = !timeoutDisabled && hasAlternative(member)
-                            ? TimeLimitedContent.open(member.health().timeout, open, () -> requeueAfterTimeout(candidate))
+                            ? TimeLimitedContent.open(member.health().timeout, open,
+                                    () -> requeueAfterTimeout(candidate))
                             : open.invoke();
                     member.health().recordLatency(member.health().time.getAsLong() - begun);
                     current = candidate;
@@ -246,7 +251,12 @@ public final class PairedReader implements CloudReader {
         }
 
         private void rememberError(CloudException why) {
-            failure = shortOutageError != null ? shortOutageError : failure == null ? why : moreRecoverable(failure, why);
+            failure = shortOutageError != null
+                    ? shortOutageError
+                    : failure == null
+                            ? why
+                            : moreRecoverable(failure,
+                                    why);
         }
 
         /**
@@ -352,7 +362,8 @@ public final class PairedReader implements CloudReader {
 
     private StoredObject describeMirrors(CloudRef ref, Function<Member, MetadataLookup> request) throws CloudException {
         if (ref.generation() instanceof Generation.Newest) {
-            return combineMirrors(request.apply(members.getFirst()).lookUp(ref), request.apply(members.getLast()).lookUp(ref));
+            return combineMirrors(request.apply(members.getFirst()).lookUp(ref), request.apply(members.getLast())
+                    .lookUp(ref));
         }
         PairTag tag = tag(ref);
         Instant modified = Instant.MIN;
@@ -383,7 +394,8 @@ public final class PairedReader implements CloudReader {
     }
 
     /** Finds a member's mirror by generation, or by checksum if a repair has rewritten it. */
-    static StoredObject findMirror(MetadataLookup member, CloudKey key, long length, MirrorTag half) throws CloudException {
+    static StoredObject findMirror(MetadataLookup member, CloudKey key, long length, MirrorTag half)
+            throws CloudException {
         StoredObject stored;
         try {
             stored = member.lookUp(new CloudRef(key, half.generation()));
@@ -426,11 +438,12 @@ public final class PairedReader implements CloudReader {
     @Override
     public Listing list(String prefix, ListCursor after, int limit) throws CloudException {
         requireLimit(limit);
-        MergedListing<Listing.Stored> keys = new MergedListing<>(members.stream().map(Member::reader).toList(), after, (from, at) -> {
-            Listing page = from.list(prefix, at, limit);
-            return new MergedListing.Page<>(page.items().stream().filter(Listing.Stored.class::isInstance)
-                    .map(Listing.Stored.class::cast).toList(), page.next());
-        }, Listing.Stored::key);
+        MergedListing<Listing.Stored> keys = new MergedListing<>(members.stream().map(Member::reader).toList(), after,
+                (from, at) -> {
+                    Listing page = from.list(prefix, at, limit);
+                    return new MergedListing.Page<>(page.items().stream().filter(Listing.Stored.class::isInstance)
+                            .map(Listing.Stored.class::cast).toList(), page.next());
+                }, Listing.Stored::key);
         List<Listing.Item> items = new ArrayList<>();
         for (Optional<CloudKey> key = keys.peekKey(); items.size() < limit && key.isPresent(); key = keys.peekKey()) {
             items.add(item(key.get(), keys.consumeKey()));
@@ -478,7 +491,8 @@ public final class PairedReader implements CloudReader {
     @Override
     public UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
         requireLimit(limit);
-        MergedListing<UploadListing.Open> keys = new MergedListing<>(members.stream().map(Member::reader).toList(), after,
+        MergedListing<UploadListing.Open> keys = new MergedListing<>(members.stream().map(Member::reader).toList(),
+                after,
                 (from, at) -> {
                     UploadListing page = from.uploads(prefix, at, limit);
                     return new MergedListing.Page<>(page.uploads(), page.next());

@@ -39,7 +39,9 @@ public record Ability(String name, String value) {
                         ? UNLIMITED_TEXT
                         : Integer.toString(capabilities.parts().most())),
                 new Ability("largest object",
-                        capabilities.maxObjectBytes() >= NO_LIMIT ? UNLIMITED_TEXT : formatSize(capabilities.maxObjectBytes())),
+                        capabilities.maxObjectBytes() >= NO_LIMIT
+                                ? UNLIMITED_TEXT
+                                : formatSize(capabilities.maxObjectBytes())),
                 new Ability("archive classes", switch (capabilities.archives()) {
                     case NONE -> "none, all is read at once";
                     case RESTORED_FIRST -> "read once restored";

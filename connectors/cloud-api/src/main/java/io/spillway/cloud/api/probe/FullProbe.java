@@ -37,7 +37,10 @@ import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 import io.spillway.cloud.api.probe.ProbeStep.Action;
 
-/** The steps of a full probe that follow the basic ones. All its objects stand in one folder, which it empties at the end. */
+/**
+ * The steps of a full probe that follow the basic ones. All its objects stand in one folder, which it empties at the
+ * end.
+ */
 final class FullProbe {
     static final String PACK_CLASS_KEY = "in-class-of-packs";
     /** Contains the characters that services and proxies mishandle in keys. */
@@ -110,7 +113,8 @@ final class FullProbe {
                 Map.of(CloudLabel.CONTENT_TYPE, "text/csv", "cache-control", "no-cache"),
                 Map.of("colour", "dark blue"));
         long size = Math.min(SMALL_OBJECT_BYTES, can.parts().resumableFrom() - 1);
-        StoredObject stored = put(SPECIAL_CHARACTER_KEY, new ProbeSource(size, label, false, size), PutCondition.ALWAYS);
+        StoredObject stored = put(SPECIAL_CHARACTER_KEY, new ProbeSource(size, label, false, size),
+                PutCondition.ALWAYS);
         require(can.versions() == TargetCapabilities.Versions.NONE
                 || store.stat(stored.ref().ref()).mark().equals(label.mark()), "the object has lost its metadata");
         return stored;
@@ -134,7 +138,8 @@ final class FullProbe {
 
     private String listInPages() throws CloudException {
         List<CloudKey> keys = listObjects(1).stream().map(ExactRef::key).distinct().toList();
-        require(keys.equals(List.of(folder.child("empty"), folder.child(SPECIAL_CHARACTER_KEY))), "pages of one item gave " + keys);
+        require(keys.equals(List.of(folder.child("empty"), folder.child(SPECIAL_CHARACTER_KEY))),
+                "pages of one item gave " + keys);
         return "each object once, in order";
     }
 
@@ -291,7 +296,8 @@ final class FullProbe {
     }
 
     private List<UploadId> uploads() throws CloudException {
-        return store.uploads(folder + "/", ListCursor.START, LIST_LIMIT).uploads().stream().map(UploadListing.Open::upload)
+        return store.uploads(folder + "/", ListCursor.START, LIST_LIMIT).uploads().stream()
+                .map(UploadListing.Open::upload)
                 .toList();
     }
 

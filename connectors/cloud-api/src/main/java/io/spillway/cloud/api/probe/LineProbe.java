@@ -37,7 +37,9 @@ final class LineProbe {
     private static final int MIN_OBJECT_BYTES = 64 << 10;
     /** Below every service's smallest part, so that it takes one connection. */
     private static final int MAX_OBJECT_BYTES = 4 << 20;
-    /** Objects grow until one takes this long. If all connections share its rate, they still end before their timeout. */
+    /**
+     * Objects grow until one takes this long. If all connections share its rate, they still end before their timeout.
+     */
     private static final Duration MIN_TRANSFER_TIME = Duration.ofMillis(250);
 
     private final CloudStore store;
@@ -78,7 +80,8 @@ final class LineProbe {
         }
         long down = Math.min(downloads.timeOneRequest(), downloads.timeOneRequest());
         return new LineSpeed(Duration.ofNanos(roundTrip), rate(body.length(), up, roundTrip),
-                rate(body.length(), down, roundTrip), uploads.measureParallelRate(roundTrip), downloads.measureParallelRate(roundTrip));
+                rate(body.length(), down, roundTrip), uploads.measureParallelRate(roundTrip),
+                downloads.measureParallelRate(roundTrip));
     }
 
     /** Describes the billable traffic of the measurement. */

@@ -67,7 +67,8 @@ final class ProbeRun {
                 step(Action.READ, () -> read(mark.get(), 0, (int) mark.get().length()),
                         read -> read.position() + " bytes of it");
                 step(Action.LIST, () -> checkListed(mark.get()), _ -> "listed by its exact name");
-                List.of(Action.UPLOADS, Action.CONDITION, Action.DELETE).forEach(writing -> skip(writing, READ_ONLY_REASON));
+                List.of(Action.UPLOADS, Action.CONDITION, Action.DELETE).forEach(writing -> skip(writing,
+                        READ_ONLY_REASON));
             }
             return Optional.empty();
         });
@@ -155,7 +156,8 @@ final class ProbeRun {
     private int checkRangeRead(ProbeObject object, StoredObject stored) throws CloudException {
         ByteBuffer read = read(stored, RANGE_OFFSET, RANGE_BYTES);
         if (read.hasRemaining() || !Arrays.equals(read.array(), object.bytes(RANGE_OFFSET, RANGE_BYTES))) {
-            throw new CloudException.Corrupt("of " + RANGE_BYTES + " bytes at " + RANGE_OFFSET + " of \"" + key + "\" came "
+            throw new CloudException.Corrupt("of " + RANGE_BYTES + " bytes at " + RANGE_OFFSET + " of \"" + key
+                    + "\" came "
                     + read.position() + ", or others than were put");
         }
         return RANGE_BYTES;
@@ -249,7 +251,8 @@ final class ProbeRun {
                         ? "the credentials are valid, but lack the permission to " + action.words()
                                 + ": allow that under its prefix "
                                 + PERMISSIONS_HINT
-                        : "the target denies access: correct its credentials, or allow them to use it " + PERMISSIONS_HINT;
+                        : "the target denies access: correct its credentials, or allow them to use it "
+                                + PERMISSIONS_HINT;
                 case CloudException.Refused _ when action == Action.CONDITION ->
                     "two appliances could come to own such a target: use a service that enforces conditional writes";
                 case CloudException.Refused _ -> "create the bucket or folder, or correct the target's settings";

@@ -57,8 +57,8 @@ public final class TargetProbe {
     }
 
     /**
-     * Measures the line after a probe without failures, which has shown that the objects can be removed again. It sends and fetches
-     * 256 MiB at most.
+     * Measures the line after a probe without failures, which has shown that the objects can be removed again. It sends
+     * and fetches 256 MiB at most.
      *
      * @return the report with one more step
      */
@@ -81,7 +81,10 @@ public final class TargetProbe {
                 Stream.concat(before.steps().stream(), run.steps().stream()).toList(), left);
     }
 
-    /** Whether a probe wants this object stored in the class of packs, where a target keeps other objects in another one. */
+    /**
+     * Whether a probe wants this object stored in the class of packs, where a target keeps other objects in another
+     * one.
+     */
     public static boolean isInClassOfPacks(CloudKey key) {
         return key.value().startsWith(FOLDER + "/") && key.value().endsWith("/" + FullProbe.PACK_CLASS_KEY);
     }

@@ -51,7 +51,8 @@ public final class NetworkSettings {
             }
             return proxy.toString();
         } catch (IllegalArgumentException e) {
-            throw new InvalidTargetException("--proxy: " + e.getMessage() + ", or write none or environment", e).forOption("proxy");
+            throw new InvalidTargetException("--proxy: " + e.getMessage() + ", or write none or environment",
+                    e).forOption("proxy");
         }
     }
 
@@ -61,7 +62,8 @@ public final class NetworkSettings {
             if (certificates.size() > MAX_AUTHORITIES) {
                 throw new InvalidTargetException(
                         "--ca holds " + certificates.size() + " certificates; give only those of the"
-                                + " service's CA, " + MAX_AUTHORITIES + " at most").forOption("ca");
+                                + " service's CA, " + MAX_AUTHORITIES + " at most")
+                        .forOption("ca");
             }
             return Network.pem(certificates);
         } catch (IllegalArgumentException e) {

@@ -14,9 +14,9 @@ import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudStore;
 
 /**
- * One type of target: how its options are validated and how it is opened. A vendor module registers its implementation with
- * {@link java.util.ServiceLoader}. Implementations are stateless. The settings that they return are stored, so every later
- * release must accept them.
+ * One type of target: how its options are validated and how it is opened. A vendor module registers its implementation
+ * with {@link java.util.ServiceLoader}. Implementations are stateless. The settings that they return are stored, so
+ * every later release must accept them.
  */
 public interface TargetProvider {
     /** The value of {@code target add --type}. */
@@ -39,9 +39,9 @@ public interface TargetProvider {
     TargetForm form();
 
     /**
-     * Finds this type's credentials in one profile of a credentials file; absent if they are an access key pair. The function gets
-     * the fields by their names in lower case without separators, and a file's only line under the empty name. It returns the
-     * credentials by their stored names, which it must accept too, or none.
+     * Finds this type's credentials in one profile of a credentials file; absent if they are an access key pair. The
+     * function gets the fields by their names in lower case without separators, and a file's only line under the empty
+     * name. It returns the credentials by their stored names, which it must accept too, or none.
      */
     default Optional<UnaryOperator<Map<String, String>>> credentialSpellings() {
         return Optional.empty();
@@ -56,8 +56,8 @@ public interface TargetProvider {
     }
 
     /**
-     * Validates the options and returns the settings to store. May initialise the location as a target. A {@code class} among them
-     * replaces the given one: clients and the engine know an archive only by the names of S3.
+     * Validates the options and returns the settings to store. May initialise the location as a target. A {@code class}
+     * among them replaces the given one: clients and the engine know an archive only by the names of S3.
      */
     Map<String, String> settings(TargetOptions options) throws InvalidTargetException;
 
@@ -72,7 +72,10 @@ public interface TargetProvider {
         // Buckets cannot be nested.
     }
 
-    /** Completes the settings by asking the service. {@code known} has the stored settings, if the target was added before. */
+    /**
+     * Completes the settings by asking the service. {@code known} has the stored settings, if the target was added
+     * before.
+     */
     default Map<String, String> discover(TargetOptions options, Map<String, String> settings,
             Optional<Map<String, String>> known) throws InvalidTargetException, CloudException {
         return settings;
@@ -91,7 +94,8 @@ public interface TargetProvider {
      * Opens the target without sending a request.
      *
      * @param credentials asked when a request needs them
-     * @param holdsObjectData selects the keys that go to the target's storage class; all others must stay readable at once
+     * @param holdsObjectData selects the keys that go to the target's storage class; all others must stay readable at
+     *     once
      */
     CloudStore open(Map<String, String> settings, Supplier<TargetCredentials> credentials,
             Predicate<CloudKey> holdsObjectData);

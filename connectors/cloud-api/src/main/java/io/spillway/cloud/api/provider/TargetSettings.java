@@ -40,7 +40,8 @@ public record TargetSettings(Map<String, String> values) {
                     uri.getFragment()).toString();
         } catch (URISyntaxException e) {
             throw new InvalidTargetException(
-                    "--endpoint " + given + " is not a valid service address; write it as https://host[:port]", e).forOption("endpoint");
+                    "--endpoint " + given + " is not a valid service address; write it as https://host[:port]",
+                    e).forOption("endpoint");
         }
     }
 }

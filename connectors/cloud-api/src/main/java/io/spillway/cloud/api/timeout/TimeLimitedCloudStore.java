@@ -43,7 +43,8 @@ public class TimeLimitedCloudStore extends ForwardingCloudStore {
         return shortTimeout.hasAbandonedCalls() || longTimeout.hasAbandonedCalls();
     }
 
-    private static <T> T callWithTimeout(CallTimeout timeout, CallTimeout.Call<T, CloudException> call) throws CloudException {
+    private static <T> T callWithTimeout(CallTimeout timeout, CallTimeout.Call<T, CloudException> call)
+            throws CloudException {
         try {
             return CallTimeout.isTimed() ? call.invoke() : timeout.call(call, CloudException.class);
         } catch (TimeoutException e) {

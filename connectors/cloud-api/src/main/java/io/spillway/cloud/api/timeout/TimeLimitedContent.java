@@ -14,8 +14,9 @@ import io.spillway.line.timeout.CallTimeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A body whose open and reads have a timeout. It reads into buffers of its own, because a read that was given up may still write
- * there. A short body is opened, read and closed in one change of threads; a long one is read one buffer ahead.
+ * A body whose open and reads have a timeout. It reads into buffers of its own, because a read that was given up may
+ * still write there. A short body is opened, read and closed in one change of threads; a long one is read one buffer
+ * ahead.
  */
 public final class TimeLimitedContent implements CloudContent {
     private static final int BUFFER_BYTES = 512 << 10;

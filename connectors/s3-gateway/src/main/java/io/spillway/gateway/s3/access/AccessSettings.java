@@ -127,7 +127,10 @@ public final class AccessSettings {
         }
     }
 
-    /** A misspelt principal would disable a Deny. The users and roles of other accounts are not looked up, so that their names stay private. */
+    /**
+     * A misspelt principal would disable a Deny. The users and roles of other accounts are not looked up, so that their
+     * names stay private.
+     */
     private void requirePrincipals(AccessPolicy policy, AccountName owner) throws S3Exception {
         for (String principal : policy.principals()) {
             Matcher arn = PRINCIPAL.matcher(principal);

@@ -45,9 +45,11 @@ public final class AclSyntax {
         if (canned.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(Stream.of(Acl.Canned.values()).filter(known -> headerSpelling(known).equals(canned.get())).findFirst()
+        return Optional.of(Stream.of(Acl.Canned.values()).filter(known -> headerSpelling(known).equals(canned.get()))
+                .findFirst()
                 .orElseThrow(() -> S3Exception.invalidArgument("x-amz-acl", canned.get(),
-                        "x-amz-acl must be one of " + Stream.of(Acl.Canned.values()).map(AclSyntax::headerSpelling).toList())));
+                        "x-amz-acl must be one of " + Stream.of(Acl.Canned.values()).map(AclSyntax::headerSpelling)
+                                .toList())));
     }
 
     private static Acl.Request grants(Headers headers) throws S3Exception {

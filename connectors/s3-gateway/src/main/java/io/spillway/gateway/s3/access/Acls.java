@@ -31,7 +31,8 @@ public final class Acls {
     }
 
     public S3Response putBucketAcl(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        store.configure(call.context(), call.bucket(), Acl.NAME, readRequestedAcl(call, call.owner()).encode(call.owner()));
+        store.configure(call.context(), call.bucket(), Acl.NAME, readRequestedAcl(call, call.owner())
+                .encode(call.owner()));
         return S3Response.of(200);
     }
 

@@ -31,7 +31,8 @@ public final class EarlyChecks {
         }
         boolean exists = call.path().bucketName().isPresent() && call.operation() != S3Operation.CREATE_BUCKET;
         if (call.request().principal().isAnonymous()) {
-            if (!exists || call.configuration().access().hasNoPolicyOrAcls() || SIGNED_ONLY.contains(call.operation())) {
+            if (!exists || call.configuration().access().hasNoPolicyOrAcls()
+                    || SIGNED_ONLY.contains(call.operation())) {
                 throw new S3Exception(S3ErrorCode.ACCESS_DENIED, "Access Denied: the request is not signed");
             }
             if (call.query().names().stream().anyMatch(name -> name.startsWith("response-"))) {

@@ -1,7 +1,9 @@
 package io.spillway.gateway.s3.access;
 
 import io.spillway.gateway.s3.operation.S3Operation;
-/** The permission that each operation needs. The switch has no default, so an operation without a row does not compile. */
+/**
+ * The permission that each operation needs. The switch has no default, so an operation without a row does not compile.
+ */
 public final class Permissions {
     /** Marks an operation that never calls the store under a permission of its own. */
     static final String NONE = "";

@@ -7,8 +7,8 @@ import java.util.UUID;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.gateway.s3.request.Headers;
 /**
- * The client for which this process sends a request to its own S3 port. Policy conditions on the source address and on TLS must
- * judge that client, not the loopback connection.
+ * The client for which this process sends a request to its own S3 port. Policy conditions on the source address and on
+ * TLS must judge that client, not the loopback connection.
  *
  * @param secure whether the client used TLS
  */

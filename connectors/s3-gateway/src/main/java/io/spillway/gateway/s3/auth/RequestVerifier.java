@@ -143,10 +143,12 @@ public final class RequestVerifier {
     /** Verifies a Version 2 presigned URL, which has an expiry time but no region or signing date. */
     private VerifiedRequest verifyVersion2(RequestHead head) throws S3Exception {
         if (!presignedV2) {
-            throw S3Exception.invalidRequest("Signature Version 2 presigned URLs are disabled (s3.presigned-v2); use Version 4. For the AWS CLI, run: aws configure set default.s3.signature_version s3v4");
+            throw S3Exception.invalidRequest("Signature Version 2 presigned URLs are disabled (s3.presigned-v2); use"
+                    + " Version 4. For the AWS CLI, run: aws configure set default.s3.signature_version s3v4");
         }
         if (!PRESIGNED_V2.contains(head.method())) {
-            throw S3Exception.invalidRequest("A Signature Version 2 presigned URL supports GET, HEAD and PUT, not " + head.method() + "; please use AWS4-HMAC-SHA256");
+            throw S3Exception.invalidRequest("A Signature Version 2 presigned URL supports GET, HEAD and PUT, not "
+                    + head.method() + "; please use AWS4-HMAC-SHA256");
         }
         String expires = head.query().get("Expires").orElse("");
         if (!expires.matches("[0-9]{1,12}")) {
@@ -242,7 +244,8 @@ public final class RequestVerifier {
         try {
             return keys.find(id, token.filter(text -> !text.isEmpty()).map(Secret::new))
                     .orElseThrow(() -> new S3Exception(S3ErrorCode.INVALID_ACCESS_KEY_ID,
-                            "The AWS Access Key Id you provided does not exist in our records, or it is disabled or has expired.")
+                            "The AWS Access Key Id you provided does not exist in our records, or it is disabled or"
+                                    + " has expired.")
                             .detail("AWSAccessKeyId", id));
         } catch (IamException e) {
             if (e.code() == IamException.Code.UNAVAILABLE) {

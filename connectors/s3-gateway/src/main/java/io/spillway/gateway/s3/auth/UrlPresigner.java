@@ -39,7 +39,9 @@ public record UrlPresigner(URI endpoint, String region) {
                 "response-content-disposition=attachment", Map.of()), now, valid);
     }
 
-    /** @throws IllegalArgumentException if the query is malformed, or the validity is not between a second and a week */
+    /**
+     * @throws IllegalArgumentException if the query is malformed, or the validity is not between a second and a week
+     */
     public URI sign(AccessKey key, Request request, Instant now, Duration valid) {
         String time = TIMESTAMP.format(now);
         // Clients leave the default port out of the Host header.

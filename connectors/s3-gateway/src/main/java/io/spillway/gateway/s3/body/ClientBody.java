@@ -185,7 +185,8 @@ public final class ClientBody implements ObjectSource {
         expected.putAll(checksums.values());
         chunked.flatMap(AwsChunkedReader::trailer)
                 .ifPresent(
-                        value -> expected.merge(checksums.inTrailer().orElseThrow(), value, ExpectedChecksums::mergeMd5));
+                        value -> expected.merge(checksums.inTrailer().orElseThrow(), value,
+                                ExpectedChecksums::mergeMd5));
         return expected;
     }
 

@@ -7,7 +7,9 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.xml.XmlOutput;
-/** Features of S3 that no bucket can have. Tools read them all, so they get S3's responses for an unconfigured bucket. */
+/**
+ * Features of S3 that no bucket can have. Tools read them all, so they get S3's responses for an unconfigured bucket.
+ */
 public final class AbsentFeatures {
     private final Containers containers;
 

@@ -87,7 +87,9 @@ public final class Buckets {
         return withArn(call).with("location", "/" + call.bucket().localName());
     }
 
-    /** In us-east-1, S3 accepts a repeated creation and resets the ACL. Here it succeeds only if nothing would change. */
+    /**
+     * In us-east-1, S3 accepts a repeated creation and resets the ACL. Here it succeeds only if nothing would change.
+     */
     private static boolean wouldChange(S3Call call) throws S3Exception, ObjectStoreException {
         BucketAccess existing = call.configuration().access();
         String ownership = existing.ownership().orElse(BucketAccess.Ownership.ObjectWriter).name();

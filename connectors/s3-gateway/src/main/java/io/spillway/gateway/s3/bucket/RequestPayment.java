@@ -12,7 +12,9 @@ import io.spillway.gateway.s3.operation.S3Operation;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.xml.XmlElement;
 import io.spillway.gateway.s3.xml.XmlOutput;
-/** Requester Pays. The appliance bills nobody, but the store enforces the access rule: other accounts must agree to pay. */
+/**
+ * Requester Pays. The appliance bills nobody, but the store enforces the access rule: other accounts must agree to pay.
+ */
 public final class RequestPayment {
     private static final BucketDocument DOCUMENT = new BucketDocument(BucketAccess.REQUESTER_PAYS, """
             RequestPaymentConfiguration: Payer

@@ -87,8 +87,8 @@ public final class Cors {
     }
 
     /**
-     * The dashboard's presigned URLs need no CORS rule. The signature covers the marker, so it cannot be added to another URL, and
-     * a request that claims a signature is served anonymously only by a website.
+     * The dashboard's presigned URLs need no CORS rule. The signature covers the marker, so it cannot be added to
+     * another URL, and a request that claims a signature is served anonymously only by a website.
      */
     private static boolean isFromDashboard(RequestHead head) {
         return head.query().get("x-id").equals(Optional.of("SpillwayDashboard")) && head.query().has("X-Amz-Algorithm")

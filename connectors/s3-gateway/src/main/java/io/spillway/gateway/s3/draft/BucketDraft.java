@@ -37,7 +37,10 @@ import io.spillway.gateway.s3.storageclass.StorageClasses.Destination;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** Runs the S3 operations on a bucket's settings against a copy in memory. They check and normalise each document as they do for clients. */
+/**
+ * Runs the S3 operations on a bucket's settings against a copy in memory. They check and normalise each document as
+ * they do for clients.
+ */
 public final class BucketDraft {
     /** The largest document, with its parsed form. */
     private static final long HEAP_BYTES = 16 << 20;

@@ -64,12 +64,16 @@ final class DraftSettings implements Containers {
         documents.putAll(real.configuration(bucket).documents());
     }
 
-    /** Stricter blocks go first, and the settings that switch grants on go last, so that no step in between opens the bucket. */
+    /**
+     * Stricter blocks go first, and the settings that switch grants on go last, so that no step in between opens the
+     * bucket.
+     */
     void store() throws ObjectStoreException {
         BucketAccess before = real.configuration(bucket).access();
         BucketAccess after = BucketAccess.of(documents);
         if (changes.containsKey(BucketAccess.PUBLIC_ACCESS)
-                && Stream.of(BucketAccess.Block.values()).filter(before::isBlockEnabled).allMatch(after::isBlockEnabled)) {
+                && Stream.of(BucketAccess.Block.values()).filter(before::isBlockEnabled)
+                        .allMatch(after::isBlockEnabled)) {
             Objects.requireNonNull(changes.remove(BucketAccess.PUBLIC_ACCESS)).store();
         }
         for (String setting : changes.keySet().stream()

@@ -103,7 +103,8 @@ public final class EncryptionHeaders {
             return Optional.empty();
         }
         return Optional.of(
-                parseManagedEncryption(algorithm.orElse(AES256), headers.single(KEY_ID).orElse(""), headers.single(CONTEXT).orElse(""),
+                parseManagedEncryption(algorithm.orElse(AES256), headers.single(KEY_ID).orElse(""),
+                        headers.single(CONTEXT).orElse(""),
                         Boolean.parseBoolean(headers.single(BUCKET_KEY).orElse(""))));
     }
 

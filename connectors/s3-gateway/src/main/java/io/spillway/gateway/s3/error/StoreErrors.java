@@ -46,7 +46,8 @@ public final class StoreErrors {
             case ObjectStoreException.NoSuchKey absent -> absent.marker().map(marker -> withDeleteMarkerHeaders(error(
                     S3ErrorCode.NO_SUCH_KEY, e), marker)).orElseGet(() -> error(S3ErrorCode.NO_SUCH_KEY, e))
                     .detail("Key", absent.key());
-            case ObjectStoreException.IsDeleteMarker there -> withDeleteMarkerHeaders(new S3Exception(S3ErrorCode.METHOD_NOT_ALLOWED,
+            case ObjectStoreException.IsDeleteMarker there -> withDeleteMarkerHeaders(new S3Exception(
+                    S3ErrorCode.METHOD_NOT_ALLOWED,
                     "The specified method is not allowed against this resource.").detail("ResourceType",
                             "DeleteMarker"),
                     there.marker()).header("allow", "DELETE").header("last-modified",
@@ -118,7 +119,8 @@ public final class StoreErrors {
             case NO_SUCH_KEY -> "The specified key does not exist.";
             case NO_SUCH_VERSION -> "The specified version does not exist.";
             case NO_SUCH_UPLOAD ->
-                "The specified upload does not exist. The upload ID may be invalid, or the upload may have been aborted or completed.";
+                "The specified upload does not exist. The upload ID may be invalid, or the upload may have been"
+                        + " aborted or completed.";
             case BUCKET_ALREADY_OWNED_BY_YOU ->
                 "Your previous request to create the named bucket succeeded and you already own it.";
             case PRECONDITION_FAILED -> "At least one of the pre-conditions you specified did not hold";

@@ -17,8 +17,8 @@ import io.spillway.gateway.s3.body.BodyReader;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 /**
- * Reads a {@code multipart/form-data} body (RFC 7578): the fields before {@code file} into memory, then the file as a stream.
- * Netty's decoder would spool the file before the signature could be checked.
+ * Reads a {@code multipart/form-data} body (RFC 7578): the fields before {@code file} into memory, then the file as a
+ * stream. Netty's decoder would spool the file before the signature could be checked.
  */
 final class MultipartReader implements BodyReader {
     /** S3's limit on everything before the file. It also bounds what follows the file. */

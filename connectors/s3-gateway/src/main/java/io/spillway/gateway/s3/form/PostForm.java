@@ -33,7 +33,8 @@ import io.spillway.gateway.s3.xml.XmlOutput;
 /** A form whose signature and policy hold. Reading it yields the file, within the policy's size limits. */
 public final class PostForm implements BodyReader {
     private static final Pattern HEADER_FIELDS = Pattern.compile(
-            "cache-control|content-(type|disposition|encoding|language|md5)|expires|x-spillway-.*|x-amz-(?!(algorithm|credential|signature)$).*");
+            "cache-control|content-(type|disposition|encoding|language|md5)|expires|x-spillway-.*|x-amz-(?!(algorithm"
+                    + "|credential|signature)$).*");
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cntrl}&&[^\\t]]");
 
     private final MultipartReader file;
@@ -65,7 +66,8 @@ public final class PostForm implements BodyReader {
         }
         if (!fields.containsKey("key")) {
             throw S3Exception.invalidArgument("key", "",
-                    "Bucket POST must contain a field named 'key'.  If it is specified, please check the order of the fields.");
+                    "Bucket POST must contain a field named 'key'.  If it is specified, please check the order of"
+                            + " the fields.");
         }
         path = new ResourcePath.Key(bucket, ResourcePath.key(fields.get("key")));
         RequestHead head = new RequestHead(post.method(), post.path(), post.query(), headers(post, fields));

@@ -168,7 +168,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         deadline.onHeadReceived();
         state = State.SERVING;
         boolean continueExpected = HttpUtil.is100ContinueExpected(request);
-        IncomingBody incoming = new IncomingBody(new SocketPort(ctx), ClientStallDetector.begin(limits), continueExpected);
+        IncomingBody incoming = new IncomingBody(new SocketPort(ctx), ClientStallDetector.begin(limits),
+                continueExpected);
         body = Optional.of(incoming);
         Exchange exchange = new Exchange(ctx.channel(), connection, request,
                 incoming, closing);

@@ -17,7 +17,9 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Operation;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.request.RequestHead;
-/** Another API on a port of its own. It shares the S3 port's threads, certificate, connection limit and request slots. */
+/**
+ * Another API on a port of its own. It shares the S3 port's threads, certificate, connection limit and request slots.
+ */
 public interface Frontend {
     /** Authenticates and routes a request before it has a slot. Must not read the body. */
     Routed route(RequestHead head, String requestId, InetSocketAddress local, InetAddress client)

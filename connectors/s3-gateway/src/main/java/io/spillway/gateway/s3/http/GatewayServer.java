@@ -104,7 +104,8 @@ public final class GatewayServer implements AutoCloseable {
     private final Channel listening;
     private final List<Channel> frontends = new CopyOnWriteArrayList<>();
     // A private allocator with few arenas and no thread caches keeps pooled memory small and bounded.
-    private final PooledByteBufAllocator buffers = new PooledByteBufAllocator(true, 0, ARENAS, ALLOCATOR_PAGE_BYTES, CHUNK_ORDER, 0, 0,
+    private final PooledByteBufAllocator buffers = new PooledByteBufAllocator(true, 0, ARENAS, ALLOCATOR_PAGE_BYTES,
+            CHUNK_ORDER, 0, 0,
             false);
     private volatile boolean closing;
 

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes a request body from the event loop to the request's virtual thread. The event loop reads the socket only while
- * fewer than {@value #MAX_QUEUED_PIECES} pieces are queued. Until reading starts it queues at most one, since the request may
- * have to wait for a slot.
+ * fewer than {@value #MAX_QUEUED_PIECES} pieces are queued. Until reading starts it queues at most one, since the
+ * request may have to wait for a slot.
  */
 final class IncomingBody implements BodyReader {
     /** Pieces are at most one receive buffer each; four keep the socket busy while the store writes one. */

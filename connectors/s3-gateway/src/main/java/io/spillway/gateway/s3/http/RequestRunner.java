@@ -212,7 +212,8 @@ final class RequestRunner {
         }
 
         private boolean isSiteRequest() {
-            return exchange.request().uri().startsWith(PeerSiteHandler.PREFIX) && authorization().startsWith(PeerSiteHandler.SCHEME);
+            return exchange.request().uri().startsWith(PeerSiteHandler.PREFIX) && authorization()
+                    .startsWith(PeerSiteHandler.SCHEME);
         }
 
         private String authorization() {
@@ -221,7 +222,8 @@ final class RequestRunner {
 
         private boolean serveSiteRequest() throws S3Exception, ObjectStoreException, IOException {
             PeerSiteHandler.PeerRequest visit = operations.site().admit(path(), authorization()).orElseThrow(
-                    () -> new S3Exception(S3ErrorCode.ACCESS_DENIED, "This endpoint accepts only requests from the peer site."));
+                    () -> new S3Exception(S3ErrorCode.ACCESS_DENIED,
+                            "This endpoint accepts only requests from the peer site."));
             fromPeerSite = true;
             exchange.connection().markAuthenticated();
             return siteEndpoint.serve(exchange, visit, this::send);
@@ -247,7 +249,8 @@ final class RequestRunner {
             releaseSlot();
             try {
                 if (!pool.tryAcquire(holder, 1, SLOT_TIMEOUT)) {
-                    throw StoreErrors.retryLater(S3ErrorCode.SLOW_DOWN, "Please reduce your request rate.", SLOT_TIMEOUT);
+                    throw StoreErrors.retryLater(S3ErrorCode.SLOW_DOWN, "Please reduce your request rate.",
+                            SLOT_TIMEOUT);
                 }
                 slot = Optional.of(new Slot(pool, holder));
             } catch (InterruptedException e) {

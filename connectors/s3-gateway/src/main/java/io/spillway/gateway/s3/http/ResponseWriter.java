@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes one response in pieces from the request's virtual thread. Data in files is verified and sent zero-copy; other
- * data goes through pooled direct buffers. At most {@value #MAX_PIECES_IN_FLIGHT} pieces are in flight, and a client that reads
- * too slowly is disconnected.
+ * data goes through pooled direct buffers. At most {@value #MAX_PIECES_IN_FLIGHT} pieces are in flight, and a client
+ * that reads too slowly is disconnected.
  */
 final class ResponseWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseWriter.class);
@@ -160,7 +160,8 @@ final class ResponseWriter {
                 var _ = channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT, releasePermitWhenSent(piece.bytes()));
             }
             case ZeroCopyPiece(SharedFileRegion region, int _) -> {
-                var _ = channel.writeAndFlush(region, releasePermitWhenSent(piece.bytes())).addListener(this::logFileFailure);
+                var _ = channel.writeAndFlush(region, releasePermitWhenSent(piece.bytes()))
+                        .addListener(this::logFileFailure);
             }
         }
     }
@@ -181,7 +182,8 @@ final class ResponseWriter {
         boolean filled = false;
         try {
             ByteBuffer target = buffer.nioBuffer(0, size);
-            // Decrypted blocks are a little shorter than stored ones. Topping up would cost every later read a copy and a buffer.
+            // Decrypted blocks are a little shorter than stored ones. Topping up would cost every later read a copy and
+            // a buffer.
             while (target.hasRemaining() && target.position() <= ObjectContent.PREFERRED_BUFFER / 2) {
                 if (content.read(target) < 0) {
                     throw new IOException("the store gave fewer bytes of " + content.stat().ref() + " than it holds");

@@ -59,7 +59,8 @@ final class SiteEndpoint {
     boolean serve(Exchange exchange, PeerSiteHandler.PeerRequest request, Sender sender)
             throws S3Exception, ObjectStoreException, IOException {
         if (!slots.tryAcquire()) {
-            throw StoreErrors.retryLater(S3ErrorCode.SLOW_DOWN, "Too many concurrent requests from the peer site.", retryAfter);
+            throw StoreErrors.retryLater(S3ErrorCode.SLOW_DOWN, "Too many concurrent requests from the peer site.",
+                    retryAfter);
         }
         try (HeapBudget.Share heap = budget.new Share(HEAP_ACCOUNT)) {
             byte[] call = request.isNew() ? read(exchange, heap) : new byte[0];

@@ -27,9 +27,9 @@ import io.spillway.gateway.s3.xml.XmlOutput;
 import io.spillway.policy.lifecycle.Lifecycle;
 import io.spillway.policy.lifecycle.Lifecycle.Expiration;
 import io.spillway.policy.lifecycle.Lifecycle.Filter;
+import io.spillway.policy.lifecycle.Lifecycle.LifecycleRule;
 import io.spillway.policy.lifecycle.Lifecycle.NoncurrentExpiration;
 import io.spillway.policy.lifecycle.Lifecycle.NoncurrentTransition;
-import io.spillway.policy.lifecycle.Lifecycle.LifecycleRule;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.policy.lifecycle.Lifecycle.Transition;
 import io.spillway.policy.lifecycle.Lifecycle.When;
@@ -54,7 +54,8 @@ public final class BucketLifecycle {
         StoredLifecycle stored = containers.lifecycle(call.context(), call.bucket()).orElseThrow(
                 () -> new S3Exception(S3ErrorCode.NO_SUCH_LIFECYCLE, "The lifecycle configuration does not exist")
                         .detail("BucketName", call.bucket().localName()));
-        return S3Response.xml(document(stored.parseRules())).with(MIN_OBJECT_SIZE_HEADER, stored.smallObjects().header());
+        return S3Response.xml(document(stored.parseRules())).with(MIN_OBJECT_SIZE_HEADER,
+                stored.smallObjects().header());
     }
 
     public S3Response put(S3Call call) throws S3Exception, ObjectStoreException, IOException {
@@ -76,7 +77,8 @@ public final class BucketLifecycle {
     }
 
     /** A class that S3 does not have must be one that listings show here. Format 23 could not read such a rule. */
-    private void requireKnownCustomClass(AccountName account, String storageClass) throws S3Exception, ObjectStoreException {
+    private void requireKnownCustomClass(AccountName account, String storageClass) throws S3Exception,
+            ObjectStoreException {
         if (storageClass.equalsIgnoreCase(ObjectStat.STANDARD)
                 || Lifecycle.STORAGE_CLASSES.contains(storageClass.toUpperCase(Locale.ROOT))
                 || classes.destination(account, storageClass) instanceof Destination.Missing) {
@@ -132,7 +134,8 @@ public final class BucketLifecycle {
             xml.element("Status", rule.enabled() ? "Enabled" : "Disabled");
             rule.expiration().ifPresent(expiration -> writeExpiration(xml, expiration));
             for (Transition transition : rule.transitions()) {
-                writeSchedule(xml.open("Transition"), transition.when()).element("StorageClass", transition.storageClass())
+                writeSchedule(xml.open("Transition"), transition.when()).element("StorageClass",
+                        transition.storageClass())
                         .close();
             }
             rule.noncurrentExpiration().ifPresent(expiration -> writeNoncurrent(xml, expiration));

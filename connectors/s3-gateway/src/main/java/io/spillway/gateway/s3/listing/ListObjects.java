@@ -101,7 +101,8 @@ public final class ListObjects {
             position = positioned.matches() ? OptionalLong.of(Long.parseLong(positioned.group(2))) : position;
             after = Optional.of(ResourcePath.version(position.isPresent() ? positioned.group(1) : versionMarker.get()));
         }
-        VersionListing page = readPage(call, new VersionListRequest(request.prefix(), request.delimiter(), keyMarker, after,
+        VersionListing page = readPage(call, new VersionListRequest(request.prefix(), request.delimiter(), keyMarker,
+                after,
                 position, request.limit()), encoding);
         XmlOutput xml = startResult("ListVersionsResult", call, encoding, request);
         xml.element("KeyMarker", encoding.apply(keyMarker)).element("VersionIdMarker", versionMarker.orElse(""))

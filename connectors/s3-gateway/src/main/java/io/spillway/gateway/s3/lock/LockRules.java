@@ -56,7 +56,8 @@ public final class LockRules {
         }
         return new ObjectLock(retention, hold.isEmpty()
                 ? Optional.empty()
-                : Optional.of(parseEnum(LegalHold.values(), hold.get(), () -> S3Exception.invalidArgument(HOLD, hold.get(),
+                : Optional.of(parseEnum(LegalHold.values(), hold.get(), () -> S3Exception.invalidArgument(HOLD,
+                        hold.get(),
                         "Legal Hold must be either of 'ON' or 'OFF'"))));
     }
 
@@ -153,7 +154,8 @@ public final class LockRules {
 
     private static Mode mode(Map<String, String> parts) throws S3Exception {
         String mode = parts.getOrDefault("Mode", "");
-        return parseEnum(Mode.values(), mode, () -> XmlInput.malformed("Mode is GOVERNANCE or COMPLIANCE, not " + mode));
+        return parseEnum(Mode.values(), mode, () -> XmlInput.malformed("Mode is GOVERNANCE or COMPLIANCE, not "
+                + mode));
     }
 
     /** Reads the current element's children, each of which may appear once. */

@@ -44,7 +44,8 @@ public final class UploadListings {
         XmlOutput xml = XmlOutput.result("ListPartsResult").element("Bucket", call.bucket().localName())
                 .element("Key", encoding.apply(call.key().value())).element("UploadId", query.get("uploadId"));
         encoding.writeEncodingType(xml);
-        writeOwner(xml, call, page.parties()).element("StorageClass", ObjectStat.STANDARD).element("PartNumberMarker", after)
+        writeOwner(xml, call, page.parties()).element("StorageClass", ObjectStat.STANDARD).element("PartNumberMarker",
+                after)
                 .element("MaxParts", limit).element("IsTruncated", page.next().isPresent());
         xml.element("NextPartNumberMarker",
                 page.next().orElse(page.parts().isEmpty() ? 0 : page.parts().getLast().number()));

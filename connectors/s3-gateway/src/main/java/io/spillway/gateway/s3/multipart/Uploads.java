@@ -61,7 +61,8 @@ public final class Uploads {
                 RequestAttributes.storagePolicy(call.headers()), WriteCondition.ALWAYS,
                 LockRules.ofNewObject(call.headers()));
         UploadId id = store.createUpload(EncryptionHeaders.writeContext(call), request, kind);
-        S3Response response = UploadParameters.withAbortHeaders(S3Response.xml(XmlOutput.result("InitiateMultipartUploadResult")
+        S3Response response = UploadParameters.withAbortHeaders(S3Response.xml(XmlOutput.result(
+                "InitiateMultipartUploadResult")
                 .element("Bucket", call.bucket().localName()).element("Key", call.key().value())
                 .element("UploadId", id.value())),
                 store.deadline(call.systemContext(), new UploadRef(call.bucket(), call.key(), id)));

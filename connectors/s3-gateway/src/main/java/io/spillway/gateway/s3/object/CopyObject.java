@@ -51,7 +51,8 @@ public final class CopyObject {
         boolean ontoItself = source.stat().ref().container().equals(call.bucket())
                 && source.stat().ref().key().equals(call.key());
         boolean unchanged = ontoItself && !source.exact() && replacement.isEmpty() && policy.isEmpty()
-                && checksums.isEmpty() && EncryptionHeaders.writeContext(call).encryption().equals(Encryption.Request.NONE);
+                && checksums.isEmpty() && EncryptionHeaders.writeContext(call).encryption()
+                        .equals(Encryption.Request.NONE);
         Optional<String> storageClass = classes.of(call, source.stat().storageClass());
         // A copy in place applies the bucket's default encryption to an older object.
         if (unchanged && !call.headers().has(RequestedClass.HEADER)
@@ -64,12 +65,13 @@ public final class CopyObject {
                 tags(call), checksums, policy, RequestAttributes.condition(call.headers()),
                 LockRules.ofNewObject(call.headers()));
         ObjectStat created = copy(call, request);
-        // A copy in place keeps its bytes in their target, unless it names STANDARD. Some clients send that with every write,
-        // so it starts a paid restore only where it is all that the copy asks for.
+        // A copy in place keeps its bytes in their target, unless it names STANDARD. Some clients send that with every
+        // write, so it starts a paid restore only where it is all that the copy asks for.
         boolean recalls = unchanged || !(created.storageClass().equals(ObjectStat.STANDARD) || created.mayBeRestored());
         classes.queueMove(call, created, storageClass.or(() -> call.headers().get(RequestedClass.HEADER)
                 .filter(name -> name.equals(ObjectStat.STANDARD) && recalls)));
-        return source.withSourceVersion(ObjectHeaders.withWriteHeaders(EncryptionHeaders.describe(call, created, result(created)), created));
+        return source.withSourceVersion(ObjectHeaders.withWriteHeaders(EncryptionHeaders.describe(call, created,
+                result(created)), created));
     }
 
     private ObjectStat copy(S3Call call, CopyRequest request) throws S3Exception, ObjectStoreException {

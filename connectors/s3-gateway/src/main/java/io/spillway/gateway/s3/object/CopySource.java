@@ -78,6 +78,9 @@ public record CopySource(ObjectRef ref, ObjectStat stat, boolean exact) {
         }
         ObjectRef current = ObjectRef.current(ResourcePath.container(path.substring(0, slash)),
                 ResourcePath.key(path.substring(slash + 1)));
-        return query < 0 ? current : current.atVersion(ResourcePath.version(header.substring(query + VERSION.length())));
+        return query < 0
+                ? current
+                : current.atVersion(ResourcePath.version(header.substring(query
+                        + VERSION.length())));
     }
 }

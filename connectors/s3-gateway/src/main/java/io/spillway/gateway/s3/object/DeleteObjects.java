@@ -74,7 +74,8 @@ public final class DeleteObjects {
     private List<Outcome> deleteAll(S3Call call, List<Entry> entries, Bypass bypass)
             throws S3Exception, ObjectStoreException {
         List<Outcome> outcomes = new ArrayList<>(entries.size());
-        try (ExecutorService workers = Executors.newFixedThreadPool(MAX_CONCURRENT_DELETES, Thread.ofVirtual().factory())) {
+        try (ExecutorService workers = Executors.newFixedThreadPool(MAX_CONCURRENT_DELETES,
+                Thread.ofVirtual().factory())) {
             List<Future<Outcome>> running = new ArrayList<>(entries.size());
             for (Entry entry : entries) {
                 running.add(workers.submit(() -> delete(call, entry, bypass)));

@@ -22,7 +22,8 @@ import io.spillway.gateway.s3.xml.XmlOutput;
 /** GetObjectAttributes: an object's attributes as XML, with the sizes and checksums of its parts. */
 public final class DescribeObject {
     private static final String ATTRIBUTES_HEADER = "x-amz-object-attributes";
-    private static final Set<String> SUPPORTED_ATTRIBUTES = Set.of("ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize");
+    private static final Set<String> SUPPORTED_ATTRIBUTES = Set.of("ETag", "Checksum", "ObjectParts", "StorageClass",
+            "ObjectSize");
     private static final int MAX_PARTS = 1000;
 
     private final ObjectReader objects;

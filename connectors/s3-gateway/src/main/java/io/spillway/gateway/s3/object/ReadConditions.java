@@ -73,7 +73,10 @@ record ReadConditions(Headers headers, String prefix, S3ErrorCode notModified) {
         }
     }
 
-    /** Evaluates If-Range, with which browsers resume downloads. A client that has another version gets the whole object. */
+    /**
+     * Evaluates If-Range, with which browsers resume downloads. A client that has another version gets the whole
+     * object.
+     */
     boolean allowsRange(ObjectStat stat) {
         return header("if-range").map(validator -> ETagList.unquoted(validator).equals(stat.etag())
                 || validator.equals(HttpDates.header(stat.modified()))).orElse(true);

@@ -14,8 +14,8 @@ import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.xml.XmlOutput;
 /**
- * Veeam's Smart Object Storage API (SOSAPI): two virtual objects in every bucket, from which Veeam learns the capacity. They are
- * not listed, and a stored object of the same key takes precedence.
+ * Veeam's Smart Object Storage API (SOSAPI): two virtual objects in every bucket, from which Veeam learns the capacity.
+ * They are not listed, and a stored object of the same key takes precedence.
  */
 public final class VeeamSystemObjects {
     private static final String FOLDER = ".system-d26a9498-cb7c-4a87-a44a-8ae204f5ba6c/";

@@ -20,8 +20,10 @@ public enum S3Operation {
     LIST_BUCKETS("GET", Level.SERVICE, "", "prefix max-buckets continuation-token bucket-region", ""), //
 
     GET_BUCKET_POLICY("GET", Level.BUCKET, "policy", "", ""), //
-    PUT_BUCKET_POLICY("PUT", Level.BUCKET, "policy", "", ParameterGroups.BODY + "x-amz-confirm-remove-self-bucket-access"), //
-    DELETE_BUCKET_POLICY("DELETE", Level.BUCKET, "policy", "", ""), //
+
+    PUT_BUCKET_POLICY("PUT", Level.BUCKET, "policy", "", ParameterGroups.BODY
+            + "x-amz-confirm-remove-self-bucket-access"), DELETE_BUCKET_POLICY("DELETE", Level.BUCKET, "policy", "",
+                    ""), //
     GET_PUBLIC_ACCESS_BLOCK("GET", Level.BUCKET, "publicAccessBlock", "", ""), //
     PUT_PUBLIC_ACCESS_BLOCK("PUT", Level.BUCKET, "publicAccessBlock", "", ParameterGroups.BODY), //
     DELETE_PUBLIC_ACCESS_BLOCK("DELETE", Level.BUCKET, "publicAccessBlock", "", ""), //
@@ -64,10 +66,12 @@ public enum S3Operation {
     GET_BUCKET_INTELLIGENT_TIERING_CONFIGURATION("GET", Level.BUCKET, "intelligent-tiering", "id", ""), //
     LIST_MULTIPART_UPLOADS("GET", Level.BUCKET, "uploads", ParameterGroups.LIST_UPLOADS, ""), //
     LIST_OBJECT_VERSIONS("GET", Level.BUCKET, "versions",
-            ParameterGroups.LIST + "key-marker version-id-marker " + ParameterGroups.MINIO_LIST, ParameterGroups.LIST_HEADERS), //
-    LIST_OBJECTS_V2("GET", Level.BUCKET, "list-type",
-            ParameterGroups.LIST + "continuation-token start-after fetch-owner spillway-metadata " + ParameterGroups.MINIO_LIST,
-            ParameterGroups.LIST_HEADERS), //
+
+            ParameterGroups.LIST + "key-marker version-id-marker " + ParameterGroups.MINIO_LIST,
+            ParameterGroups.LIST_HEADERS), LIST_OBJECTS_V2("GET", Level.BUCKET, "list-type",
+                    ParameterGroups.LIST + "continuation-token start-after fetch-owner spillway-metadata "
+                            + ParameterGroups.MINIO_LIST,
+                    ParameterGroups.LIST_HEADERS), //
     LIST_OBJECTS("GET", Level.BUCKET, "", ParameterGroups.LIST + "marker fetch-owner", ParameterGroups.LIST_HEADERS), //
     HEAD_BUCKET("HEAD", Level.BUCKET, "", "", ""), //
     PUT_BUCKET_VERSIONING("PUT", Level.BUCKET, "versioning", "", ParameterGroups.BODY), //
@@ -105,15 +109,26 @@ public enum S3Operation {
             "x-amz-meta- x-amz-metadata-directive x-spillway-remove-meta if-match"), //
     UPLOAD_PART_COPY("PUT", Level.KEY, ParameterGroups.COPY_SOURCE + " uploadId partNumber", "",
             ParameterGroups.PART_COPY + ParameterGroups.REPEATED_UPLOAD_HEADERS + ParameterGroups.NEW_UPLOAD), //
-    UPLOAD_PART("PUT", Level.KEY, "uploadId partNumber", "", ParameterGroups.BODY + ParameterGroups.REPEATED_UPLOAD_HEADERS + ParameterGroups.NEW_UPLOAD), //
-    COPY_OBJECT("PUT", Level.KEY, ParameterGroups.COPY_SOURCE, "",
-            ParameterGroups.COPY + ParameterGroups.ATTRIBUTES + ParameterGroups.WRITE_CONDITIONS + " x-spillway-delete-source"), //
-    PUT_OBJECT("PUT", Level.KEY, "", "", ParameterGroups.BODY + ParameterGroups.ATTRIBUTES + ParameterGroups.WRITE_CONDITIONS + ParameterGroups.NEW_UPLOAD), //
-    RESTORE_OBJECT("POST", Level.KEY, "restore", "versionId", ParameterGroups.BODY), //
-    CREATE_MULTIPART_UPLOAD("POST", Level.KEY, "uploads", "", ParameterGroups.ATTRIBUTES + ParameterGroups.NEW_UPLOAD), //
-    COMPLETE_MULTIPART_UPLOAD("POST", Level.KEY, "uploadId", "",
-            ParameterGroups.BODY + ParameterGroups.WRITE_CONDITIONS + ParameterGroups.COMPLETION_HEADERS + ParameterGroups.REPEATED_UPLOAD_HEADERS + ParameterGroups.NEW_UPLOAD), //
-    ABORT_MULTIPART_UPLOAD("DELETE", Level.KEY, "uploadId", "", ""), //
+
+    UPLOAD_PART("PUT", Level.KEY, "uploadId partNumber", "", ParameterGroups.BODY
+            + ParameterGroups.REPEATED_UPLOAD_HEADERS + ParameterGroups.NEW_UPLOAD), COPY_OBJECT("PUT", Level.KEY,
+                    ParameterGroups.COPY_SOURCE, "",
+
+                    ParameterGroups.COPY + ParameterGroups.ATTRIBUTES + ParameterGroups.WRITE_CONDITIONS
+                            + " x-spillway-delete-source"),
+
+    PUT_OBJECT("PUT", Level.KEY, "", "", ParameterGroups.BODY + ParameterGroups.ATTRIBUTES
+            + ParameterGroups.WRITE_CONDITIONS + ParameterGroups.NEW_UPLOAD), RESTORE_OBJECT("POST", Level.KEY,
+                    "restore", "versionId", ParameterGroups.BODY), //
+
+    CREATE_MULTIPART_UPLOAD("POST", Level.KEY, "uploads", "",
+            ParameterGroups.ATTRIBUTES + ParameterGroups.NEW_UPLOAD), COMPLETE_MULTIPART_UPLOAD("POST", Level.KEY,
+                    "uploadId", "",
+
+                    ParameterGroups.BODY + ParameterGroups.WRITE_CONDITIONS + ParameterGroups.COMPLETION_HEADERS
+                            + ParameterGroups.REPEATED_UPLOAD_HEADERS
+                            + ParameterGroups.NEW_UPLOAD), ABORT_MULTIPART_UPLOAD("DELETE", Level.KEY, "uploadId", "",
+                                    ""), //
     DELETE_OBJECT_TAGGING("DELETE", Level.KEY, "tagging", "versionId", ""), //
     DELETE_OBJECT("DELETE", Level.KEY, "", "versionId", "if-match " + ParameterGroups.BYPASS);
 
@@ -148,9 +163,11 @@ public enum S3Operation {
         /** Prefixes of S3's headers that no operation here takes, and of the families that Amazon keeps extending. */
         static final Set<String> RESERVED_PREFIXES = names(
                 "x-amz-bucket- x-amz-checksum- x-amz-copy-source x-amz-create-session-"
-                        + " x-amz-grant- x-amz-if- x-amz-mfa x-amz-object- x-amz-rename- x-amz-server-side-encryption x-amz-write-");
+                        + " x-amz-grant- x-amz-if- x-amz-mfa x-amz-object- x-amz-rename- x-amz-server-side-encryption"
+                        + " x-amz-write-");
         static final String LIST = "prefix delimiter max-keys encoding-type ";
-        static final String SSE_C = "x-amz-server-side-encryption-customer-algorithm x-amz-server-side-encryption-customer-key"
+        static final String SSE_C = "x-amz-server-side-encryption-customer-algorithm"
+                + " x-amz-server-side-encryption-customer-key"
                 + " x-amz-server-side-encryption-customer-key-md5 ";
         static final String SSE = SSE_C + "x-amz-server-side-encryption x-amz-server-side-encryption-aws-kms-key-id"
                 + " x-amz-server-side-encryption-context x-amz-server-side-encryption-bucket-key-enabled ";

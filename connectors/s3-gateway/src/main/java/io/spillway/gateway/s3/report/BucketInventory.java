@@ -22,7 +22,9 @@ import io.spillway.gateway.s3.request.ResourcePath;
 import io.spillway.gateway.s3.xml.XmlElement;
 import io.spillway.gateway.s3.xml.XmlInput;
 import io.spillway.gateway.s3.xml.XmlOutput;
-/** A bucket's inventory configurations. Each is a document of its own, so concurrent changes to different ones are safe. */
+/**
+ * A bucket's inventory configurations. Each is a document of its own, so concurrent changes to different ones are safe.
+ */
 public final class BucketInventory {
     private static final String KIND = "inventory";
     private static final String ARN = "arn:aws:s3:::";
@@ -116,7 +118,10 @@ public final class BucketInventory {
         }
         Optional<String> keyId = kinds.getFirst().optional("KeyId");
         return Optional
-                .of(keyId.isEmpty() ? Encryption.S3 : EncryptionHeaders.parseManagedEncryption("aws:kms", keyId.get(), "", false));
+                .of(keyId.isEmpty()
+                        ? Encryption.S3
+                        : EncryptionHeaders.parseManagedEncryption("aws:kms", keyId.get(),
+                                "", false));
     }
 
     static ContainerName destinationBucket(XmlElement inventory) throws S3Exception {

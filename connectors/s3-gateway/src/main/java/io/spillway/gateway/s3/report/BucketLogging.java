@@ -56,7 +56,8 @@ public final class BucketLogging {
         if (status.find(ENABLED, "TargetObjectKeyFormat").filter(format -> format.children().size() > 1).isPresent()) {
             throw XmlInput.malformed("TargetObjectKeyFormat holds either SimplePrefix or PartitionedPrefix");
         }
-        ContainerName target = ResourcePath.container(status.required(ENABLED, "TargetBucket")).inNamespace(call.namespace());
+        ContainerName target = ResourcePath.container(status.required(ENABLED, "TargetBucket"))
+                .inNamespace(call.namespace());
         AccountName owner = containers.configuration(call.bucket()).owner();
         try {
             if (!containers.configuration(target).owner().equals(owner)) {

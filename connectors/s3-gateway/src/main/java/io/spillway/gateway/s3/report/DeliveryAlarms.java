@@ -47,7 +47,10 @@ public final class DeliveryAlarms {
                 + String.valueOf(cause.getMessage()).replaceAll("\\s", " "));
     }
 
-    /** Sends new results to {@link #receive} on every node, and ends the alarms of reports that were turned off. For one thread. */
+    /**
+     * Sends new results to {@link #receive} on every node, and ends the alarms of reports that were turned off. For one
+     * thread.
+     */
     public void publish(Consumer<String> allNodes) {
         List<String> lines = unsent.keySet().stream().limit(MAX_RESULTS_PER_MESSAGE).toList().stream()
                 .map(report -> report.bucket + "\t" + report.inventory + "\t" + unsent.remove(report)).toList();
@@ -75,7 +78,8 @@ public final class DeliveryAlarms {
         try {
             return buckets.find(report.bucket).map(BucketCatalog.Settings::documents)
                     .filter(documents -> report.inventory.isEmpty()
-                            ? BucketLogging.DOCUMENT.findIn(documents).flatMap(status -> status.find(BucketLogging.ENABLED))
+                            ? BucketLogging.DOCUMENT.findIn(documents)
+                                    .flatMap(status -> status.find(BucketLogging.ENABLED))
                                     .isPresent()
                             : BucketInventory.all(documents).stream().anyMatch(
                                     one -> one.required("Id").equals(report.inventory)

@@ -68,7 +68,8 @@ enum InventoryField {
                     .filter(used -> used.kind() == Encryption.Kind.KMS && used.bucketKey()).isPresent()
                             ? "ENABLED"
                             : "DISABLED";
-            case OWNER -> bucket.access().effectiveAcl(stat.attributes().system(Acl.NAME), bucket.owner()).owner().value();
+            case OWNER -> bucket.access().effectiveAcl(stat.attributes().system(Acl.NAME), bucket.owner()).owner()
+                    .value();
             case RETAIN_UNTIL -> stat.lock().retention().map(retention -> HttpDates.xml(retention.until())).orElse("");
             case LOCK_MODE -> stat.lock().retention().map(retention -> retention.mode().name()).orElse("");
             case LEGAL_HOLD -> stat.lock().hold().map(Enum::name).orElse("");

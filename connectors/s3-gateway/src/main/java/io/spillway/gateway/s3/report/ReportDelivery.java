@@ -57,7 +57,8 @@ public final class ReportDelivery {
         Identity identity = new Identity.Iam(List.of(route.service), List.of(), Optional.empty(),
                 Map.of("aws:sourcearn", List.of("arn:aws:s3:::" + route.source.localName()), "aws:sourceaccount",
                         List.of(route.account.value()),
-                        // A service belongs to no account, so grants to the destination's own account must not match it.
+                        // A service belongs to no account, so grants to the destination's own account must not match
+                        // it.
                         "aws:principalaccount", List.of(), "aws:principalarn", List.of(), "aws:principalisawsservice",
                         List.of("true")));
         var destination = store.configuration(route.destination);

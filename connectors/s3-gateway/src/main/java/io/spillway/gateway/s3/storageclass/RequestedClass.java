@@ -14,8 +14,8 @@ import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.storageclass.StorageClasses.Destination;
 
 /**
- * The {@code x-amz-storage-class} of a write. The object is written to local disks like any other, and its move to the class's
- * target is queued before the client gets its answer.
+ * The {@code x-amz-storage-class} of a write. The object is written to local disks like any other, and its move to the
+ * class's target is queued before the client gets its answer.
  */
 public final class RequestedClass {
 
@@ -28,7 +28,9 @@ public final class RequestedClass {
         this.classes = classes;
     }
 
-    /** The class to which the new object is to move; empty if it stays local. Refuses a class that cannot be honoured. */
+    /**
+     * The class to which the new object is to move; empty if it stays local. Refuses a class that cannot be honoured.
+     */
     public Optional<String> of(S3Call call) throws S3Exception, ObjectStoreException {
         return of(call, ObjectStat.STANDARD);
     }
@@ -48,9 +50,11 @@ public final class RequestedClass {
             case Destination.Open _ when classes.acceptsObjects(call.namespace(), name) -> asked;
             case Destination.Open _ when repeated -> Optional.empty();
             case Destination.Open _ -> throw new S3Exception(S3ErrorCode.INVALID_STORAGE_CLASS,
-                    "The target of this storage class is being evacuated or is out of service. Write the object as STANDARD")
+                    "The target of this storage class is being evacuated or is out of service. Write the object"
+                            + " as STANDARD")
                     .detail("StorageClassRequested", name);
-            // The account sees this class because the operator's policy moves its objects there, and so it will the new one.
+            // The account sees this class because the operator's policy moves its objects there, and so it will the new
+            // one.
             case Destination.Closed(String target) when repeated
                     || classes.isUsedByPolicy(call.owner(), call.bucket(), target) ->
                 Optional.empty();

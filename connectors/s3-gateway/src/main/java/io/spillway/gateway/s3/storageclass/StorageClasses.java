@@ -34,8 +34,8 @@ public interface StorageClasses {
     boolean isUsedByPolicy(AccountName account, ContainerName bucket, String target);
 
     /**
-     * Queues the move of exactly this version to its class, durably; {@code STANDARD} brings it back. Does nothing if the
-     * version is there already, is gone, or a rule of the bucket's policy keeps it local.
+     * Queues the move of exactly this version to its class, durably; {@code STANDARD} brings it back. Does nothing if
+     * the version is there already, is gone, or a rule of the bucket's policy keeps it local.
      */
     void move(RequestContext context, ObjectRef version, String storageClass) throws ObjectStoreException;
 }

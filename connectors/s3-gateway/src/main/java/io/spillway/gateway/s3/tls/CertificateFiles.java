@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A server's certificate and its key, from two PEM files that are read again when they change. A port takes
- * {@link #keyManager} once, and every handshake then uses the newest pair. Files that cannot be used leave the former pair
- * in service, and the log says why.
+ * {@link #keyManager} once, and every handshake then uses the newest pair. Files that cannot be used leave the former
+ * pair in service, and the log says why.
  */
 public final class CertificateFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateFiles.class);
@@ -63,7 +63,8 @@ public final class CertificateFiles implements AutoCloseable {
         this.lastRead = read();
         this.pair = parse(lastRead, "0");
         this.previous = pair;
-        this.watcher = PeriodicTask.of("certificate-reload", interval, () -> reloadIfChanged(Integer.toString(++checks))).start();
+        this.watcher = PeriodicTask.of("certificate-reload", interval,
+                () -> reloadIfChanged(Integer.toString(++checks))).start();
     }
 
     /**
@@ -148,7 +149,8 @@ public final class CertificateFiles implements AutoCloseable {
     }
 
     /** Checks that the key matches the certificate; otherwise the error would appear only in handshakes. */
-    private static void requireMatchingKey(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
+    private static void requireMatchingKey(PrivateKey key, X509Certificate certificate)
+            throws GeneralSecurityException {
         Signature signature = Signature.getInstance(switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";

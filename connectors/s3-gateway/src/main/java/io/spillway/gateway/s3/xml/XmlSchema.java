@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 
 import io.spillway.gateway.s3.error.S3Exception;
 /**
- * The grammar of a configuration document, one rule per line, the root first. {@code Parent: A B? C* D+} lists children, in any
- * order, with the quantifiers of a DTD. {@code Leaf = regex} restricts a text. An element without a rule holds any text.
+ * The grammar of a configuration document, one rule per line, the root first. {@code Parent: A B? C* D+} lists
+ * children, in any order, with the quantifiers of a DTD. {@code Leaf = regex} restricts a text. An element without a
+ * rule holds any text.
  */
 public final class XmlSchema {
     /** XML 1.1 can carry these characters, but the stored form is XML 1.0. */

@@ -30,7 +30,10 @@ import io.spillway.gateway.swift.request.SwiftException;
 import io.spillway.policy.access.AccessPolicy;
 import io.spillway.policy.access.MalformedPolicyException;
 
-/** Validates Keystone v3 tokens. Keystone lets a token validate itself, so no service user is needed. A project is an account. */
+/**
+ * Validates Keystone v3 tokens. Keystone lets a token validate itself, so no service user is needed. A project is an
+ * account.
+ */
 public final class Keystone implements AutoCloseable {
     static final String ID_PREFIX = "keystone:";
     static final String OPERATOR = ID_PREFIX + "operator:";

@@ -30,7 +30,9 @@ import io.spillway.gateway.swift.request.SwiftException;
 import io.spillway.gateway.swift.request.SwiftPath;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-/** Verifies temporary URLs. One acts as the principal that set its key; a container's key reaches that container only. */
+/**
+ * Verifies temporary URLs. One acts as the principal that set its key; a container's key reaches that container only.
+ */
 public record TemporaryUrls(Containers store, ContainerNames names, SwiftDirectory directory, Tokens tokens,
         Clock clock) {
     public static final List<String> METHODS = List.of("GET", "HEAD", "PUT", "POST", "DELETE");

@@ -28,14 +28,20 @@ import io.spillway.gateway.swift.request.SwiftPath;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** Issues and verifies tokens. A token is signed with its access key's secret, so it works on every node and dies with the key. */
+/**
+ * Issues and verifies tokens. A token is signed with its access key's secret, so it works on every node and dies with
+ * the key.
+ */
 public record Tokens(AccessKeys keys, Predicate<AccessKeys.AccessKey> expires, Optional<Keystone> keystone,
         Clock clock) {
     private static final String PREFIX = "AUTH_tk";
     private static final Pattern TOKEN = Pattern.compile("(" + PREFIX + "(\\d{1,12})_(.+))_(\\p{XDigit}{64})");
     private static final Duration LIFETIME = Duration.ofDays(1);
 
-    /** Checks the credentials of {@code /auth/v1.0}. Some clients insist on ACCOUNT:USER, so anything before a colon is ignored. */
+    /**
+     * Checks the credentials of {@code /auth/v1.0}. Some clients insist on ACCOUNT:USER, so anything before a colon is
+     * ignored.
+     */
     public AccessKeys.AccessKey login(Headers headers) throws SwiftException {
         String user = headers.get("x-auth-user").or(() -> headers.get("x-storage-user")).orElse("");
         String secret = headers.get("x-auth-key").or(() -> headers.get("x-storage-pass")).orElse("");

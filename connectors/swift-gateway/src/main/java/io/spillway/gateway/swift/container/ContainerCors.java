@@ -51,7 +51,8 @@ public record ContainerCors(Containers store, ContainerNames names) {
                 .with("vary", "Origin")
                 .with("access-control-expose-headers", Stream.concat(
                         Stream.of(
-                                ("cache-control content-language content-type expires last-modified pragma etag x-timestamp x-trans-id x-openstack-request-id "
+                                ("cache-control content-language content-type expires last-modified pragma etag"
+                                        + " x-timestamp x-trans-id x-openstack-request-id "
                                         + Metadata.encodeHeaderValue(rules.get(META + "expose-headers"))).split(" +")),
                         response.headers().keySet().stream().filter(name -> name.contains("-meta-")))
                         .collect(Collectors.joining(", "))))

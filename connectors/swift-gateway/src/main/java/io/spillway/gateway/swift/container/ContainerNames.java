@@ -18,8 +18,9 @@ import io.spillway.gateway.swift.request.SwiftPath;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Maps containers to buckets. Swift's names are free-form and unique within an account, while bucket names are restricted and global. A
- * container is the account's bucket of the same name, or else the bucket whose name is derived from both.
+ * Maps containers to buckets. Swift's names are free-form and unique within an account, while bucket names are
+ * restricted and global. A container is the account's bucket of the same name, or else the bucket whose name is derived
+ * from both.
  */
 public record ContainerNames(Containers store, BucketCatalog catalog) {
     /** The bucket document with the container's name, where the two differ. */

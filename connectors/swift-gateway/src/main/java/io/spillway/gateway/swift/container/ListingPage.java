@@ -78,7 +78,8 @@ public final class ListingPage {
                 entries.removeFirst();
             }
         }
-        call.reserveHeap(entries.stream().mapToLong(entry -> HEAP_PER_ENTRY + (long) HEAP_PER_CHAR * name(entry).length())
+        call.reserveHeap(entries.stream().mapToLong(entry -> HEAP_PER_ENTRY + (long) HEAP_PER_CHAR * name(entry)
+                .length())
                 .sum());
     }
 

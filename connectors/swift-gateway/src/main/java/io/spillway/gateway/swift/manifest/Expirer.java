@@ -22,8 +22,8 @@ import io.spillway.gateway.s3.report.BucketCatalog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 /**
- * Deletes objects whose X-Delete-At has passed. It scans the buckets that ever had such an object, so it has no queue that a restart, a
- * restore or a failover could lose.
+ * Deletes objects whose X-Delete-At has passed. It scans the buckets that ever had such an object, so it has no queue
+ * that a restart, a restore or a failover could lose.
  */
 public final class Expirer {
     public static final String DELETE_AT = "x-delete-at";

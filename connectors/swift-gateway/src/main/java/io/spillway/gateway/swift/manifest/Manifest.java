@@ -19,7 +19,10 @@ import io.spillway.gateway.swift.request.Json;
 
 /** The system metadata that makes an object stand for its segments. See docs/internals/formats/swift.md. */
 public sealed interface Manifest {
-    /** The object's bytes list the segments. The ETag ends with a dash and their number, so S3 clients do not take it for an MD5. */
+    /**
+     * The object's bytes list the segments. The ETag ends with a dash and their number, so S3 clients do not take it
+     * for an MD5.
+     */
     record Static(long size, String etag) implements Manifest {}
 
     /** @param location the percent-encoded {@code container/prefix} of the segments */

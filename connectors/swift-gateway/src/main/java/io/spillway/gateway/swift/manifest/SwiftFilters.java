@@ -35,8 +35,8 @@ import io.spillway.gateway.swift.request.SwiftPath;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 /**
- * Joins the segments of large objects and hides expired objects. It runs inside the store, so S3 reads what Swift wrote, even on a node
- * without a Swift port. Each segment is read with the caller's own permissions.
+ * Joins the segments of large objects and hides expired objects. It runs inside the store, so S3 reads what Swift
+ * wrote, even on a node without a Swift port. Each segment is read with the caller's own permissions.
  *
  * @param next the filters of functions, which see the joined content
  */
@@ -79,7 +79,8 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
         if (manifest.isEmpty() || !joins(context) || DEPTH.isBound() && manifest.get() instanceof Manifest.Dynamic) {
             return next.onRead(context, owner, object);
         }
-        Segments segments = new Segments(store, names, context.withRequiredPermissions("s3:GetObject").with(Encryption.Request.NONE),
+        Segments segments = new Segments(store, names, context.withRequiredPermissions("s3:GetObject")
+                .with(Encryption.Request.NONE),
                 owner, DEPTH.orElse(0) + 1);
         return Optional.of(stored -> {
             ObjectContent joined = segments.join(stored, manifest.get());
@@ -164,7 +165,8 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
             }
         }
 
-        private List<JoinedContent.Piece> loadStaticSegments(ObjectContent stored) throws IOException, ObjectStoreException {
+        private List<JoinedContent.Piece> loadStaticSegments(ObjectContent stored) throws IOException,
+                ObjectStoreException {
             List<JoinedContent.Piece> pieces = new ArrayList<>();
             for (JsonNode segment : Manifest.segments(stored)) {
                 pieces.add(segment.has("data")

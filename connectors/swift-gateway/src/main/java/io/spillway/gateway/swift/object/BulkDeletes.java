@@ -32,7 +32,10 @@ import io.spillway.gateway.swift.request.SwiftException;
 import io.spillway.gateway.swift.request.SwiftPath;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-/** Bulk delete, and the delete of a static large object with its segments. As in Swift, failures are reported in the body of a 200. */
+/**
+ * Bulk delete, and the delete of a static large object with its segments. As in Swift, failures are reported in the
+ * body of a 200.
+ */
 public record BulkDeletes(ContainerNames names, ContainerOperations containers, ObjectReads reads,
         ObjectWrites writes) {
     public static final int MAX_DELETES = 10_000;

@@ -103,7 +103,8 @@ public record ObjectListings(ObjectReader store, ContainerNames names, Container
             }
             version = version.filter(_ -> !Metadata.isTrue(call.parameter("reverse")));
             for (Optional<String> after = Optional.of(page.after()); after.isPresent() && page.nextFetchSize() > 0;) {
-                VersionListing listing = store.listVersions(context.withRequiredPermissions("s3:ListBucketVersions"), bucket,
+                VersionListing listing = store.listVersions(context.withRequiredPermissions("s3:ListBucketVersions"),
+                        bucket,
                         new VersionListRequest(prefix, delimiter, after.get(), version, page.nextFetchSize()));
                 List<ObjectNode> entries = new ArrayList<>(
                         listing.prefixes().stream().map(ListingPage::subdir).toList());

@@ -109,7 +109,8 @@ final class ObjectMetadata {
         headers.put(TYPE, type(object));
         headers.put("accept-ranges", "bytes");
         headers.put("x-timestamp", Metadata.timestamp(object.modified()));
-        object.attributes().metadata().forEach((name, value) -> headers.put(META + name, Metadata.encodeHeaderValue(value)));
+        object.attributes().metadata().forEach((name, value) -> headers.put(META + name,
+                Metadata.encodeHeaderValue(value)));
         Manifest manifest = Manifest.of(object.attributes()).orElse(null);
         if (manifest instanceof Manifest.Dynamic(String location)) {
             headers.put(DYNAMIC, location);

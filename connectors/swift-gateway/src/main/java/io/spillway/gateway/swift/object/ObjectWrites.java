@@ -61,7 +61,8 @@ public final class ObjectWrites {
             requireNoBody(call);
             ObjectRef current = names.object(call.path());
             return S3Response.of(201,
-                    ObjectMetadata.writeResponseHeaders(archive.copy(call, current.atVersion(call.version("version-id")), current)));
+                    ObjectMetadata.writeResponseHeaders(archive.copy(call,
+                            current.atVersion(call.version("version-id")), current)));
         }
         ObjectAttributes attributes = ObjectMetadata.of(call, ObjectAttributes.NONE);
         if (call.parameter("multipart-manifest").equals("put")) {
@@ -196,7 +197,8 @@ public final class ObjectWrites {
             S3Response written = kept instanceof Manifest.Static
                     ? writeManifest(call, to, attributes,
                             StaticManifests.asUploaded(Manifest.segments(content)).toString().getBytes(UTF_8))
-                    : write(call, to, kept == null ? attributes : kept.mark(attributes), selectCopyRange(call, ref, content));
+                    : write(call, to, kept == null ? attributes : kept.mark(attributes), selectCopyRange(call, ref,
+                            content));
             return written.with("x-copied-from", PercentCoding.encodeKey(from.withinAccount()))
                     .with("x-copied-from-account", SwiftPath.ACCOUNT_PREFIX + from.account())
                     .with("x-copied-from-last-modified", ObjectMetadata.lastModified(source));
@@ -217,7 +219,9 @@ public final class ObjectWrites {
         return Upload.of(content, ranges.getFirst().length());
     }
 
-    /** Replaces all metadata but the content type. A dynamic manifest stays one only if the request repeats its header. */
+    /**
+     * Replaces all metadata but the content type. A dynamic manifest stays one only if the request repeats its header.
+     */
     public S3Response post(SwiftCall call) throws SwiftException, ObjectStoreException {
         ObjectRef ref = names.object(call.path());
         directory.authorise(call.needing("s3:PutObject"), Action.TAG_OBJECT, ref);

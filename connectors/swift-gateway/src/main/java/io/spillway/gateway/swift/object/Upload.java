@@ -21,7 +21,9 @@ import io.spillway.gateway.swift.request.SwiftException;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 /** The bytes of a write. */
-record Upload(BodyReader body, OptionalLong length, Map<ChecksumAlgorithm, byte[]> expectedChecksums) implements ObjectSource {
+record Upload(BodyReader body, OptionalLong length, Map<ChecksumAlgorithm, byte[]> expectedChecksums)
+        implements
+            ObjectSource {
     static Upload of(SwiftCall call) throws SwiftException {
         Optional<String> etag = etag(call);
         if (etag.isPresent() && (etag.get().length() != 32 || !etag.get().chars().allMatch(HexFormat::isHexDigit))) {

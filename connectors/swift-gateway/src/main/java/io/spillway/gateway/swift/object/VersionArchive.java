@@ -29,7 +29,9 @@ import io.spillway.gateway.swift.request.Metadata;
 import io.spillway.gateway.swift.request.SwiftCall;
 import io.spillway.gateway.swift.request.SwiftException;
 import io.spillway.gateway.swift.request.SwiftPath;
-/** Swift's older versioning, which copies replaced objects to another container. The caller needs permissions on both. */
+/**
+ * Swift's older versioning, which copies replaced objects to another container. The caller needs permissions on both.
+ */
 record VersionArchive(ObjectStore store, ContainerNames names, SwiftDirectory directory, Expirer expirer) {
     void beforeWrite(SwiftCall call, SwiftPath path, ObjectRef ref) throws SwiftException, ObjectStoreException {
         Optional<ContainerName> archive = location(path, StoredHeaders.of(store, ref.container()));
@@ -94,9 +96,11 @@ record VersionArchive(ObjectStore store, ContainerNames names, SwiftDirectory di
                 + settings.get(ContainerOperations.HISTORY_LOCATION);
         return name.isEmpty()
                 ? Optional.empty()
-                : Optional.of(names.find(SwiftPath.in(path.account(), SwiftPath.decode(Metadata.encodeHeaderValue(name))))
+                : Optional.of(names.find(SwiftPath.in(path.account(),
+                        SwiftPath.decode(Metadata.encodeHeaderValue(name))))
                         .orElseThrow(() -> new SwiftException(412,
-                                "The container for old versions does not exist; create it, or remove the container's versions location")));
+                                "The container for old versions does not exist; create it, or remove the container's"
+                                        + " versions location")));
     }
 
     private void archiveCurrent(SwiftCall call, ObjectRef ref, ContainerName archive)

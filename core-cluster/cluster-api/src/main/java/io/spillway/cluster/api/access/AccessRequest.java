@@ -13,7 +13,10 @@ import java.util.function.Consumer;
  */
 public record AccessRequest(List<String> permissions, Optional<String> source, Consumer<ConditionKeys> keys,
         Optional<Acl.Request> acl) {
-    /** An operator's work in an account's name, such as an import. Bucket policies do not bind it, so never use it for a client. */
+    /**
+     * An operator's work in an account's name, such as an import. Bucket policies do not bind it, so never use it for a
+     * client.
+     */
     public static final AccessRequest OPERATOR = new AccessRequest(List.of("spillway:Operate"), Optional.empty(),
             _ -> {}, Optional.empty());
 

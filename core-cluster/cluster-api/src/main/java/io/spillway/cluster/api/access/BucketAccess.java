@@ -11,7 +11,8 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.policy.access.AccessPolicy;
 import io.spillway.policy.access.MalformedPolicyException;
 /**
- * The access settings among a bucket's documents. Without documents, ACLs are off and public access is blocked, as for a new bucket at AWS.
+ * The access settings among a bucket's documents. Without documents, ACLs are off and public access is blocked, as for
+ * a new bucket at AWS.
  *
  * @param ownership empty once deleted, which means ObjectWriter
  * @param blocks empty once deleted

@@ -10,7 +10,10 @@ public sealed interface Identity {
     Identity ACCOUNT = new Account();
     Identity ANONYMOUS = new Anonymous();
 
-    /** The account itself, by a key that an operator made. It is the account's root user, capped by the key's permissions. */
+    /**
+     * The account itself, by a key that an operator made. It is the account's root user, capped by the key's
+     * permissions.
+     */
     record Account() implements Identity {}
 
     /** An unsigned request. */

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The access keys behind a change: the one that made it, the one that created that key, and so on. Each change holds its whole
- * lineage, so deleting a key in between hides nothing.
+ * The access keys behind a change: the one that made it, the one that created that key, and so on. Each change holds
+ * its whole lineage, so deleting a key in between hides nothing.
  *
  * @param keys when each last acted, in seconds since 1970, by ID
  */
@@ -56,11 +56,15 @@ public record Lineage(Map<String, Long> keys) {
         return keys.getOrDefault(key, Long.MIN_VALUE) >= since.getEpochSecond();
     }
 
-    /** Returns these keys marked as possible authors, which {@link #mayHaveActedSince} finds and {@link #hasActedSince} does not. */
+    /**
+     * Returns these keys marked as possible authors, which {@link #mayHaveActedSince} finds and {@link #hasActedSince}
+     * does not.
+     */
     public Lineage asSuspected() {
         Map<String, Long> marked = new HashMap<>();
         keys.forEach((key, time) -> marked
-                .merge(key.equals(UNKNOWN) || key.startsWith(SUSPECTED_PREFIX) ? key : SUSPECTED_PREFIX + key, time, Math::max));
+                .merge(key.equals(UNKNOWN) || key.startsWith(SUSPECTED_PREFIX) ? key : SUSPECTED_PREFIX + key, time,
+                        Math::max));
         return new Lineage(marked);
     }
 

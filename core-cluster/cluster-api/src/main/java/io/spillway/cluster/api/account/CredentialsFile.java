@@ -16,8 +16,8 @@ import io.spillway.cluster.api.account.CredentialsSyntax.Profile;
 import io.spillway.cluster.api.text.TextFile;
 
 /**
- * Reads credentials in the forms that consoles and tools write, for every command. The result has the names of AWS's and Backblaze's
- * own files, and the parts of a key always come from one profile. No message repeats a value.
+ * Reads credentials in the forms that consoles and tools write, for every command. The result has the names of AWS's
+ * and Backblaze's own files, and the parts of a key always come from one profile. No message repeats a value.
  */
 public final class CredentialsFile {
     /** The entry for the endpoint that a file of MinIO, rclone or s3cmd gives with its key. */
@@ -26,9 +26,12 @@ public final class CredentialsFile {
     private static final KeyFieldNames S3 = new KeyFieldNames("aws_access_key_id", "aws_secret_access_key");
     private static final KeyFieldNames B2 = new KeyFieldNames("applicationKeyId", "applicationKey");
     private static final String TOKEN = "aws_session_token";
-    private static final List<KeyFieldNames> S3_FIELD_NAMES = List.of(S3, new KeyFieldNames("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"),
-            new KeyFieldNames("Access key ID", "Secret access key"), new KeyFieldNames("AccessKeyId", "SecretAccessKey"),
-            new KeyFieldNames("AWSAccessKeyId", "AWSSecretKey"), new KeyFieldNames("access_key_id", "secret_access_key"),
+    private static final List<KeyFieldNames> S3_FIELD_NAMES = List.of(S3, new KeyFieldNames("AWS_ACCESS_KEY_ID",
+            "AWS_SECRET_ACCESS_KEY"),
+            new KeyFieldNames("Access key ID", "Secret access key"), new KeyFieldNames("AccessKeyId",
+                    "SecretAccessKey"),
+            new KeyFieldNames("AWSAccessKeyId", "AWSSecretKey"), new KeyFieldNames("access_key_id",
+                    "secret_access_key"),
             new KeyFieldNames("accessKey", "secretKey"), new KeyFieldNames("access_key", "secret_key"),
             new KeyFieldNames("Access Key", "Secret Key"),
             new KeyFieldNames("Key ID", "Secret key"), new KeyFieldNames("MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD"),
@@ -59,8 +62,8 @@ public final class CredentialsFile {
     /**
      * Reads a file for one type of target.
      *
-     * @param vendor finds its credentials among a profile's fields, if they are no access key pair. It gets names in lower case without
-     *        separators, and a file's only line under the empty name
+     * @param vendor finds its credentials among a profile's fields, if they are no access key pair. It gets names in
+     *     lower case without separators, and a file's only line under the empty name
      */
     public static Map<String, String> read(Path file, Optional<UnaryOperator<Map<String, String>>> vendor)
             throws CredentialsException {
@@ -126,7 +129,10 @@ public final class CredentialsFile {
         values.keySet().removeIf(setting -> vendor.isPresent() && !setting.startsWith("proxy_"));
         Optional<Profile> last = chosen.reversed().stream().filter(keyed::contains).findFirst();
         if (last.isPresent()) {
-            values.putAll(vendor.isPresent() ? vendor.get().apply(normalise(last.get())) : extractKey(last.get(), subject));
+            values.putAll(vendor.isPresent()
+                    ? vendor.get().apply(normalise(last.get()))
+                    : extractKey(last.get(),
+                            subject));
         } else if (!keyed.isEmpty() && !values.containsKey("proxy_user")) {
             throw new CredentialsException(
                     subject + " has no key for the profile \"" + wanted + "\"; append one of these to the file's name: "
@@ -143,9 +149,12 @@ public final class CredentialsFile {
                         Stream.of("role_arn", "sso_session", "sso_start_url", "credential_process")).isPresent())
                 && !values.containsKey("proxy_user")) {
             throw new CredentialsException(subject
-                    + " describes a login, not a key; save the output of \"aws configure export-credentials\" and name that file");
+                    + " describes a login, not a key; save the output of \"aws configure export-credentials\" and"
+                    + " name that file");
         } else if (values.isEmpty()) {
-            throw missingKeyError(subject, text.contains("[") ? "nothing under [" + wanted + "] that is a key" : "no access key");
+            throw missingKeyError(subject, text.contains("[")
+                    ? "nothing under [" + wanted + "] that is a key"
+                    : "no access key");
         }
         return values;
     }
@@ -161,7 +170,8 @@ public final class CredentialsFile {
     }
 
     private static boolean hasKey(Profile profile) {
-        return findField(profile, allFieldNames().flatMap(spelling -> Stream.of(spelling.id(), spelling.secret()))).isPresent();
+        return findField(profile, allFieldNames().flatMap(spelling -> Stream.of(spelling.id(), spelling.secret())))
+                .isPresent();
     }
 
     private static Map<String, String> extractKey(Profile profile, String subject) throws CredentialsException {
@@ -204,7 +214,8 @@ public final class CredentialsFile {
 
     private static Map<String, String> normalise(Profile profile) {
         return profile.fields().entrySet().stream().filter(field -> !field.getValue().isEmpty())
-                .collect(Collectors.toMap(field -> normalise(field.getKey()), Map.Entry::getValue, (_, later) -> later));
+                .collect(Collectors.toMap(field -> normalise(field.getKey()), Map.Entry::getValue,
+                        (_, later) -> later));
     }
 
     private static String normalise(String name) {

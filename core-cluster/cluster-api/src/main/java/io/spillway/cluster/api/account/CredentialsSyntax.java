@@ -76,7 +76,9 @@ final class CredentialsSyntax {
                 String name = field.group(1).strip();
                 String value = field.group(2).strip();
                 // People choose a proxy password themselves, so it may contain quotes and " #".
-                profiles.getLast().fields().put(name, name.equals("proxy_password") ? value : stripQuotesAndComment(value));
+                profiles.getLast().fields().put(name, name.equals("proxy_password")
+                        ? value
+                        : stripQuotesAndComment(value));
             }
         }
         return profiles;

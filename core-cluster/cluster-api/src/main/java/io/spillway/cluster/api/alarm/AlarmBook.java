@@ -61,7 +61,9 @@ public final class AlarmBook {
         active.computeIfPresent(subject, (_, alarm) -> new Alarm(subject, message, alarm.since(), alarm.times(), true));
     }
 
-    /** Takes all alarms that the caller derives again at each check, and keeps the start time of each while it lasts. */
+    /**
+     * Takes all alarms that the caller derives again at each check, and keeps the start time of each while it lasts.
+     */
     public synchronized List<Alarm> sinceFirstSeen(List<Alarm> derived) {
         firstSeen.keySet().retainAll(derived.stream().map(Alarm::subject).toList());
         return derived.stream().map(alarm -> new Alarm(alarm.subject(), alarm.message(),
@@ -161,8 +163,12 @@ public final class AlarmBook {
 
     private static Alarm mergeAlarms(List<Alarm> alike) {
         Alarm first = alike.getFirst();
-        return new Alarm(toSingleLine(first.subject()) + (alike.size() == 1 ? "" : " and " + (alike.size() - 1) + " more"),
-                toSingleLine(first.message()), first.since(), alike.stream().mapToLong(Alarm::times).sum(), first.unreachable());
+        return new Alarm(toSingleLine(first.subject()) + (alike.size() == 1
+                ? ""
+                : " and " + (alike.size() - 1)
+                        + " more"),
+                toSingleLine(first.message()), first.since(), alike.stream().mapToLong(Alarm::times).sum(),
+                first.unreachable());
     }
 
     /** Replaces line breaks, because an alarm is one row of a list and contains names that clients chose. */

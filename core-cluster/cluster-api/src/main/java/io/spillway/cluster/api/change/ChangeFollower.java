@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers the events of one bucket to one webhook or function, at least once and in order for each key. The change log is the
- * queue: a window of it is in memory, and the acknowledged position stays before the oldest unfinished event. One thread
- * owns all state; attempts run on others and report back.
+ * Delivers the events of one bucket to one webhook or function, at least once and in order for each key. The change log
+ * is the queue: a window of it is in memory, and the acknowledged position stays before the oldest unfinished event.
+ * One thread owns all state; attempts run on others and report back.
  */
 public final class ChangeFollower<E> {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeFollower.class);
@@ -65,13 +65,18 @@ public final class ChangeFollower<E> {
     private Optional<Feed<Change>> end = Optional.empty();
     private volatile Backlog backlog = Backlog.NONE;
 
-    /** {@code DEAD} gives an event up, {@code RETRY} blames the event, and {@code DEFERRED} blames what may affect all events. */
+    /**
+     * {@code DEAD} gives an event up, {@code RETRY} blames the event, and {@code DEFERRED} blames what may affect all
+     * events.
+     */
     public enum Verdict {
         DONE, DEAD, RETRY, DEFERRED
     }
 
     public interface Receiver<E> {
-        /** Reloads the rules. It follows each read, so that no change is judged by rules that were replaced before it. */
+        /**
+         * Reloads the rules. It follows each read, so that no change is judged by rules that were replaced before it.
+         */
         void refresh() throws ObjectStoreException;
 
         /** The event of an object's change, if the receiver wants it. */
@@ -139,7 +144,10 @@ public final class ChangeFollower<E> {
         return end;
     }
 
-    /** Reads one page and delivers what is due, for a thread that serves many buckets. Returns whether it has read or finished anything. */
+    /**
+     * Reads one page and delivers what is due, for a thread that serves many buckets. Returns whether it has read or
+     * finished anything.
+     */
     public boolean deliverPage(Duration longest) throws ObjectStoreException, InterruptedException {
         if (!mayAttempt()) {
             return false;
@@ -205,7 +213,12 @@ public final class ChangeFollower<E> {
                     new Queued<>(change.position(), event)));
             readPosition = change.position();
         }
-        pollNanos = changes.size() == limit ? 0 : changes.isEmpty() ? Math.clamp(pollNanos * 2, MIN_POLL_NANOS, MAX_POLL_NANOS) : MIN_POLL_NANOS;
+        pollNanos = changes.size() == limit
+                ? 0
+                : changes.isEmpty()
+                        ? Math.clamp(pollNanos * 2, MIN_POLL_NANOS,
+                                MAX_POLL_NANOS)
+                        : MIN_POLL_NANOS;
         nextRead = now() + pollNanos;
     }
 
@@ -248,7 +261,8 @@ public final class ChangeFollower<E> {
     }
 
     private void startDue(ExecutorService threads) throws ObjectStoreException {
-        while (mayAttempt() && runningAttempts < limits.inFlight && !waiting.isEmpty() && waiting.element().due <= now()) {
+        while (mayAttempt() && runningAttempts < limits.inFlight && !waiting.isEmpty()
+                && waiting.element().due <= now()) {
             if (waiting.element().events.isEmpty()) {
                 reload(waiting.element());
                 schedule(waiting.remove(), Duration.ZERO);
@@ -326,7 +340,10 @@ public final class ChangeFollower<E> {
         }
         queue.events.addAll(events);
         queuedEvents += events.size();
-        queue.evictedAfter = OptionalLong.of(changes.isEmpty() ? readPosition : Math.min(readPosition, changes.getLast().position()));
+        queue.evictedAfter = OptionalLong.of(changes.isEmpty()
+                ? readPosition
+                : Math.min(readPosition,
+                        changes.getLast().position()));
     }
 
     private void checkpoint() throws ObjectStoreException {

@@ -19,8 +19,8 @@ import io.spillway.cluster.api.object.ObjectStoreException;
  * <p>A log is kept only for its followers, and is trimmed behind the slowest one. If it grows too large, the slowest
  * follower is dropped and has to start again.
  *
- * <p><b>For an initial sync,</b> call {@link #follow} first. Then, for each {@link #listVersions}, apply exactly the changes up
- * to the page's position, and then the page. That order brings no deleted object back.
+ * <p><b>For an initial sync,</b> call {@link #follow} first. Then, for each {@link #listVersions}, apply exactly the
+ * changes up to the page's position, and then the page. That order brings no deleted object back.
  */
 public interface ChangeLog {
     /** Follows a container from its current position. An existing follower keeps its position. */
@@ -33,7 +33,8 @@ public interface ChangeLog {
      * Lists, in a stable order, at most {@code limit} containers with unread changes for this follower. To serve all
      * fairly, continue after the last one.
      */
-    List<ContainerRef> containersWithChanges(String follower, Optional<ContainerRef> after, int limit) throws ObjectStoreException;
+    List<ContainerRef> containersWithChanges(String follower, Optional<ContainerRef> after, int limit)
+            throws ObjectStoreException;
 
     /** Returns, in order, at most {@code limit} changes after the last acknowledged one. */
     default Feed<Change> read(String follower, ContainerRef container, int limit) throws ObjectStoreException {
@@ -126,7 +127,9 @@ public interface ChangeLog {
             SETTINGS,
             /** A version's access control list changed. */
             ACL,
-            /** A RestoreObject request was accepted, or is complete. From format level 25, for notification rules only. */
+            /**
+             * A RestoreObject request was accepted, or is complete. From format level 25, for notification rules only.
+             */
             RESTORING, RESTORED
         }
     }

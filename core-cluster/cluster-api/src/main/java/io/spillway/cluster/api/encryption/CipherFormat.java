@@ -46,7 +46,10 @@ public enum CipherFormat {
         return level;
     }
 
-    /** The length of a data key. Every key holder authenticates it, so a key does not work under another format's number. */
+    /**
+     * The length of a data key. Every key holder authenticates it, so a key does not work under another format's
+     * number.
+     */
     public int keyBytes() {
         return keyBytes;
     }

@@ -89,13 +89,15 @@ public record Envelope(CipherFormat format, Encryption encryption, KeyHolder hol
         boolean needed = envelope.isPresent() && envelope.get().holder == KeyHolder.CUSTOMER;
         if (needed != given.isPresent()) {
             throw new KeyRefused(KeyRefused.Reason.INVALID, needed
-                    ? "The object was stored using a form of Server Side Encryption. The correct parameters must be provided to retrieve the object."
+                    ? "The object was stored using a form of Server Side Encryption. The correct parameters must be"
+                            + " provided to retrieve the object."
                     : "The encryption parameters are not applicable to this object.");
         }
         return needed
                 ? Optional.of(DataKey.unwrap(given.get(), envelope.get().wrappedKey).orElseThrow(() -> new KeyRefused(
                         KeyRefused.Reason.DENIED,
-                        "Requests specifying Server Side Encryption with Customer provided keys must provide the correct secret key.")))
+                        "Requests specifying Server Side Encryption with Customer provided keys must provide the"
+                                + " correct secret key.")))
                 : Optional.empty();
     }
 

@@ -15,14 +15,19 @@ import java.util.stream.Stream;
 public final class FileTrees {
     private FileTrees() {}
 
-    /** Forces a file, or a folder's entries, to the disk. A new or renamed file survives a power cut only when its folder is synced. */
+    /**
+     * Forces a file, or a folder's entries, to the disk. A new or renamed file survives a power cut only when its
+     * folder is synced.
+     */
     public static void sync(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
-    /** Writes a small file atomically and durably. A crash may leave {@code NAME.new}, which the next call overwrites. */
+    /**
+     * Writes a small file atomically and durably. A crash may leave {@code NAME.new}, which the next call overwrites.
+     */
     public static void replace(Path file, byte[] content) throws IOException {
         Path next = Files.write(file.resolveSibling(file.getFileName() + ".new"), content);
         sync(next);

@@ -3,8 +3,9 @@ package io.spillway.cluster.api.format;
 import java.util.Arrays;
 
 /**
- * What an appliance may store. A release reads every level up to its own and writes the level that the directory holds, so the
- * previous release can take over until an operator raises it. A new table, command, or result of applying one needs a new level.
+ * What an appliance may store. A release reads every level up to its own and writes the level that the directory holds,
+ * so the previous release can take over until an operator raises it. A new table, command, or result of applying one
+ * needs a new level.
  */
 public enum FormatLevel {
     V23(23),
@@ -14,8 +15,9 @@ public enum FormatLevel {
     V25(25),
     /**
      * Timelines that reveal a clone or a revert, and a history in commit order and at both sites, with notes on waves,
-     * wrong clocks and destroyed versions. Imports and recalls commit in batches, imports write straight into packs, and open intents have an index.
-     * Attributes are compact, backups are compressed, and each bucket keeps the sums of its moves and packs.
+     * wrong clocks and destroyed versions. Imports and recalls commit in batches, imports write straight into packs,
+     * and open intents have an index. Attributes are compact, backups are compressed, and each bucket keeps the sums of
+     * its moves and packs.
      */
     V26(26);
 

@@ -13,8 +13,8 @@ import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Intent.Generation;
 
 /**
- * What clients have overwritten or deleted. Those versions are set aside with their bytes, where no client can reach them and no
- * quota counts them, and each change of a key is logged. Needs format level 25.
+ * What clients have overwritten or deleted. Those versions are set aside with their bytes, where no client can reach
+ * them and no quota counts them, and each change of a key is logged. Needs format level 25.
  */
 public interface History {
     /** A shorter history takes effect only after this time, so that a mistake in a policy can be corrected. */
@@ -94,15 +94,15 @@ public interface History {
     record Steps(List<Step> steps, Optional<ObjectKey> next) {}
 
     /**
-     * The next keys under a prefix that differ from what they were at a moment; at most {@link #MAX_KEYS}, and maybe none. Where
-     * the history does not cover the moment, it goes by the bucket's versions.
+     * The next keys under a prefix that differ from what they were at a moment; at most {@link #MAX_KEYS}, and maybe
+     * none. Where the history does not cover the moment, it goes by the bucket's versions.
      */
     Steps differences(ContainerRef bucket, Instant moment, String prefix, Optional<ObjectKey> after)
             throws ObjectStoreException;
 
     /**
-     * Returns each of these keys to a moment, atomically. What it removes is set aside, for a week at least, so a rollback to the
-     * time before undoes it. It can be repeated.
+     * Returns each of these keys to a moment, atomically. What it removes is set aside, for a week at least, so a
+     * rollback to the time before undoes it. It can be repeated.
      *
      * @param position keys that a client has changed behind this position are skipped
      * @param job whose changes the bucket counts for {@link #changedBy}
@@ -145,7 +145,10 @@ public interface History {
         boolean stillNeedsCopy() throws ObjectStoreException;
     }
 
-    /** An object as it was, or a folder if it has no version. A folder has changed if the history has logged any change in it. */
+    /**
+     * An object as it was, or a folder if it has no version. A folder has changed if the history has logged any change
+     * in it.
+     */
     record Entry(String key, Optional<Generation> version, Optional<Instant> modified, boolean changed) {}
 
     record Listing(List<Entry> entries, Optional<String> next) {}

@@ -11,8 +11,9 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Intent.Generation;
 
 /**
- * The versions of a protected bucket that no target has yet. A version enters the queue in the commit that writes it, and leaves it in the
- * commit that gives it a remote copy. So every backup of the bucket's file knows exactly what it lacks.
+ * The versions of a protected bucket that no target has yet. A version enters the queue in the commit that writes it,
+ * and leaves it in the commit that gives it a remote copy. So every backup of the bucket's file knows exactly what it
+ * lacks.
  */
 public interface ProtectionQueue {
     /**
@@ -21,8 +22,8 @@ public interface ProtectionQueue {
      * @param seeding whether versions from before it was turned on have yet to be queued
      * @param oldest the time of the oldest write that waits
      * @param mark of the last logged change, for {@link #publishRecoveryPoint}
-     * @param recoveryPoint every write that was acknowledged before it can be restored; {@link Instant#MAX} if all can; empty until
-     *        the first copy is complete, and while an older version has lost its copy
+     * @param recoveryPoint every write that was acknowledged before it can be restored; {@link Instant#MAX} if all can;
+     *     empty until the first copy is complete, and while an older version has lost its copy
      */
     record Progress(boolean seeding, Optional<Instant> oldest, long mark, Optional<Instant> recoveryPoint) {}
 

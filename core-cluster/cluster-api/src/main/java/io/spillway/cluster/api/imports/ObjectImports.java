@@ -17,9 +17,10 @@ import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.SourceHistory;
 
 /**
- * Writes that keep the history of another system. Versions of a key are ordered by their arrival, whatever their times, so the
- * oldest goes first. Policies and lifecycle rules see the true age at once. Quotas, permissions, events, durability and errors are
- * those of {@link ObjectWriter}; the writes throw {@link ObjectStoreException.UpgradeUnfinished} below format level 24.
+ * Writes that keep the history of another system. Versions of a key are ordered by their arrival, whatever their times,
+ * so the oldest goes first. Policies and lifecycle rules see the true age at once. Quotas, permissions, events,
+ * durability and errors are those of {@link ObjectWriter}; the writes throw
+ * {@link ObjectStoreException.UpgradeUnfinished} below format level 24.
  */
 public interface ObjectImports {
     /** Stands for the access key in an import's requests. Background work yields to clients, but not to imports. */
@@ -28,8 +29,8 @@ public interface ObjectImports {
     Duration READ_STEP = Duration.ofDays(1);
 
     /**
-     * Stores a new current version of up to {@link SourceHistory#MAX_BYTES}. Its lock may hold a retention that is over, and its
-     * source needs no checksum.
+     * Stores a new current version of up to {@link SourceHistory#MAX_BYTES}. Its lock may hold a retention that is
+     * over, and its source needs no checksum.
      *
      * @throws ObjectStoreException.WrongLength if the part sizes do not add up to the length of the body
      */
@@ -75,6 +76,9 @@ public interface ObjectImports {
             ObjectWriter.WriteCondition condition)
             throws ObjectStoreException;
 
-    /** Advances the last read of a version to a read in the other system, in steps of a day. Ignores a version that is gone. */
+    /**
+     * Advances the last read of a version to a read in the other system, in steps of a day. Ignores a version that is
+     * gone.
+     */
     void importRead(RequestContext context, ObjectRef version, Instant at) throws ObjectStoreException;
 }

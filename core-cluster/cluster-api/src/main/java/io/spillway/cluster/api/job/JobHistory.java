@@ -10,7 +10,10 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 import org.slf4j.LoggerFactory;
 
-/** Rows of jobs that format 24 does not have. Below level 25 they stay in this node's memory, as they do when the directory is full or damaged. */
+/**
+ * Rows of jobs that format 24 does not have. Below level 25 they stay in this node's memory, as they do when the
+ * directory is full or damaged.
+ */
 public final class JobHistory implements StateStore {
     /** The row prefix for a cancelled bucket move, whose own row is removed by the cancellation. */
     public static final String CANCELLED = "cancelled-job/";

@@ -15,7 +15,10 @@ import io.spillway.line.pace.Throttle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The work on one job in one state, on a thread of its own. It stops when that state changes, or when this node stops leading. */
+/**
+ * The work on one job in one state, on a thread of its own. It stops when that state changes, or when this node stops
+ * leading.
+ */
 public final class JobRun<J extends StoredJob<J>> {
     private static final Logger LOG = LoggerFactory.getLogger(JobRun.class);
     /** This many failures take about a minute of retries. */
@@ -26,7 +29,10 @@ public final class JobRun<J extends StoredJob<J>> {
     private final Throttle throttle;
     final AtomicReference<J> liveJob;
     final Thread thread;
-    /** The job's row as this node last wrote it. If the row differs, another leader has had the job. Guarded by the runner. */
+    /**
+     * The job's row as this node last wrote it. If the row differs, another leader has had the job. Guarded by the
+     * runner.
+     */
     String row;
     private volatile Optional<String> waitingFor = Optional.empty();
     private volatile boolean stuck;
@@ -94,7 +100,9 @@ public final class JobRun<J extends StoredJob<J>> {
         return failures.get();
     }
 
-    /** Ends a wait within a long step. The backoff starts again only if the step has {@code advanced} its checkpoint. */
+    /**
+     * Ends a wait within a long step. The backoff starts again only if the step has {@code advanced} its checkpoint.
+     */
     public void clearWait(boolean advanced) {
         waitingFor = Optional.empty();
         if (advanced) {

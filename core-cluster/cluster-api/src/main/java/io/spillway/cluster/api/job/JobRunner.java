@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores and controls the jobs of one kind, and runs them while this node is the leader. Each job is one row, which operators and
- * its {@link JobRun} change under this object's lock. The rows' kind of state must be one that only the leader writes.
+ * Stores and controls the jobs of one kind, and runs them while this node is the leader. Each job is one row, which
+ * operators and its {@link JobRun} change under this object's lock. The rows' kind of state must be one that only the
+ * leader writes.
  */
 public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
@@ -61,7 +62,10 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         }
     }
 
-    /** A job's row is named by the prefix and its ID. The {@code maxFinishedJobs} is the number of finished jobs to keep. */
+    /**
+     * A job's row is named by the prefix and its ID. The {@code maxFinishedJobs} is the number of finished jobs to
+     * keep.
+     */
     protected JobRunner(String jobNoun, RowCodec<J> codec, int maxFinishedJobs, Host host) {
         this.jobNoun = jobNoun;
         this.prefix = codec.prefix();
@@ -220,7 +224,8 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
     }
 
     protected final JobRefusedException refusal(J job, String verb) {
-        return new JobRefusedException(jobNoun + " " + job.id() + " cannot be " + verb + ": it is " + job.state().label());
+        return new JobRefusedException(jobNoun + " " + job.id() + " cannot be " + verb + ": it is " + job.state()
+                .label());
     }
 
     /**
@@ -372,6 +377,7 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        runs.keySet().forEach(id -> LOG.info("{} {} was interrupted, and will continue from its last checkpoint", jobNoun, id));
+        runs.keySet().forEach(id -> LOG.info("{} {} was interrupted, and will continue from its last checkpoint",
+                jobNoun, id));
     }
 }

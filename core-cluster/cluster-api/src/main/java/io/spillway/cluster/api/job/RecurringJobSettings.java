@@ -18,7 +18,8 @@ public record RecurringJobSettings(String id, boolean isPaused, long bytesPerSec
         implements
             StoredJob<RecurringJobSettings> {
     static final RowCodec<RecurringJobSettings> ROW_PREFIX = RowLayout.JOB_ORDER.ofFields(
-            (id, row) -> new RecurringJobSettings(id, row.text("state").equals("paused"), row.number("rate"), Optional.empty()),
+            (id, row) -> new RecurringJobSettings(id, row.text("state").equals("paused"), row.number("rate"),
+                    Optional.empty()),
             order -> List.of(order.isPaused ? "paused" : "runs", order.bytesPerSecond));
     /** Stands for the row of a job that no operator has changed. */
     static final String DEFAULT_ROW = "runs 0";

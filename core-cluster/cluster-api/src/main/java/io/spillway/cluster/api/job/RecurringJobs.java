@@ -13,7 +13,10 @@ import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.state.UnreadableRowException;
 import io.spillway.line.pace.Throttle;
 
-/** Runs jobs that never end, one pass at a time. Between its passes a job has no thread. It can be paused, but not cancelled. */
+/**
+ * Runs jobs that never end, one pass at a time. Between its passes a job has no thread. It can be paused, but not
+ * cancelled.
+ */
 public abstract class RecurringJobs extends JobRunner<RecurringJobSettings> {
     /** When each job's last pass ended, by the ticker. */
     private final Map<String, Long> lastPassEndNanos = new ConcurrentHashMap<>();
@@ -41,7 +44,8 @@ public abstract class RecurringJobs extends JobRunner<RecurringJobSettings> {
     }
 
     /** Sets the pause and the rate limit. A running pass continues at the new rate within a second, on every node. */
-    public final synchronized void configure(String id, boolean paused, long bytesPerSecond) throws ObjectStoreException {
+    public final synchronized void configure(String id, boolean paused, long bytesPerSecond)
+            throws ObjectStoreException {
         String _ = store(new RecurringJobSettings(id, paused, bytesPerSecond, Optional.empty()));
         wake(id);
     }

@@ -1,4 +1,7 @@
-/** Long-running work. A kind of job extends {@link io.spillway.cluster.api.job.JobRunner} with its steps and its stored form. */
+/**
+ * Long-running work. A kind of job extends {@link io.spillway.cluster.api.job.JobRunner} with its steps and its stored
+ * form.
+ */
 @NullMarked
 package io.spillway.cluster.api.job;
 

@@ -1,8 +1,8 @@
 package io.spillway.cluster.api.location;
 
 /**
- * A Reed-Solomon code and its layout. Cell i of a metachunk is cell i / data of fragment i % data. A parity cell is as long as the
- * first cell of its stripe; shorter cells are padded with zeros only for the computation.
+ * A Reed-Solomon code and its layout. Cell i of a metachunk is cell i / data of fragment i % data. A parity cell is as
+ * long as the first cell of its stripe; shorter cells are padded with zeros only for the computation.
  */
 public record ErasureCode(int data, int parity) {
     /** A cell is one checksum block, so that the object's checksums are also those of the data fragments. */
@@ -36,7 +36,8 @@ public record ErasureCode(int data, int parity) {
 
     /** Returns the length of one cell, which is zero beyond the end of the metachunk. */
     public int cellLength(long length, int stripe, int fragment) {
-        return Math.clamp(length - (long) stripe * stripeBytes() - (fragment < data ? (long) fragment * CELL_BYTES : 0), 0,
+        return Math.clamp(length - (long) stripe * stripeBytes() - (fragment < data ? (long) fragment * CELL_BYTES : 0),
+                0,
                 CELL_BYTES);
     }
 

@@ -24,9 +24,10 @@ public sealed interface Location {
     sealed interface Near extends Location {}
 
     /**
-    * On local volumes only: whole copies, or all fragments of an erasure code in order. A missing fragment behind whole copies means that
-    * the write fell back to copies, and that repair should convert them to that fragment's code.
-    */
+     * On local volumes only: whole copies, or all fragments of an erasure code in order. A missing fragment behind
+     * whole copies means that the write fell back to copies, and that repair should convert them to that fragment's
+     * code.
+     */
     record Local(List<ChunkReplica> replicas) implements Near {
         public Local {
             replicas = List.copyOf(replicas);
@@ -60,11 +61,12 @@ public sealed interface Location {
     record Both(Near near, RemoteCopy copy) implements Location {}
 
     /**
-    * The role of a chunk file in an erasure code.
-    *
-    * @param index from 0; the data fragments come first
-    * @param checksums CRC32C of each cell of a parity fragment; empty for a data fragment, whose checksums are the metachunk's
-    */
+     * The role of a chunk file in an erasure code.
+     *
+     * @param index from 0; the data fragments come first
+     * @param checksums CRC32C of each cell of a parity fragment; empty for a data fragment, whose checksums are the
+     *     metachunk's
+     */
     record Fragment(ErasureCode code, int index, List<Integer> checksums) {
         public Fragment {
             checksums = List.copyOf(checksums);

@@ -19,8 +19,8 @@ import io.spillway.line.Line;
 
 /**
  * Reads metachunks whose bytes are in a cloud target. The adapter asks the target named in the copy, if it still has
- * the copy's fingerprint, for the exact version or entity tag; retries and budgets are its own. The store
- * checks every block that it gets against the directory's checksums, but for short ranges where it {@link #checksRanges}.
+ * the copy's fingerprint, for the exact version or entity tag; retries and budgets are its own. The store checks every
+ * block that it gets against the directory's checksums, but for short ranges where it {@link #checksRanges}.
  */
 public interface RemoteChunks {
 
@@ -41,14 +41,17 @@ public interface RemoteChunks {
      */
     RemoteBytes open(RemoteCopy copy, ByteRange range) throws ObjectStoreException;
 
-    /** Whether the adapter checks every byte of this copy itself, so that a short range need not be widened to the store's blocks. */
+    /**
+     * Whether the adapter checks every byte of this copy itself, so that a short range need not be widened to the
+     * store's blocks.
+     */
     default boolean checksRanges(RemoteCopy copy) {
         return false;
     }
 
     /**
-     * The line to the copy's target. Empty if its reads must be neither cached nor fetched ahead: the target is a folder or is
-     * missing, or the copy's key was destroyed.
+     * The line to the copy's target. Empty if its reads must be neither cached nor fetched ahead: the target is a
+     * folder or is missing, or the copy's key was destroyed.
      */
     default Optional<Line> line(RemoteCopy copy) {
         return Optional.empty();

@@ -2,7 +2,10 @@ package io.spillway.cluster.api.name;
 
 import java.util.regex.Pattern;
 
-/** The name of an account (a tenant): 1 to 64 of {@code a-z 0-9 . _ -}, beginning with a letter or a digit, after the prefix of its namespace. */
+/**
+ * The name of an account (a tenant): 1 to 64 of {@code a-z 0-9 . _ -}, beginning with a letter or a digit, after the
+ * prefix of its namespace.
+ */
 public record AccountName(String value) implements Comparable<AccountName> {
     private static final Pattern VALID_NAME = Pattern.compile(NamespaceName.PREFIX + "[a-z0-9][a-z0-9._-]{0,63}");
     /** The operator's own account, which the root key belongs to. */

@@ -7,7 +7,8 @@ import java.util.stream.Collectors;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Quotes keys, paths and names for the commands that messages and pages print, so that a pasted command does what it shows.
+ * Quotes keys, paths and names for the commands that messages and pages print, so that a pasted command does what it
+ * shows.
  */
 public final class Shell {
 
@@ -22,8 +23,9 @@ public final class Shell {
     }
 
     /**
-     * One word that a POSIX shell reads back as exactly this text. A harmless word stays as it is. Characters that a terminal
-     * or a browser would drop or change are escaped in {@code $'...'}, so the result is always one printable line.
+     * One word that a POSIX shell reads back as exactly this text. A harmless word stays as it is. Characters that a
+     * terminal or a browser would drop or change are escaped in {@code $'...'}, so the result is always one printable
+     * line.
      */
     public static String quote(Object word) {
         String text = word.toString();

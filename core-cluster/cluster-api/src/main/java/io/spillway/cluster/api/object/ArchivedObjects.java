@@ -3,7 +3,10 @@ package io.spillway.cluster.api.object;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Objects whose bytes are in an archive class of a target ({@link ObjectStat#isArchived}) and have to be restored before they are read. */
+/**
+ * Objects whose bytes are in an archive class of a target ({@link ObjectStat#isArchived}) and have to be restored
+ * before they are read.
+ */
 public interface ArchivedObjects {
     /** How long a restore may take; the slowest costs least. */
     enum Speed {

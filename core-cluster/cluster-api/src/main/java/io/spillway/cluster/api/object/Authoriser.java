@@ -11,7 +11,8 @@ import io.spillway.cluster.api.name.VersionId;
 /** Makes the one access decision for every call to the store. Whatever it does not allow is denied. */
 public interface Authoriser {
     /** Returns if the action is allowed, and throws {@link ObjectStoreException.AccessDenied} if not. */
-    void authorise(RequestContext context, Action action, Resource resource, ResourceState stored) throws ObjectStoreException;
+    void authorise(RequestContext context, Action action, Resource resource, ResourceState stored)
+            throws ObjectStoreException;
 
     /** Authorises an action on a resource without a policy or ACL: an account, or a bucket that is being created. */
     default void authorise(RequestContext context, Action action, Resource resource) throws ObjectStoreException {
@@ -48,7 +49,10 @@ public interface Authoriser {
      * Each part of an upload is a {@link #WRITE_OBJECT}. Its completion is not, since it adds no bytes.
      */
     enum Action {
-        CREATE_CONTAINER, DELETE_CONTAINER, TAG_CONTAINER, SET_VERSIONING, SET_NOTIFICATIONS, SET_LIFECYCLE, CONFIGURE_CONTAINER, LOCK_CONTAINER, STAT_CONTAINER, LIST_CONTAINERS, LIST_OBJECTS, READ_OBJECT, WRITE_OBJECT, TAG_OBJECT, LOCK_OBJECT, BYPASS_GOVERNANCE, RESTORE_OBJECT, DELETE_OBJECT, BEGIN_UPLOAD, COMPLETE_UPLOAD, ABORT_UPLOAD, LIST_UPLOADS;
+        CREATE_CONTAINER, DELETE_CONTAINER, TAG_CONTAINER, SET_VERSIONING, SET_NOTIFICATIONS, SET_LIFECYCLE,
+                CONFIGURE_CONTAINER, LOCK_CONTAINER, STAT_CONTAINER, LIST_CONTAINERS, LIST_OBJECTS, READ_OBJECT,
+                WRITE_OBJECT, TAG_OBJECT, LOCK_OBJECT, BYPASS_GOVERNANCE, RESTORE_OBJECT, DELETE_OBJECT, BEGIN_UPLOAD,
+                COMPLETE_UPLOAD, ABORT_UPLOAD, LIST_UPLOADS;
 
         /** Whether the action changes nothing. */
         public boolean isRead() {

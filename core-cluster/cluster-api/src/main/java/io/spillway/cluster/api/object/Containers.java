@@ -42,7 +42,8 @@ public interface Containers {
      * Removes an empty container and frees its name. Its file stays until its garbage has been collected; a container
      * made again under the name is another one.
      *
-     * @throws ObjectStoreException.ContainerNotEmpty if it holds a version or a delete marker; otherwise its multipart uploads are aborted
+     * @throws ObjectStoreException.ContainerNotEmpty if it holds a version or a delete marker; otherwise its multipart
+     *     uploads are aborted
      */
     void deleteContainer(RequestContext context, ContainerName name) throws ObjectStoreException;
 
@@ -103,7 +104,10 @@ public interface Containers {
     /** Returns the bucket's settings document of one kind; see {@code ContainerDocuments} for kinds and limits. */
     Optional<String> setting(RequestContext context, ContainerName name, String kind) throws ObjectStoreException;
 
-    /** Returns a bucket's owner and documents without authorising anybody. A gateway acts on them, and never shows them unchecked. */
+    /**
+     * Returns a bucket's owner and documents without authorising anybody. A gateway acts on them, and never shows them
+     * unchecked.
+     */
     BucketConfiguration configuration(ContainerName name) throws ObjectStoreException;
 
     /** A bucket's owner, and its settings documents by kind. */

@@ -9,8 +9,8 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 /**
- * What a file system needs beyond plain objects. No method moves object data or calls a target. A change that cannot be made in
- * place, as in a bucket with versions, throws {@link ObjectStoreException.CopyRequired} and changes nothing.
+ * What a file system needs beyond plain objects. No method moves object data or calls a target. A change that cannot be
+ * made in place, as in a bucket with versions, throws {@link ObjectStoreException.CopyRequired} and changes nothing.
  */
 public interface FileOperations {
     /** Atomically gives the current version another key, replacing the object there. Everything else about it stays. */
@@ -71,8 +71,8 @@ public interface FileOperations {
 
     /**
      * @param markers the common prefixes that are also the key of an object
-     * @param details of objects and markers by key. Left out are those that the caller may not read, that need a customer's key,
-     *        or that a function transforms
+     * @param details of objects and markers by key. Left out are those that the caller may not read, that need a
+     *     customer's key, or that a function transforms
      */
     record DetailedListing(ObjectReader.Listing listing, Set<String> markers, Map<String, Details> details) {}
 }

@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The modification time that upload tools keep in an object's user metadata. The directory indexes the result when it applies a
- * write, so reading another key, or one of these differently, needs a new format level.
+ * The modification time that upload tools keep in an object's user metadata. The directory indexes the result when it
+ * applies a write, so reading another key, or one of these differently, needs a new format level.
  */
 public final class FileTimes {
     private static final Pattern SECONDS = Pattern.compile("(-?\\d{1,11})(?:[.#](\\d{1,9})\\d*)?");
@@ -26,8 +26,8 @@ public final class FileTimes {
     private FileTimes() {}
 
     /**
-     * The time in whole milliseconds; empty if no key holds a readable one. The first of these counts: {@code mtime} (rclone,
-     * s3fs), {@code file-mtime} (AWS DataSync and Storage Gateway), {@code s3cmd-attrs}, {@code mc-attrs}.
+     * The time in whole milliseconds; empty if no key holds a readable one. The first of these counts: {@code mtime}
+     * (rclone, s3fs), {@code file-mtime} (AWS DataSync and Storage Gateway), {@code s3cmd-attrs}, {@code mc-attrs}.
      *
      * @param metadata by lower-case names without {@code x-amz-meta-}
      */

@@ -67,7 +67,9 @@ public interface ObjectContent extends AutoCloseable {
         void close();
     }
 
-    /** Bytes {@code offset} (from 0) to {@code offset + length}, all inside the object; an empty object has one, empty. */
+    /**
+     * Bytes {@code offset} (from 0) to {@code offset + length}, all inside the object; an empty object has one, empty.
+     */
     record ByteRange(long offset, long length) {
         public ByteRange {
             if (offset < 0 || length < 0 || offset + length < 0) {

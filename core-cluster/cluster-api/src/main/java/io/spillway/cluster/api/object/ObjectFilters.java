@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 /**
- * Lets functions inspect or replace an object's bytes during a request. The store asks after it has authorised the request, so
- * every front end gets the same filters.
+ * Lets functions inspect or replace an object's bytes during a request. The store asks after it has authorised the
+ * request, so every front end gets the same filters.
  */
 public interface ObjectFilters {
     ObjectFilters NONE = new ObjectFilters() {

@@ -40,8 +40,8 @@ public interface ObjectReader {
      * One page of a listing of versions. {@code prefix}, {@code delimiter} and {@code limit} as in {@link ListRequest}.
      *
      * @param afterKey the page begins behind this key or folded prefix; empty for the first page
-     * @param afterVersion with {@code afterKey}: older versions of that same key come too. If this one has been deleted,
-     *        they are those that were written before it was begun
+     * @param afterVersion with {@code afterKey}: older versions of that same key come too. If this one has been
+     *     deleted, they are those that were written before it was begun
      * @param afterPosition the {@code nextPosition} of the previous page; it takes precedence over {@code afterVersion}
      */
     record VersionListRequest(String prefix, String delimiter, String afterKey, Optional<VersionId> afterVersion,
@@ -57,8 +57,9 @@ public interface ObjectReader {
      *
      * @param nextKey the {@code afterKey} of the next page; empty when this is the last
      * @param nextVersion the {@code afterVersion} that goes with it, unless {@code nextKey} is a folded prefix
-     * @param nextPosition of {@code nextVersion} among the versions of its key. Present only where the id alone would not
-     *        tell that position once the version is deleted: uploads that overlapped, imported versions, the null version
+     * @param nextPosition of {@code nextVersion} among the versions of its key. Present only where the id alone would
+     *     not tell that position once the version is deleted: uploads that overlapped, imported versions, the null
+     *     version
      */
     record VersionListing(List<Entry> entries, List<String> prefixes, Optional<String> nextKey,
             Optional<VersionId> nextVersion, OptionalLong nextPosition) {

@@ -17,10 +17,11 @@ import io.spillway.policy.lifecycle.Deadlines.Deadline;
  * One version of an object without its bytes.
  *
  * @param ref with its version
- * @param publicId by which clients know the version: its own, or {@link VersionId#NULL}; empty in a container that never
- *        had versions. Listings of current objects may leave it out
+ * @param publicId by which clients know the version: its own, or {@link VersionId#NULL}; empty in a container that
+ *     never had versions. Listings of current objects may leave it out
  * @param size in bytes
- * @param etag without quotes: hex MD5, or for a multipart object the hex MD5 of the parts' MD5s, a dash and their number
+ * @param etag without quotes: hex MD5, or for a multipart object the hex MD5 of the parts' MD5s, a dash and their
+ *     number
  * @param modified when it was committed, in whole milliseconds
  * @param tags may change while all else stays
  * @param checksums those asked for when it was written

@@ -36,13 +36,16 @@ public interface ObjectWriter {
     /** Checks permissions as the action would, and changes nothing. For dry runs. */
     void authorise(RequestContext context, Authoriser.Action action, ObjectRef ref) throws ObjectStoreException;
 
-    /** Replaces the ACL of an exact version, and nothing else of it. The caller has checked it against the bucket's settings. */
+    /**
+     * Replaces the ACL of an exact version, and nothing else of it. The caller has checked it against the bucket's
+     * settings.
+     */
     void setAcl(RequestContext context, ObjectRef version, Acl acl) throws ObjectStoreException;
 
     /**
-     * Changes the lock of the object, or of the exact version, and nothing else of it. A compliance retention can only be made
-     * longer; so can one of governance, unless {@code bypass} is asked for and allowed. A legal hold is taken away by who may
-     * bypass governance.
+     * Changes the lock of the object, or of the exact version, and nothing else of it. A compliance retention can only
+     * be made longer; so can one of governance, unless {@code bypass} is asked for and allowed. A legal hold is taken
+     * away by who may bypass governance.
      *
      * @throws ObjectStoreException.Locked if the change would weaken a lock that is in force
      * @throws ObjectStoreException.RetentionOver if the new date is past
@@ -71,8 +74,8 @@ public interface ObjectWriter {
     /**
      * What a delete did.
      *
-     * @param publicId of the marker that was made, or of the exact version that the caller named; empty in a container that
-     *        never had versions
+     * @param publicId of the marker that was made, or of the exact version that the caller named; empty in a container
+     *     that never had versions
      * @param marker whether a marker was made or removed
      */
     record Deletion(Optional<VersionId> publicId, boolean marker) {}
@@ -148,9 +151,9 @@ public interface ObjectWriter {
     }
 
     /**
-     * What must hold of the current object at the moment a write or delete is committed; linearizable per key. Where the
-     * condition asks for an object and there is none, the call fails by {@link ObjectStoreException.NoSuchKey}, else by
-     * {@link ObjectStoreException.PreconditionFailed}.
+     * What must hold of the current object at the moment a write or delete is committed; linearizable per key. Where
+     * the condition asks for an object and there is none, the call fails by {@link ObjectStoreException.NoSuchKey},
+     * else by {@link ObjectStoreException.PreconditionFailed}.
      */
     sealed interface WriteCondition {
         WriteCondition ALWAYS = new Always();

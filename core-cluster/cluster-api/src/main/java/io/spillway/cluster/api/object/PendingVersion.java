@@ -5,7 +5,10 @@ import java.util.Optional;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 
-/** The version that a running copy or completion will create, for a gateway that must send its headers before the commit. */
+/**
+ * The version that a running copy or completion will create, for a gateway that must send its headers before the
+ * commit.
+ */
 public final class PendingVersion {
     /** Bound by the gateway around its call of the store. */
     public static final ScopedValue<PendingVersion> OF_REQUEST = ScopedValue.newInstance();

@@ -6,10 +6,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What an imported version was in the system that it comes from. The version gets a new id all the same: an id names the bytes
- * here for good, in chunk files, packs and garbage notes, so it cannot be chosen or used twice.
+ * What an imported version was in the system that it comes from. The version gets a new id all the same: an id names
+ * the bytes here for good, in chunk files, packs and garbage notes, so it cannot be chosen or used twice.
  *
- * @param lastModified from which the object's age counts. It is cut to milliseconds, and moved into the range from 1970 to now
+ * @param lastModified from which the object's age counts. It is cut to milliseconds, and moved into the range from 1970
+ *     to now
  * @param etag without quotes; empty for the MD5 of the bytes. The store does not verify it
  * @param partSizes of a multipart object, which add up to its size; empty if there is no part layout or it is not known
  * @param lastRead from which its idle time counts, but not later than now; empty if unknown

@@ -10,7 +10,10 @@ import java.util.stream.IntStream;
 
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
-/** The checksums of a multipart object's parts: concatenated, in base64, in a system attribute named after the algorithm. */
+/**
+ * The checksums of a multipart object's parts: concatenated, in base64, in a system attribute named after the
+ * algorithm.
+ */
 public final class StoredPartChecksums {
     /** An attribute is limited to 64 KiB in the log. This fits 10,000 CRC32 values or 1,250 of SHA-256. */
     private static final int MAX_BYTES = 40_000;

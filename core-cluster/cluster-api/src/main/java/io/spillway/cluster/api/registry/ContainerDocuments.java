@@ -8,9 +8,9 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
- * Settings of a container as one document of each kind, such as {@code cors}. The store does not read them: it replicates them to
- * the second site, backs them up and restores them, so a new kind needs no new format. The caller checks the document and the
- * permission.
+ * Settings of a container as one document of each kind, such as {@code cors}. The store does not read them: it
+ * replicates them to the second site, backs them up and restores them, so a new kind needs no new format. The caller
+ * checks the document and the permission.
  */
 public interface ContainerDocuments {
     /** The limit is in UTF-8 bytes. S3's largest document, a CORS configuration, has 64 KiB. */
@@ -21,7 +21,10 @@ public interface ContainerDocuments {
     /** All documents of the container, by kind. */
     Map<String, String> documents(ContainerRef container) throws ObjectStoreException;
 
-    /** The documents that this node has applied, usually from memory and as the same instance. The caller has passed a read barrier. */
+    /**
+     * The documents that this node has applied, usually from memory and as the same instance. The caller has passed a
+     * read barrier.
+     */
     Map<String, String> appliedDocuments(ContainerRef container) throws ObjectStoreException;
 
     /**
@@ -39,7 +42,8 @@ public interface ContainerDocuments {
         try {
             setDocument(container, kind + Authorship.SUFFIX, Optional.of(authors.encode()));
         } catch (ObjectStoreException.TooLarge _) {
-            // Access must stay revocable at the limit. The former record no longer matches, so the author shows as unknown.
+            // Access must stay revocable at the limit. The former record no longer matches, so the author shows as
+            // unknown.
         }
         setDocument(container, kind, document);
     }

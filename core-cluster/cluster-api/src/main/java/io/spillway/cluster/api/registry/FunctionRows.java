@@ -8,11 +8,15 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 /**
- * The records and modules of functions, as rows named {@code ACCOUNT/ID}. The store does not interpret them: it replicates them to all
- * nodes and the standby, backs them up, and removes them with their account. See docs/internals/formats/functions.md.
+ * The records and modules of functions, as rows named {@code ACCOUNT/ID}. The store does not interpret them: it
+ * replicates them to all nodes and the standby, backs them up, and removes them with their account. See
+ * docs/internals/formats/functions.md.
  */
 public interface FunctionRows {
-    /** Begins the ID of a page of a module. Its name determines its content, and it is the only kind of row that is not encrypted. */
+    /**
+     * Begins the ID of a page of a module. Its name determines its content, and it is the only kind of row that is not
+     * encrypted.
+     */
     String MODULE = "module/";
 
     /** Equals an earlier stamp only if no row other than a module's has changed since. Answers from memory. */

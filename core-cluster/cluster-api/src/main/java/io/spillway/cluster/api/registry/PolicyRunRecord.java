@@ -93,14 +93,14 @@ public record PolicyRunRecord(String policy, long number, Trigger trigger, State
         /**
          * What one rule decided.
          *
-         * @param matched objects over which the rule decides: the first placement rule that matches, or the hold that keeps
-         *        the object from one that matches or may match
+         * @param matched objects over which the rule decides: the first placement rule that matches, or the hold that
+         *     keeps the object from one that matches or may match
          * @param bytes of them
          * @param due of them, those whose bytes are not yet where the rule wants them and that have no open intent
          * @param dueBytes bytes of those
          * @param planned intents written by this run, or versions that it has expired or given another storage policy
-         * @param unknown objects that some placement rule matches, or may match, and of which a missing fact kept this rule
-         *        from being decided
+         * @param unknown objects that some placement rule matches, or may match, and of which a missing fact kept this
+         *     rule from being decided
          */
         public record RuleCount(String rule, long matched, long bytes, long due, long dueBytes, long planned,
                 long unknown) {}

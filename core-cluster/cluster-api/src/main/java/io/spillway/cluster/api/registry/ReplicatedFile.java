@@ -22,9 +22,9 @@ import java.util.zip.GZIPOutputStream;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
- * A text file of any size that every node can read, stored as pages of {@link StateStore}. It is replaced atomically, by
- * one writer at a time. A reader that overlaps with a replacement may fail, but the checksum keeps it from ending normally
- * with mixed content.
+ * A text file of any size that every node can read, stored as pages of {@link StateStore}. It is replaced atomically,
+ * by one writer at a time. A reader that overlaps with a replacement may fail, but the checksum keeps it from ending
+ * normally with mixed content.
  */
 public record ReplicatedFile(StateStore stateStore, String name) {
     /** Fits a log entry of the small profile. */
@@ -74,7 +74,8 @@ public record ReplicatedFile(StateStore stateStore, String name) {
         if (slot.isEmpty()) {
             return new BufferedReader(Reader.nullReader());
         }
-        Iterator<String> pages = Stream.iterate(0, index -> index + 1).map(index -> stateStore.find(page(slot.get(), index)))
+        Iterator<String> pages = Stream.iterate(0, index -> index + 1).map(index -> stateStore.find(page(slot.get(),
+                index)))
                 .takeWhile(Optional::isPresent).map(Optional::get).iterator();
         @SuppressWarnings("JdkObsolete") // SequenceInputStream takes nothing else
         var streams = new Enumeration<InputStream>() {

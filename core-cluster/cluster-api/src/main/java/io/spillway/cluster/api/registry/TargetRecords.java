@@ -27,8 +27,8 @@ public interface TargetRecords {
     void remove(String name);
 
     /**
-     * The targets that a rule or a pointer names: one, or both of a pair. A pair is called after its members, in the order of
-     * the alphabet and with a plus between them, and has no record of its own.
+     * The targets that a rule or a pointer names: one, or both of a pair. A pair is called after its members, in the
+     * order of the alphabet and with a plus between them, and has no record of its own.
      */
     static List<String> members(String name) {
         return List.of(name.split("\\+", -1));

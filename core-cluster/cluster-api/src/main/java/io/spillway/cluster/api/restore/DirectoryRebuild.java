@@ -40,15 +40,21 @@ public interface DirectoryRebuild {
     /** Fills in missing inline data from another backup of the container, where that has it. */
     void fillInline(ContainerRef container, Path copy) throws UnusableBackupException, IOException;
 
-    /** Begins on the backups of a cluster that owned a target before. Call it after all own copies, for the latest owner first. */
+    /**
+     * Begins on the backups of a cluster that owned a target before. Call it after all own copies, for the latest owner
+     * first.
+     */
     FormerOwner formerOwner(ClusterId cluster);
 
-    /** Takes those buckets of a former owner that the restored appliance never had. The namespace's copy comes first. */
+    /**
+     * Takes those buckets of a former owner that the restored appliance never had. The namespace's copy comes first.
+     */
     interface FormerOwner {
         void addNamespaceBackup(Path copy) throws UnusableBackupException, IOException;
 
         /**
-         * Works like {@link DirectoryRebuild#addContainerBackup}, but skips a bucket that was deleted or has a successor.
+         * Works like {@link DirectoryRebuild#addContainerBackup}, but skips a bucket that was deleted or has a
+         * successor.
          */
         void offerContainer(ContainerRef container, Path copy, RemoteObject backup, Instant createdAt)
                 throws UnusableBackupException, IOException;

@@ -25,7 +25,8 @@ import io.spillway.cluster.api.state.StateKind;
  * @param targets the targets with data or garbage of these containers, by name
  * @param dropped the state that was sealed with a master key that is missing
  */
-public record RebuildResult(List<Container> containers, Totals totals, List<Finding> findings, Set<VolumeId> lostVolumes,
+public record RebuildResult(List<Container> containers, Totals totals, List<Finding> findings,
+        Set<VolumeId> lostVolumes,
         List<Target> targets, Dropped dropped) {
     public RebuildResult {
         containers = List.copyOf(containers);
@@ -110,10 +111,15 @@ public record RebuildResult(List<Container> containers, Totals totals, List<Find
         /** A former owner's container is left out, because an unrelated one has its name. */
         record NameTaken(AccountName account, ContainerName name, ClusterId owner) implements Finding {}
 
-        /** The container is a kept or incomplete copy, and a former owner's backup has changes that it never received. */
+        /**
+         * The container is a kept or incomplete copy, and a former owner's backup has changes that it never received.
+         */
         record StaleCopy(AccountName account, ContainerName name, ClusterId owner) implements Finding {}
 
-        /** A later owner deleted a container of this name, but a former owner's backup may have changes that it never received. */
+        /**
+         * A later owner deleted a container of this name, but a former owner's backup may have changes that it never
+         * received.
+         */
         record DeletedCopy(AccountName account, ContainerName name, ClusterId owner) implements Finding {}
 
         /** A former owner lists a container that was not replicated, and of which no backup can be read. */

@@ -45,7 +45,9 @@ public interface Peers {
     /** Waits until this node knows all acknowledged changes of policies, targets and settings. */
     default void awaitRoot() throws ObjectStoreException.Unavailable {}
 
-    /** Does what another node has asked for, with current settings, and on a platform thread since it works on files. */
+    /**
+     * Does what another node has asked for, with current settings, and on a platform thread since it works on files.
+     */
     default <T> T runForPeer(Callable<T> work) throws IOException {
         var task = new FutureTask<>(() -> {
             awaitRoot();
@@ -66,7 +68,10 @@ public interface Peers {
         }
     }
 
-    /** Lets other nodes call {@code own}. The interface's methods take and return plain records, and may be called twice. */
+    /**
+     * Lets other nodes call {@code own}. The interface's methods take and return plain records, and may be called
+     * twice.
+     */
     default <S> Service<S> register(Class<S> calls, S own) {
         return new Service<>() {
         };

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Background work that repeats with a fixed delay between runs. One timer serves all tasks of the process, and a task has a thread
- * only while it runs, so a slow task delays no other. Runs of one task never overlap. A run that fails is logged, and the next one
- * follows after a second at the least.
+ * Background work that repeats with a fixed delay between runs. One timer serves all tasks of the process, and a task
+ * has a thread only while it runs, so a slow task delays no other. Runs of one task never overlap. A run that fails is
+ * logged, and the next one follows after a second at the least.
  */
 public final class PeriodicTask implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicTask.class);
@@ -60,7 +60,10 @@ public final class PeriodicTask implements AutoCloseable {
         return new PeriodicTask(name, interval, work, Thread::startVirtualThread);
     }
 
-    /** Defines a task that works on files. It runs on platform threads, since it would block a carrier that serves clients. */
+    /**
+     * Defines a task that works on files. It runs on platform threads, since it would block a carrier that serves
+     * clients.
+     */
     public static PeriodicTask diskBound(String name, Duration interval, Work work) {
         return new PeriodicTask(name, interval, work, PLATFORM);
     }

@@ -19,15 +19,16 @@ import static io.spillway.cluster.api.state.StateLocation.Writer.ANY_NODE;
 import static io.spillway.cluster.api.state.StateLocation.Writer.LEADER;
 
 /**
- * The catalogue of all persistent state. Namespace backups, restore, sealing, key rotation, write fencing, site replication and
- * {@code docs/reference/state.md} derive from it. The directory refuses to write an undeclared row, but keeps one that
- * a later release wrote. The names of replicated kinds travel between sites, so they must not change.
+ * The catalogue of all persistent state. Namespace backups, restore, sealing, key rotation, write fencing, site
+ * replication and {@code docs/reference/state.md} derive from it. The directory refuses to write an undeclared row, but
+ * keeps one that a later release wrote. The names of replicated kinds travel between sites, so they must not change.
  */
 public enum StateKind {
     // spotless:off
     // Buckets.
     OBJECTS("object metadata, locks, exemptions and reads",
-            bucket("version", "former", "attributes", "metachunk", "write", "renamed", "file_time", "heat", "pack", "proof"),
+            bucket("version", "former", "attributes", "metachunk", "write", "renamed", "file_time", "heat", "pack",
+            "proof"),
             Secrecy.PLAIN, Restore.RESTORED, Site.WITH_BUCKET),
     INLINE_DATA("data of inline objects",
             bucket("body"), Secrecy.PLAIN, Restore.UNLESS_HELD, Site.WITH_BUCKET),
@@ -37,14 +38,16 @@ public enum StateKind {
             bucket("container", "tag", "lifecycle", "notification", "setting"),
             Secrecy.PLAIN, Restore.RESTORED, Site.WITH_BUCKET),
     BUCKET_WORK("open uploads and moves, garbage, undelete records and divergent writes",
-            bucket("upload", "part", "intent", "cohort", "open_cohort", "garbage", "expired", "expiry", "brake", "review",
+            bucket("upload", "part", "intent", "cohort", "open_cohort", "garbage", "expired", "expiry", "brake",
+            "review",
                     "divergent", "epoch", "stream", "late", "move_total", "pack_total"),
             Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     HISTORY("history of overwrites and deletes, and the recovery point",
             bucket("protection", "history", "history_batch", "history_activity", "history_note", "unprotected"),
             Secrecy.PLAIN, Restore.RESTORED, Site.WITH_BUCKET),
     BUCKET_LOGS("undelivered events, retry records and indexes",
-            bucket("change", "follower", "carried", "operation", "token", "handoff", "fill", "holding", "held", "journal"),
+            bucket("change", "follower", "carried", "operation", "token", "handoff", "fill", "holding", "held",
+            "journal"),
             Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
     BUCKETS("bucket names and usage",
             tables(NAME, "meta1", "incarnation", "usage", "account_total"),
@@ -127,8 +130,10 @@ public enum StateKind {
     UPKEEP("volume marks, repair progress, lost objects and revoked certificates",
             settings(APPLIANCE, ANY_NODE, "service/", "job/", "damaged/", "sweep/", "losses/", "certificates/"),
             Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
-    NODE_GENERATIONS("generation counts of nodes", settings(APPLIANCE, ANY_NODE, "generation/"), Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
-    REVERTED_NODES("marks of reverted nodes", settings(APPLIANCE, ANY_NODE, "reverted/"), Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
+    NODE_GENERATIONS("generation counts of nodes", settings(APPLIANCE, ANY_NODE, "generation/"), Secrecy.PLAIN,
+    Restore.RESET, Site.LOCAL),
+    REVERTED_NODES("marks of reverted nodes", settings(APPLIANCE, ANY_NODE, "reverted/"), Secrecy.PLAIN, Restore.RESET,
+    Site.LOCAL),
     TOPOLOGY("group map and missing mounts",
             settings(APPLIANCE, ANY_NODE, "groups/", "lacks-folders/"),
             Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
@@ -137,8 +142,10 @@ public enum StateKind {
     ROLLBACKS("rollbacks, and jobs on protecting copies", settings(APPLIANCE, LEADER, "rollback/", "copies/"),
             Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
     JOB_HISTORY("backup and evacuation jobs, and marks of cancelled bucket moves",
-            settings(APPLIANCE, LEADER, "backup/job/", "evacuation/", "cancelled-job/"), Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
-    TIMELINES("timeline heads of targets", settings(APPLIANCE, LEADER, "timeline/"), Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
+            settings(APPLIANCE, LEADER, "backup/job/", "evacuation/", "cancelled-job/"), Secrecy.PLAIN, Restore.RESET,
+            Site.LOCAL),
+    TIMELINES("timeline heads of targets", settings(APPLIANCE, LEADER, "timeline/"), Secrecy.PLAIN, Restore.RESET,
+    Site.LOCAL),
     DIVERGED_TIMELINES("marks of targets that another copy has written to",
             settings(APPLIANCE, ANY_NODE, "timeline-diverged/"), Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
     LINE_SPEEDS("measured lines to targets",
@@ -164,9 +171,12 @@ public enum StateKind {
             localFiles("logs", "salvage", "lost-objects.jsonl", "*site-certificates.jsonl", "*site-drills.jsonl",
                     "moved-today"),
             Secrecy.PLAIN, Restore.NOT_BACKED_UP, Site.LOCAL),
-    CLUSTER_AUDIT("each node's copy of the cluster's audit log", localFiles("cluster-audit"), Secrecy.PRIVATE, Restore.NOT_BACKED_UP, Site.LOCAL),
-    ALLOWED_FOLDERS("folders allowed for imports and exports", localFiles("import.folders", "export.folders"), Secrecy.PLAIN, Restore.NOT_BACKED_UP, Site.LOCAL),
-    READ_ONLY_VIEW("mark of a read-only view", localFiles("read-only"), Secrecy.PLAIN, Restore.NOT_BACKED_UP, Site.LOCAL),
+    CLUSTER_AUDIT("each node's copy of the cluster's audit log", localFiles("cluster-audit"), Secrecy.PRIVATE,
+    Restore.NOT_BACKED_UP, Site.LOCAL),
+    ALLOWED_FOLDERS("folders allowed for imports and exports", localFiles("import.folders", "export.folders"),
+    Secrecy.PLAIN, Restore.NOT_BACKED_UP, Site.LOCAL),
+    READ_ONLY_VIEW("mark of a read-only view", localFiles("read-only"), Secrecy.PLAIN, Restore.NOT_BACKED_UP,
+    Site.LOCAL),
     READ_CACHE("read cache", localFiles("cache"), Secrecy.PRIVATE, Restore.NOT_BACKED_UP, Site.LOCAL),
     WORKING_FILES("Raft log and working files",
             localFiles("directory", "directory.*", "scratch", "native", "lock", "run", "restoring"),

@@ -10,8 +10,9 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
- * One replicated kind of state as entries by ID, in a form that is equal at two sites that have the same settings. Values are in the
- * clear, and leave out what is each site's own, such as version numbers. IDs and values travel between releases.
+ * One replicated kind of state as entries by ID, in a form that is equal at two sites that have the same settings.
+ * Values are in the clear, and leave out what is each site's own, such as version numbers. IDs and values travel
+ * between releases.
  */
 public interface StateTable {
     /** The value of an entry that cannot be read. The other site keeps its copy, or repairs this one. */
@@ -32,7 +33,8 @@ public interface StateTable {
     }
 
     /**
-     * Stores an entry of the other site, or removes it. Idempotent. The caller has checked that a qualified ID is in the namespace.
+     * Stores an entry of the other site, or removes it. Idempotent. The caller has checked that a qualified ID is in
+     * the namespace.
      *
      * @throws Overridden if something of this site's own stands in its way
      */

@@ -4,7 +4,9 @@ import java.io.FilterWriter;
 import java.io.IOException;
 import java.io.Writer;
 
-/** Shows control characters as {@code ?}: whoever names an object must not control the terminal that prints the name. */
+/**
+ * Shows control characters as {@code ?}: whoever names an object must not control the terminal that prints the name.
+ */
 public final class PrintableWriter extends FilterWriter {
     public PrintableWriter(Writer terminal) {
         super(terminal);

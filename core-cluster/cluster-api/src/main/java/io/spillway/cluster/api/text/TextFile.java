@@ -33,8 +33,8 @@ public final class TextFile {
     }
 
     /**
-     * The text without its byte order mark. It is UTF-8, or UTF-16 as PowerShell and Notepad write it. Other encodings are
-     * refused, since a wrong guess would change the keys that a rule names.
+     * The text without its byte order mark. It is UTF-8, or UTF-16 as PowerShell and Notepad write it. Other encodings
+     * are refused, since a wrong guess would change the keys that a rule names.
      *
      * @param what the file is, such as {@code policy file}
      */

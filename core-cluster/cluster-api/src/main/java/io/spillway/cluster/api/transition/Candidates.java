@@ -63,13 +63,16 @@ public interface Candidates {
     List<Outlines> outlinesWithMetadata(ContainerRef container) throws ObjectStoreException;
 
     /**
-     * Adds up the current versions under each prefix, and leaves out prefixes that have none. The sums of a folder with thousands of
-     * objects may be up to a minute old.
+     * Adds up the current versions under each prefix, and leaves out prefixes that have none. The sums of a folder with
+     * thousands of objects may be up to a minute old.
      */
     List<Folder> folders(ContainerRef container, List<String> prefixes, Folder.Query query)
             throws ObjectStoreException;
 
-    /** The prefixes of the next folders at a depth, behind the folder {@code after}, in key order. Only an empty page is the end. */
+    /**
+     * The prefixes of the next folders at a depth, behind the folder {@code after}, in key order. Only an empty page is
+     * the end.
+     */
     List<String> folderPrefixes(ContainerRef container, int depth, Optional<String> after) throws ObjectStoreException;
 
     /** Returns the container's object count, last change time and policy scan checkpoints. */
@@ -110,22 +113,25 @@ public interface Candidates {
     }
 
     /** The facts of exactly this version, current or not. */
-    Optional<Candidate> findVersion(ContainerRef container, ObjectKey key, VersionId version) throws ObjectStoreException;
+    Optional<Candidate> findVersion(ContainerRef container, ObjectKey key, VersionId version)
+            throws ObjectStoreException;
 
     /**
      * Returns up to {@code limit} noncurrent versions with data, including expired ones, in ID order after
      * {@code after}. Only an empty page marks the end.
      */
-    List<Candidate> noncurrentVersions(ContainerRef container, Optional<VersionId> after, int limit) throws ObjectStoreException;
+    List<Candidate> noncurrentVersions(ContainerRef container, Optional<VersionId> after, int limit)
+            throws ObjectStoreException;
 
     /**
-     * Versions that are not current as policies judge them, and delete markers, by key, of each the latest first. A marker that
-     * is the latest of its key is left out if other versions are behind it.
+     * Versions that are not current as policies judge them, and delete markers, by key, of each the latest first. A
+     * marker that is the latest of its key is left out if other versions are behind it.
      */
     NoncurrentCursor scanNoncurrent(ContainerRef container);
 
     /** The place of a version among those of its key; empty if it is gone. */
-    Optional<Place> versionPosition(ContainerRef container, ObjectKey key, VersionId version) throws ObjectStoreException;
+    Optional<Place> versionPosition(ContainerRef container, ObjectKey key, VersionId version)
+            throws ObjectStoreException;
 
     record Placed(Candidate version, Place place) {}
 
@@ -232,7 +238,10 @@ public interface Candidates {
         List<Outline> next() throws ObjectStoreException;
     }
 
-    /** As much of one object version as an estimate needs; each part means what it does in {@link Candidate}. Metadata and reads are empty unless they were asked for. */
+    /**
+     * As much of one object version as an estimate needs; each part means what it does in {@link Candidate}. Metadata
+     * and reads are empty unless they were asked for.
+     */
     record Outline(String key, long size, Instant created, Optional<Instant> lastRead, Optional<String> target,
             boolean local, Optional<Instant> stays, Tags tags, Instant lockedUntil, Map<String, String> metadata,
             List<Instant> reads) {

@@ -19,19 +19,19 @@ public interface ContainerBackups {
     List<ContainerRef> containers(Optional<ContainerRef> after, int limit) throws ObjectStoreException;
 
     /**
-     * Writes a consistent copy of the container's file to {@code file}, which must not exist, and reads it back, so that no
-     * damaged copy ever replaces a good one. No object's bytes are in it.
+     * Writes a consistent copy of the container's file to {@code file}, which must not exist, and reads it back, so
+     * that no damaged copy ever replaces a good one. No object's bytes are in it.
      *
      * @return the container's last change sequence that the copy holds
      * @throws ObjectStoreException.InsufficientStorage if the disk has no room for the copy; then none was begun, or it
-     *         ended before it took the room that deletes need
+     *     ended before it took the room that deletes need
      * @throws ObjectStoreException.Damaged if the container's file is damaged, or the copy is
      */
     long copyTo(ContainerRef container, Path file) throws ObjectStoreException, IOException;
 
     /**
-     * Writes a backup, with the guarantees and errors of {@link #copyTo(ContainerRef, DecisionNode)}. From its first backup on, a large
-     * container keeps track of its changes.
+     * Writes a backup, with the guarantees and errors of {@link #copyTo(ContainerRef, DecisionNode)}. From its first
+     * backup on, a large container keeps track of its changes.
      *
      * @param since a recorded mark; the copy then has only the changes since, if they are still known
      * @param target gets the backup; that of a large container leaves out the inline objects that have moved there
@@ -97,8 +97,8 @@ public interface ContainerBackups {
     }
 
     /**
-     * Records that a copy with all changes up to {@code sequence} is safe in a target, in the place of what was recorded
-     * of that target before.
+     * Records that a copy with all changes up to {@code sequence} is safe in a target, in the place of what was
+     * recorded of that target before.
      *
      * @throws ObjectStoreException.Unavailable if the container is gone or going; then the copy is of no use
      */

@@ -21,8 +21,8 @@ public interface Expiry {
     /** The period over which the brake, which stops mass expiry, counts expired objects. */
     Duration BRAKE_WINDOW = Duration.ofHours(24);
     /**
-     * This many objects may always expire within {@link #BRAKE_WINDOW}, because a few objects are a large share of a small
-     * bucket.
+     * This many objects may always expire within {@link #BRAKE_WINDOW}, because a few objects are a large share of a
+     * small bucket.
      */
     int BRAKE_EXEMPT_OBJECTS = 10;
 
@@ -59,8 +59,8 @@ public interface Expiry {
     }
 
     /**
-     * Expires versions by S3's rules: in a bucket with versions, a current one gets a delete marker; all else is set aside. Once the
-     * brake holds a version of a policy, nothing more expires by that one until {@link #releaseBrake}.
+     * Expires versions by S3's rules: in a bucket with versions, a current one gets a delete marker; all else is set
+     * aside. Once the brake holds a version of a policy, nothing more expires by that one until {@link #releaseBrake}.
      */
     Result expire(ContainerRef container, ByRule rule, List<Due> versions) throws ObjectStoreException;
 
@@ -68,8 +68,8 @@ public interface Expiry {
     record Retaining(ObjectKey key, VersionId version, Optional<Instant> touched, ObjectLock.Retention retention) {}
 
     /**
-     * Sets the retention of versions, which keeps them from expiring. A version stays as it is if it has changed since it was judged, or if
-     * the new retention does not cover one that is in force.
+     * Sets the retention of versions, which keeps them from expiring. A version stays as it is if it has changed since
+     * it was judged, or if the new retention does not cover one that is in force.
      *
      * @return how many were locked; empty if the bucket has no object lock
      */
@@ -92,8 +92,8 @@ public interface Expiry {
             throws ObjectStoreException;
 
     /**
-     * Undeletes versions, and exempts them from rules until {@code exemptUntil}. A version that a newer object has replaced
-     * stays soft-deleted.
+     * Undeletes versions, and exempts them from rules until {@code exemptUntil}. A version that a newer object has
+     * replaced stays soft-deleted.
      *
      * @return the undeleted versions
      */

@@ -68,9 +68,10 @@ public sealed interface GarbageNote {
     /**
      * What an attempt that never committed may have left under its key: versions, and an open upload.
      *
-     * @param mark on what the attempt has written, where others write to the key too; empty for a pack of several versions
-     * @param absentSince when the key was first seen absent; the note is settled only by a second such sight, later than
-     *        the longest upload
+     * @param mark on what the attempt has written, where others write to the key too; empty for a pack of several
+     *     versions
+     * @param absentSince when the key was first seen absent; the note is settled only by a second such sight, later
+     *     than the longest upload
      */
     record RemoteAttempt(long id, Instant due, String target, String fingerprint, String bucket, String remoteKey,
             Optional<String> mark, Optional<String> uploadId, Optional<Instant> absentSince,

@@ -89,8 +89,8 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
     }
 
     /**
-     * What an intent is about, exactly. Equal bytes written again are another generation, since the version id differs, so
-     * an object that went from A to B and back to A in the meantime does not match.
+     * What an intent is about, exactly. Equal bytes written again are another generation, since the version id differs,
+     * so an object that went from A to B and back to A in the meantime does not match.
      *
      * @param length the size that clients see; the metachunks of an encrypted version can add up to more
      * @param digest SHA-256 over the block checksums of the version's metachunks in order, lower-case hex

@@ -38,7 +38,10 @@ public interface LocalChunks {
      */
     boolean isLost(ContainerRef container, Generation generation) throws ObjectStoreException;
 
-    /** Whether some of the version's local bytes were on volumes that are lost, while a target has them. It reads no chunk. */
+    /**
+     * Whether some of the version's local bytes were on volumes that are lost, while a target has them. It reads no
+     * chunk.
+     */
     boolean needsRefetch(ContainerRef container, Generation generation) throws ObjectStoreException;
 
     /**
@@ -78,8 +81,8 @@ public interface LocalChunks {
     String beginWrite(ContainerRef container, Generation generation) throws ObjectStoreException;
 
     /**
-     * Writes the bytes of a version that is one metachunk as its storage policy asks, compares them with the stored length
-     * and digest, and returns when every replica is synced.
+     * Writes the bytes of a version that is one metachunk as its storage policy asks, compares them with the stored
+     * length and digest, and returns when every replica is synced.
      *
      * @param bytes exactly the version's; an {@link IOException} of the source passes through, and nothing is kept
      * @throws ObjectStoreException.Damaged if the bytes are not those that the directory knows

@@ -67,8 +67,8 @@ public interface RemoteObjects {
     Optional<Held> findByVersion(ContainerRef container, VersionId version) throws ObjectStoreException;
 
     /**
-     * The versions that are read from these remote objects, expired ones too. It reads the container from its newest version backwards,
-     * in short reads, until it has as many as the objects count.
+     * The versions that are read from these remote objects, expired ones too. It reads the container from its newest
+     * version backwards, in short reads, until it has as many as the objects count.
      */
     List<Packed> versionsIn(ContainerRef container, List<Held> objects) throws ObjectStoreException;
 

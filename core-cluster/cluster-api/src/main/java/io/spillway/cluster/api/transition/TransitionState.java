@@ -47,8 +47,8 @@ public sealed interface TransitionState {
      * One try at an upload, committed before its first remote byte.
      *
      * @param number from 1
-     * @param remoteKey {@code <prefix>/<cluster>/<yyyy>/<mm>/<dd>/<intent>-<number>.pack}, or where the object stands under
-     *        its own name
+     * @param remoteKey {@code <prefix>/<cluster>/<yyyy>/<mm>/<dd>/<intent>-<number>.pack}, or where the object stands
+     *     under its own name
      */
     record Attempt(int number, Epoch owner, String bucket, String remoteKey) {
         /** Returns the mark that distinguishes this attempt's object from others under the same key. */

@@ -32,8 +32,8 @@ public interface Transitions {
     /**
      * Plans the same movement for several versions, each in the state {@link TransitionState.Planned}.
      *
-     * @return the stored intents, in their order; none if a generation is no longer the object's, its bytes already are where the
-     *         movement would take them, or the version has an open intent
+     * @return the stored intents, in their order; none if a generation is no longer the object's, its bytes already are
+     *     where the movement would take them, or the version has an open intent
      */
     List<Intent> plan(ContainerRef container, Cause cause, Movement movement, Map<IntentId, Generation> versions)
             throws ObjectStoreException;
@@ -48,12 +48,12 @@ public interface Transitions {
             throws ObjectStoreException;
 
     /**
-     * Makes the location of versions in a pack {@code Both}, in one commit, and their intents {@code Committed}. Those that
-     * come from another target are read from this one at once, and the former copy is kept until the release. The bytes of versions
-     * that were not committed are dead, until another commit of the same pack brings them.
+     * Makes the location of versions in a pack {@code Both}, in one commit, and their intents {@code Committed}. Those
+     * that come from another target are read from this one at once, and the former copy is kept until the release. The
+     * bytes of versions that were not committed are dead, until another commit of the same pack brings them.
      *
      * @return those for which that was done. The others stay as they are: their versions were overwritten or moved
-     *         meanwhile, or the pack came too late
+     *     meanwhile, or the pack came too late
      */
     Set<IntentId> commit(SharedPack pack) throws ObjectStoreException;
 
@@ -64,8 +64,8 @@ public interface Transitions {
      * @param entries the number of entries, including versions that will no longer be committed
      * @param filled the bytes of those entries, excluding those committed later
      * @param deadUntil when the pack is compacted if it has dead bytes
-     * @param intents at most {@value #MAX_INTENTS} {@code Planned} intents of one container, each for a version with one
-     *     metachunk
+     * @param intents at most {@value #MAX_INTENTS} {@code Planned} intents of one container, each for a version with
+     *     one metachunk
      * @param places each version's position in the pack
      */
     record SharedPack(long reservationId, RemoteObject remote, Evidence evidence, Instant releaseDue, int entries,
@@ -173,9 +173,9 @@ public interface Transitions {
      * <p>In the same commit: an {@code Uploading} that follows an attempt, and an {@code Abandoned}, leave the former
      * attempt's key (and upload id) as a garbage note; {@code Committed} makes the location of every metachunk
      * {@code Both}, if the generation still is the object's current or exact version; {@code Released} makes it
-     * {@code Remote} and notes the local chunks as garbage, due at once, or the copy in a former target; {@code Recalled}, and an {@code Abandoned} that
-     * follows {@code Committed}, make it {@code Local} and note the remote object as garbage; what came from another target
-     * is read from there again.
+     * {@code Remote} and notes the local chunks as garbage, due at once, or the copy in a former target;
+     * {@code Recalled}, and an {@code Abandoned} that follows {@code Committed}, make it {@code Local} and note the
+     * remote object as garbage; what came from another target is read from there again.
      */
     Advance advance(Intent intent, TransitionState next) throws ObjectStoreException;
 
@@ -200,7 +200,10 @@ public interface Transitions {
     /** The latest intent of this version, open or over; what {@code explain} tells. */
     Optional<Intent> latest(ContainerRef container, Generation generation) throws ObjectStoreException;
 
-    /** Containers with open intents behind {@code after}, by reference, from the group's work index; at most {@code limit}. */
+    /**
+     * Containers with open intents behind {@code after}, by reference, from the group's work index; at most
+     * {@code limit}.
+     */
     List<ContainerRef> containersWithOpenIntents(Optional<ContainerRef> after, int limit) throws ObjectStoreException;
 
     /** Returns up to {@code limit} of the container's intents, open or finished, in ID order after {@code after}. */
@@ -225,8 +228,8 @@ public interface Transitions {
     List<Intent> openIntents(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException;
 
     /**
-     * Examines a page of {@link #openIntents} intents, and leaves out those whose release is due after {@code releasedBy}.
-     * Only a member of the container's metadata group may ask.
+     * Examines a page of {@link #openIntents} intents, and leaves out those whose release is due after
+     * {@code releasedBy}. Only a member of the container's metadata group may ask.
      */
     DueIntents dueIntents(ContainerRef container, Optional<IntentId> after, int limit, Instant releasedBy)
             throws ObjectStoreException;
@@ -240,8 +243,8 @@ public interface Transitions {
         record Advanced(Intent intent) implements Advance {}
 
         /**
-         * The object has changed since the intent was planned (overwritten, deleted, moved by another). The intent has been
-         * abandoned in the same commit, and what it left behind has become garbage notes.
+         * The object has changed since the intent was planned (overwritten, deleted, moved by another). The intent has
+         * been abandoned in the same commit, and what it left behind has become garbage notes.
          */
         record Superseded(String reason) implements Advance {}
 

@@ -191,7 +191,8 @@ public interface AuthorisationContract extends StoreFixture {
             @Override
             void run(Scene at, ObjectStore store, RequestContext as) throws Exception {
                 try {
-                    store.changeLock(as, at.tenant().ref("object"), new ObjectLock.Change.Hold(ObjectLock.LegalHold.OFF),
+                    store.changeLock(as, at.tenant().ref("object"),
+                            new ObjectLock.Change.Hold(ObjectLock.LegalHold.OFF),
                             ObjectLock.Bypass.NONE);
                 } catch (ObjectStoreException.NotLocking _) {
                     // Told only to who may lock the object.

@@ -200,7 +200,8 @@ public interface LocksContract extends StoreFixture {
         assertThat(store().objectLock(tenant.context(), tenant.container())).isEmpty();
 
         assertThatExceptionOfType(ObjectStoreException.WrongVersioning.class).isThrownBy(
-                () -> store().setObjectLock(tenant.context(), tenant.container(), ObjectLock.Settings.NO_DEFAULT_RETENTION));
+                () -> store().setObjectLock(tenant.context(), tenant.container(),
+                        ObjectLock.Settings.NO_DEFAULT_RETENTION));
         assertThatExceptionOfType(ObjectStoreException.NotLocking.class)
                 .isThrownBy(() -> hold(tenant, ref, LegalHold.ON));
         assertThatExceptionOfType(ObjectStoreException.NotLocking.class)
@@ -211,7 +212,8 @@ public interface LocksContract extends StoreFixture {
         Tenant other = tenant.in(Tenant.freshName());
         store().createLockingContainer(other.context(), other.container(), Optional.empty());
         assertThat(store().versioning(other.context(), other.container())).isEqualTo(Versioning.ENABLED);
-        assertThat(store().objectLock(other.context(), other.container())).contains(ObjectLock.Settings.NO_DEFAULT_RETENTION);
+        assertThat(store().objectLock(other.context(), other.container()))
+                .contains(ObjectLock.Settings.NO_DEFAULT_RETENTION);
         assertThatExceptionOfType(ObjectStoreException.WrongVersioning.class)
                 .isThrownBy(() -> store().setVersioning(other.context(), other.container(), Versioning.SUSPENDED));
         assertThat(store().versioning(other.context(), other.container())).isEqualTo(Versioning.ENABLED);

@@ -331,7 +331,8 @@ public interface VersionsContract extends StoreFixture {
         assertThat(tenant.stat("a").attributes()).isEqualTo(plain);
         assertThat(store().stat(tenant.context(), tenant.ref("a").atVersion(two)).attributes())
                 .isEqualTo(ObjectAttributes.NONE);
-        ObjectStat restored = store().copy(tenant.context(), copy(tenant, tenant.ref("a").atVersion(one), Optional.empty()));
+        ObjectStat restored = store().copy(tenant.context(),
+                copy(tenant, tenant.ref("a").atVersion(one), Optional.empty()));
 
         assertThat(tenant.read("a")).isEqualTo(Tenant.text("one"));
         assertThat(all(tenant)).containsExactly("a " + id(restored) + "*", "a " + id(changed), "a " + two, "a " + one);

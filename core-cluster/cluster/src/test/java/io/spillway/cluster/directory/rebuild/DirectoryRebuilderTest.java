@@ -168,7 +168,8 @@ class DirectoryRebuilderTest extends RebuildScenario {
 
     private void settle(ContainerRef container) throws Exception {
         directory.garbage().removeNotes(container,
-                directory.garbage().dueNotes(container, FAR, Optional.empty(), 100).stream().map(GarbageNote::id).toList());
+                directory.garbage().dueNotes(container, FAR, Optional.empty(), 100).stream().map(GarbageNote::id)
+                        .toList());
     }
 
     @Test
@@ -182,7 +183,8 @@ class DirectoryRebuilderTest extends RebuildScenario {
         assertThat(rebuilt.containers()).isEmpty();
         assertThat(lost).isEmpty();
         assertThat(directory.findContainer(NAME)).isEmpty();
-        assertThat(directory.garbage().dueNotes(container, FAR, Optional.empty(), 100)).as("its object's, and its backup's")
+        assertThat(directory.garbage().dueNotes(container, FAR, Optional.empty(), 100))
+                .as("its object's, and its backup's")
                 .hasSize(2);
         settle(container);
         directory.resumePendingContainers();
@@ -224,7 +226,8 @@ class DirectoryRebuilderTest extends RebuildScenario {
         put(now, "n");
         FileCopy young = copyOf(now);
         RebuildResult rebuilt = rebuild(Optional.empty(), old, young);
-        assertThat(rebuilt.findings()).containsExactlyInAnyOrder(new RebuildResult.Finding.LeftOut(former, ACCOUNT, NAME),
+        assertThat(rebuilt.findings()).containsExactlyInAnyOrder(
+                new RebuildResult.Finding.LeftOut(former, ACCOUNT, NAME),
                 new RebuildResult.Finding.WithoutRow(now, other, NAME));
         assertThat(current(now, "n")).isPresent();
     }
@@ -324,7 +327,8 @@ class DirectoryRebuilderTest extends RebuildScenario {
         var rebuilder = DirectoryRebuilder.begin(new DirectoryRebuilder.Settings(folder.resolve("second"), Set.of(),
                 Writes.GRACES, DROPPED), Clock.systemUTC());
         assertThatThrownBy(
-                () -> rebuilder.addContainerBackup(new ContainerRef("ab".repeat(32)), copy.file(), backup(), Instant.now()))
+                () -> rebuilder.addContainerBackup(new ContainerRef("ab".repeat(32)), copy.file(), backup(),
+                        Instant.now()))
                 .isInstanceOf(UnusableBackupException.class);
         assertThatThrownBy(() -> rebuilder.addContainerBackup(container, namespace, backup(), Instant.now()))
                 .isInstanceOf(UnusableBackupException.class);

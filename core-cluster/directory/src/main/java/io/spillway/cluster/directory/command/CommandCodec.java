@@ -35,11 +35,15 @@ public final class CommandCodec {
                                 operation.ahead(), operation.origin()))));
         return operation.level() == FormatLevel.BASE
                 ? body
-                : ByteBuffer.allocate(2 + body.length).put(LEVEL_PREFIX).put((byte) operation.level().number()).put(body)
+                : ByteBuffer.allocate(2 + body.length).put(LEVEL_PREFIX).put((byte) operation.level().number())
+                        .put(body)
                         .array();
     }
 
-    /** @throws io.spillway.cluster.api.format.FormatTooNewException if it was proposed at a level that this release lacks */
+    /**
+     * @throws io.spillway.cluster.api.format.FormatTooNewException if it was proposed at a level that this release
+     *     lacks
+     */
     public static Operation decodeOperation(byte[] bytes) {
         if (bytes.length > 2 && bytes[0] == LEVEL_PREFIX) {
             FormatLevel level = FormatLevel.of(Byte.toUnsignedInt(bytes[1]), "an entry of the Raft log");

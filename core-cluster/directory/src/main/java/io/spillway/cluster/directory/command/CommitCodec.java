@@ -77,15 +77,19 @@ final class CommitCodec {
     static Optional<byte[]> encode(Operation operation) {
         return switch (operation.command()) {
             case CommitObject commit ->
-                Optional.of(encode(operation, FORMAT, estimateSize(commit.metachunks()), commit, CommitCodec::writeCommit));
+                Optional.of(encode(operation, FORMAT, estimateSize(commit.metachunks()), commit,
+                        CommitCodec::writeCommit));
             case ObjectCommand.ImportObjects batch -> Optional.of(encode(operation, IMPORTS_FORMAT,
-                    batch.objects().stream().mapToInt(object -> estimateSize(object.commit().metachunks())).sum(), batch,
+                    batch.objects().stream().mapToInt(object -> estimateSize(object.commit().metachunks())).sum(),
+                    batch,
                     CommitCodec::writeImports));
             case TieringCommand.CommitRecalls batch -> Optional.of(encode(operation, RECALLS_FORMAT,
-                    batch.versions().stream().mapToInt(version -> estimateSize(List.of(version.metachunk()))).sum(), batch,
+                    batch.versions().stream().mapToInt(version -> estimateSize(List.of(version.metachunk()))).sum(),
+                    batch,
                     CommitCodec::writeRecalls));
             case ObjectCommand.ImportPack pack ->
-                Optional.of(encode(operation, PACK_FORMAT, TYPICAL_COMMIT_BYTES * pack.objects().size(), pack, CommitCodec::writePack));
+                Optional.of(encode(operation, PACK_FORMAT, TYPICAL_COMMIT_BYTES * pack.objects().size(), pack,
+                        CommitCodec::writePack));
             case Command _ -> Optional.empty();
         };
     }

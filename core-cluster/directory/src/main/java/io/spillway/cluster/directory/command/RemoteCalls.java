@@ -29,8 +29,9 @@ import com.fasterxml.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 
 /**
- * Carries the calls of a query interface to another node, as a list of CBOR values. A request has the method's signature and its arguments. A
- * reply has the result and the new state of each {@link Cursor}. Only the declared types and their sealed alternatives are ever instantiated.
+ * Carries the calls of a query interface to another node, as a list of CBOR values. A request has the method's
+ * signature and its arguments. A reply has the result and the new state of each {@link Cursor}. Only the declared types
+ * and their sealed alternatives are ever instantiated.
  */
 public final class RemoteCalls {
     private static final ObjectMapper MAPPER = mapper();

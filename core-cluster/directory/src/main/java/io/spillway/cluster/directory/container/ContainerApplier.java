@@ -1,41 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.backup.BackupJournal;
-import io.spillway.cluster.directory.container.backup.Backups;
-import io.spillway.cluster.directory.container.site.ChangeTable;
-import io.spillway.cluster.directory.container.site.DivergentReplay;
-import io.spillway.cluster.directory.container.site.DivergentTable;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.policy.ExpiryBrake;
-import io.spillway.cluster.directory.container.version.FileTimeTable;
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.history.HistoryActivity;
-import io.spillway.cluster.directory.container.history.HistoryBatches;
-import io.spillway.cluster.directory.container.history.HistoryClock;
-import io.spillway.cluster.directory.container.history.HistoryLog;
-import io.spillway.cluster.directory.container.move.IntentCommands;
-import io.spillway.cluster.directory.container.setting.LifecycleTable;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.setting.NotificationTable;
-import io.spillway.cluster.directory.container.version.ObjectCommands;
-import io.spillway.cluster.directory.container.move.PackImport;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
-import io.spillway.cluster.directory.container.policy.ReadTable;
-import io.spillway.cluster.directory.container.move.RecallCommit;
-import io.spillway.cluster.directory.container.version.Renames;
-import io.spillway.cluster.directory.container.site.ReplicationCommands;
-import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
-import io.spillway.cluster.directory.container.policy.ReviewTable;
-import io.spillway.cluster.directory.container.history.Rollbacks;
-import io.spillway.cluster.directory.container.setting.SettingTable;
-import io.spillway.cluster.directory.container.setting.TagTable;
-import io.spillway.cluster.directory.container.move.TotalTables;
-import io.spillway.cluster.directory.container.history.UnprotectedTable;
-import io.spillway.cluster.directory.container.version.UploadCommands;
-import io.spillway.cluster.directory.container.location.VerificationTable;
-import io.spillway.cluster.directory.container.version.VersionLock;
-import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.container.version.WriteTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +20,42 @@ import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.StreamCommand;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.UpkeepCommand;
+import io.spillway.cluster.directory.container.backup.BackupJournal;
+import io.spillway.cluster.directory.container.backup.Backups;
+import io.spillway.cluster.directory.container.history.HistoryActivity;
+import io.spillway.cluster.directory.container.history.HistoryBatches;
+import io.spillway.cluster.directory.container.history.HistoryClock;
+import io.spillway.cluster.directory.container.history.HistoryLog;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.history.Rollbacks;
+import io.spillway.cluster.directory.container.history.UnprotectedTable;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
+import io.spillway.cluster.directory.container.location.VerificationTable;
+import io.spillway.cluster.directory.container.move.IntentCommands;
+import io.spillway.cluster.directory.container.move.PackImport;
+import io.spillway.cluster.directory.container.move.RecallCommit;
+import io.spillway.cluster.directory.container.move.TotalTables;
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.policy.ExpiryBrake;
+import io.spillway.cluster.directory.container.policy.ReadTable;
+import io.spillway.cluster.directory.container.policy.ReviewTable;
+import io.spillway.cluster.directory.container.setting.LifecycleTable;
+import io.spillway.cluster.directory.container.setting.NotificationTable;
+import io.spillway.cluster.directory.container.setting.SettingTable;
+import io.spillway.cluster.directory.container.setting.TagTable;
+import io.spillway.cluster.directory.container.site.ChangeTable;
+import io.spillway.cluster.directory.container.site.DivergentReplay;
+import io.spillway.cluster.directory.container.site.DivergentTable;
+import io.spillway.cluster.directory.container.site.ReplicationCommands;
+import io.spillway.cluster.directory.container.version.FileTimeTable;
+import io.spillway.cluster.directory.container.version.ObjectCommands;
+import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.version.UploadCommands;
+import io.spillway.cluster.directory.container.version.VersionLock;
+import io.spillway.cluster.directory.container.version.VersionTable;
+import io.spillway.cluster.directory.container.version.WriteTable;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 
 /** Dispatches each container command, and refuses those that the container's state does not allow. */
@@ -243,9 +243,29 @@ public final class ContainerApplier {
             case TieringCommand.NoteRestore _,TieringCommand.CountReads _,TieringCommand.RetainVersions _ -> true;
             case StreamCommand.SettleDivergent _,UpkeepCommand.TrimOperations _,FileCommand.Handoff _ ->
                 false;
-            case ObjectCommand.BeginWrite _,ObjectCommand.StageMetachunks _,ObjectCommand.CommitObject _,ObjectCommand.DeleteObject _,ObjectCommand.ReplaceAttributes _,ObjectCommand.TagObject _,ObjectCommand.SetObjectAcl _,ObjectCommand.RenameObjects _,ObjectCommand.UpdateAttributes _,FileCommand.TagContainer _,FileCommand.SetVersioning _,FileCommand.SetNotifications _,FileCommand.SetLifecycle _,ObjectCommand.LockObject _,FileCommand.LockContainer _,ObjectCommand.BeginUpload _,ObjectCommand.CommitPart _,ObjectCommand.CompleteUpload _,ObjectCommand.AbortUpload _,TieringCommand.NoteReads _,TieringCommand.Stay _,TieringCommand.ChangeStoragePolicy _,TieringCommand.NoteReview _,TieringCommand.ExpireVersions _,TieringCommand.BringBack _,TieringCommand.AllowExpiry _,TieringCommand.PlanIntents _,TieringCommand.ExpectPack _,TieringCommand.CommitPack _,TieringCommand.Repack _,TieringCommand.MoveCopy _,UpkeepCommand.RecordBackup _,FileCommand.LimitContainer _,StreamCommand.Follow _,StreamCommand.TakeSection _,StreamCommand.TakeLate _,StreamCommand.GoBack _,StreamCommand.StopWriting _,StreamCommand.StartWriting _,ObjectCommand.ImportObject _,ObjectCommand.EncryptObject _,ObjectCommand.ImportMarker _,FileCommand.SetDocument _ ->
+            case ObjectCommand.BeginWrite _,ObjectCommand.StageMetachunks _,ObjectCommand.CommitObject _,
+                    ObjectCommand.DeleteObject _,ObjectCommand.ReplaceAttributes _,ObjectCommand.TagObject _,
+                    ObjectCommand.SetObjectAcl _,ObjectCommand.RenameObjects _,ObjectCommand.UpdateAttributes _,
+                    FileCommand.TagContainer _,FileCommand.SetVersioning _,FileCommand.SetNotifications _,
+                    FileCommand.SetLifecycle _,ObjectCommand.LockObject _,FileCommand.LockContainer _,
+                    ObjectCommand.BeginUpload _,ObjectCommand.CommitPart _,ObjectCommand.CompleteUpload _,
+                    ObjectCommand.AbortUpload _,TieringCommand.NoteReads _,TieringCommand.Stay _,
+                    TieringCommand.ChangeStoragePolicy _,TieringCommand.NoteReview _,TieringCommand.ExpireVersions _,
+                    TieringCommand.BringBack _,TieringCommand.AllowExpiry _,TieringCommand.PlanIntents _,
+                    TieringCommand.ExpectPack _,TieringCommand.CommitPack _,TieringCommand.Repack _,
+                    TieringCommand.MoveCopy _,UpkeepCommand.RecordBackup _,FileCommand.LimitContainer _,
+                    StreamCommand.Follow _,StreamCommand.TakeSection _,StreamCommand.TakeLate _,StreamCommand.GoBack _,
+                    StreamCommand.StopWriting _,StreamCommand.StartWriting _,ObjectCommand.ImportObject _,
+                    ObjectCommand.EncryptObject _,ObjectCommand.ImportMarker _,FileCommand.SetDocument _ ->
                 true;
-            case FileCommand.CreateFile _,FileCommand.CloseFile _,FileCommand.DropFile _,ObjectCommand.AbandonWrite _,StreamCommand.AcknowledgeChanges _,StreamCommand.CarryOut _,StreamCommand.StopFollowing _,StreamCommand.KeepCopy _,StreamCommand.EndCopy _,StreamCommand.DropFollower _,UpkeepCommand.NoteCount _,UpkeepCommand.CorrectUsage _,TieringCommand.RemoveExpired _,StreamCommand.DropLeftBehind _,TieringCommand.DropExpired _,UpkeepCommand.SettleGarbage _,UpkeepCommand.DeferGarbage _,UpkeepCommand.ExpectCopies _,UpkeepCommand.TakeCopies _,TieringCommand.GiveUpShares _,TieringCommand.NoteProofs _,TieringCommand.ReleaseIntents _,TieringCommand.AdvanceIntent _,UpkeepCommand.IndexFileTimes _,UpkeepCommand.IndexChunks _ ->
+            case FileCommand.CreateFile _,FileCommand.CloseFile _,FileCommand.DropFile _,ObjectCommand.AbandonWrite _,
+                    StreamCommand.AcknowledgeChanges _,StreamCommand.CarryOut _,StreamCommand.StopFollowing _,
+                    StreamCommand.KeepCopy _,StreamCommand.EndCopy _,StreamCommand.DropFollower _,
+                    UpkeepCommand.NoteCount _,UpkeepCommand.CorrectUsage _,TieringCommand.RemoveExpired _,
+                    StreamCommand.DropLeftBehind _,TieringCommand.DropExpired _,UpkeepCommand.SettleGarbage _,
+                    UpkeepCommand.DeferGarbage _,UpkeepCommand.ExpectCopies _,UpkeepCommand.TakeCopies _,
+                    TieringCommand.GiveUpShares _,TieringCommand.NoteProofs _,TieringCommand.ReleaseIntents _,
+                    TieringCommand.AdvanceIntent _,UpkeepCommand.IndexFileTimes _,UpkeepCommand.IndexChunks _ ->
                 false;
             case UpkeepCommand.StartJournal _,FileCommand.ResumeFile _,FileCommand.AbandonFile _ -> false;
             case UpkeepCommand.FillTotals _ -> false;

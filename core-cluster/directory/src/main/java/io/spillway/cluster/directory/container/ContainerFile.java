@@ -1,11 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.site.ChangeTable;
-import io.spillway.cluster.directory.container.setting.ContainerSettings;
-import io.spillway.cluster.directory.container.backup.ContainerSnapshot;
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.setting.LifecycleTable;
-import io.spillway.cluster.directory.container.setting.SettingTable;
 import java.lang.ref.SoftReference;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,6 +39,12 @@ import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.UpkeepCommand.CorrectUsage;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.container.backup.ContainerSnapshot;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.setting.ContainerSettings;
+import io.spillway.cluster.directory.container.setting.LifecycleTable;
+import io.spillway.cluster.directory.container.setting.SettingTable;
+import io.spillway.cluster.directory.container.site.ChangeTable;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -67,7 +67,9 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
     /** The cached lifecycle deadlines; empty without a lifecycle configuration. */
     private volatile Optional<DeadlineCache> deadlines;
 
-    /** Replaced after each commit that changes a document, so a reader of the older state fills only the older cache. */
+    /**
+     * Replaced after each commit that changes a document, so a reader of the older state fills only the older cache.
+     */
     private volatile AtomicReference<@Nullable SoftReference<Map<String, String>>> documents = new AtomicReference<>();
 
     private ContainerFile(LoggedFile file, Header header, boolean lifecycle) {
@@ -172,7 +174,8 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
             HandoffState moving = handoff;
             for (Operation operation : operations) {
                 if (!header.level.isAtLeast(operation.level())) {
-                    // Outside the operation's savepoint, so that every member migrates at this entry, whatever the outcome.
+                    // Outside the operation's savepoint, so that every member migrates at this entry, whatever the
+                    // outcome.
                     ContainerSchema.FORMAT.migrate(database, operation.level());
                     header.level = operation.level();
                     header.protection = null;

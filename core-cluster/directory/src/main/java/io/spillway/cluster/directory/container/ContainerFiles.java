@@ -56,7 +56,10 @@ public final class ContainerFiles implements AutoCloseable {
     /** The damage to report in alarms, with at most one entry per container. */
     private final Map<ContainerRef, Damage> damageReports = new ConcurrentHashMap<>();
     private final AtomicLong uses = new AtomicLong();
-    /** The files that are used most often, by Caffeine's W-TinyLFU. They are closed last, so a walk over all buckets spares them. */
+    /**
+     * The files that are used most often, by Caffeine's W-TinyLFU. They are closed last, so a walk over all buckets
+     * spares them.
+     */
     private final Cache<ContainerRef, Boolean> busy;
     private volatile boolean closed;
     private final InstantSource clock;
@@ -64,7 +67,8 @@ public final class ContainerFiles implements AutoCloseable {
     public ContainerFiles(Path folder, int maxOpenFiles, InstantSource clock) {
         this.folder = folder;
         this.maxOpenFiles = maxOpenFiles;
-        this.busy = Caffeine.newBuilder().maximumSize(maxOpenFiles - 2L * maxOpenFiles / FREE_FRACTION_DIVISOR).executor(Runnable::run).build();
+        this.busy = Caffeine.newBuilder().maximumSize(maxOpenFiles - 2L * maxOpenFiles / FREE_FRACTION_DIVISOR)
+                .executor(Runnable::run).build();
         this.clock = clock;
     }
 
@@ -348,7 +352,8 @@ public final class ContainerFiles implements AutoCloseable {
     /**
      * Closes cold files until part of the cache is free. The flusher calls it.
      *
-     * @param hasFreeSpace false if the disk is nearly full, which closes all idle files, because each WAL takes several MiB
+     * @param hasFreeSpace false if the disk is nearly full, which closes all idle files, because each WAL takes several
+     *     MiB
      */
     public void evictColdFiles(boolean hasFreeSpace) {
         int wanted = open.size() - (hasFreeSpace ? maxOpenFiles - maxOpenFiles / FREE_FRACTION_DIVISOR : 0);

@@ -1,14 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.policy.CandidateWalk;
-import io.spillway.cluster.directory.container.policy.ChangedWalk;
-import io.spillway.cluster.directory.container.setting.ContainerSettings;
-import io.spillway.cluster.directory.container.policy.FolderScan;
-import io.spillway.cluster.directory.container.history.HistoryReads;
-import io.spillway.cluster.directory.container.version.LockedWalk;
-import io.spillway.cluster.directory.container.policy.OutlinePart;
-import io.spillway.cluster.directory.container.location.PackedWalk;
-import io.spillway.cluster.directory.container.policy.PlacedVersions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -68,12 +59,22 @@ import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.LateSlot;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.container.history.HistoryReads;
+import io.spillway.cluster.directory.container.location.PackedWalk;
+import io.spillway.cluster.directory.container.policy.CandidateWalk;
+import io.spillway.cluster.directory.container.policy.ChangedWalk;
+import io.spillway.cluster.directory.container.policy.FolderScan;
+import io.spillway.cluster.directory.container.policy.OutlinePart;
+import io.spillway.cluster.directory.container.policy.PlacedVersions;
+import io.spillway.cluster.directory.container.setting.ContainerSettings;
+import io.spillway.cluster.directory.container.version.LockedWalk;
 import io.spillway.policy.fact.Facts.Place;
 import io.spillway.policy.fact.Folder;
 
 /**
- * The queries on one bucket. A node without the bucket's file sends each call to the leader of the bucket's group, so only a single call is sure
- * to see one state. Method names, parameter types and record components are the protocol between nodes.
+ * The queries on one bucket. A node without the bucket's file sends each call to the leader of the bucket's group, so
+ * only a single call is sure to see one state. Method names, parameter types and record components are the protocol
+ * between nodes.
  */
 public interface ContainerReads extends HistoryReads {
     Versioning versioning();

@@ -1,20 +1,20 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.backup.BackupJournal;
-import io.spillway.cluster.directory.container.move.Cohorts;
-import io.spillway.cluster.directory.container.history.HistoryBatches;
-import io.spillway.cluster.directory.container.history.HistoryLog;
-import io.spillway.cluster.directory.container.history.HistoryNotes;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
-import io.spillway.cluster.directory.container.policy.ReadTable;
-import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
-import io.spillway.cluster.directory.container.move.TotalTables;
-import io.spillway.cluster.directory.container.history.UnprotectedTable;
 import java.util.List;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.directory.container.backup.BackupJournal;
+import io.spillway.cluster.directory.container.history.HistoryBatches;
+import io.spillway.cluster.directory.container.history.HistoryLog;
+import io.spillway.cluster.directory.container.history.HistoryNotes;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.history.UnprotectedTable;
+import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
+import io.spillway.cluster.directory.container.move.Cohorts;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.move.TotalTables;
+import io.spillway.cluster.directory.container.policy.ReadTable;
 import io.spillway.cluster.directory.sqlite.FileFormat;
 
 /**
@@ -31,9 +31,11 @@ public final class ContainerSchema {
     public static final FileFormat FORMAT = new FileFormat("container file", APPLICATION_ID, 21, List.of(
             """
                     CREATE TABLE container (
-                      id INTEGER PRIMARY KEY CHECK (id = 1), ref TEXT NOT NULL, account TEXT NOT NULL, name TEXT NOT NULL,
+                      id INTEGER PRIMARY KEY CHECK (id = 1), ref TEXT NOT NULL, account TEXT NOT NULL, name TEXT NOT \
+                    NULL,
                       applied_term INTEGER NOT NULL, applied_index INTEGER NOT NULL, log_time INTEGER NOT NULL,
-                      state TEXT NOT NULL, versioning TEXT NOT NULL, objects INTEGER NOT NULL, bytes INTEGER NOT NULL, last_change INTEGER NOT NULL,
+                      state TEXT NOT NULL, versioning TEXT NOT NULL, objects INTEGER NOT NULL, bytes INTEGER NOT NULL, \
+                    last_change INTEGER NOT NULL,
                       open_uploads INTEGER NOT NULL, part_bytes INTEGER NOT NULL, open_intents INTEGER NOT NULL,
                       garbage_notes INTEGER NOT NULL, last_note INTEGER NOT NULL, last_body INTEGER NOT NULL,
                       backup_sequence INTEGER NOT NULL, current INTEGER NOT NULL, current_bytes INTEGER NOT NULL,
@@ -44,7 +46,8 @@ public final class ContainerSchema {
                       key TEXT PRIMARY KEY, value TEXT NOT NULL, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""",
             """
                     CREATE TABLE lifecycle (
-                      change INTEGER PRIMARY KEY, document TEXT NOT NULL, small TEXT NOT NULL, crc INTEGER NOT NULL) STRICT""",
+                      change INTEGER PRIMARY KEY, document TEXT NOT NULL, small TEXT NOT NULL, crc INTEGER NOT NULL) \
+                    STRICT""",
             """
                     CREATE TABLE version (
                       key BLOB NOT NULL, version BLOB NOT NULL, size INTEGER NOT NULL, created INTEGER NOT NULL,
@@ -59,7 +62,8 @@ public final class ContainerSchema {
                     CREATE TABLE former (
                       key BLOB NOT NULL, version BLOB NOT NULL, size INTEGER NOT NULL, created INTEGER NOT NULL,
                       last_read INTEGER, stays INTEGER, touched INTEGER, value BLOB NOT NULL, stamp INTEGER NOT NULL,
-                      named INTEGER NOT NULL, crc INTEGER NOT NULL, PRIMARY KEY (key, stamp DESC)) STRICT, WITHOUT ROWID""",
+                      named INTEGER NOT NULL, crc INTEGER NOT NULL, PRIMARY KEY (key, stamp DESC)) STRICT, WITHOUT \
+                    ROWID""",
             """
                     CREATE UNIQUE INDEX former_version ON former (version)""", """
                     CREATE UNIQUE INDEX former_null ON former (key) WHERE named = 0""", """
@@ -85,7 +89,8 @@ public final class ContainerSchema {
             """
                     CREATE TABLE metachunk (
                       owner BLOB NOT NULL, idx INTEGER NOT NULL, position INTEGER NOT NULL, length INTEGER NOT NULL,
-                      write BLOB NOT NULL, local BLOB, pack INTEGER, place INTEGER, stored INTEGER, blocks BLOB NOT NULL, body INTEGER, policy TEXT,
+                      write BLOB NOT NULL, local BLOB, pack INTEGER, place INTEGER, stored INTEGER, blocks BLOB NOT \
+                    NULL, body INTEGER, policy TEXT,
                       crc INTEGER NOT NULL, PRIMARY KEY (owner, idx)) STRICT, WITHOUT ROWID""",
             """
                     CREATE TABLE body (
@@ -96,7 +101,8 @@ public final class ContainerSchema {
                     CREATE INDEX write_abandoned ON write (time) WHERE state = 2""",
             """
                     CREATE TABLE upload (
-                      id BLOB PRIMARY KEY, key BLOB NOT NULL, begun INTEGER NOT NULL, head BLOB NOT NULL, completed BLOB,
+                      id BLOB PRIMARY KEY, key BLOB NOT NULL, begun INTEGER NOT NULL, head BLOB NOT NULL, completed \
+                    BLOB,
                       completed_at INTEGER, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""",
             """
                     CREATE INDEX upload_open ON upload (key, id) WHERE completed IS NULL""", """
@@ -104,11 +110,13 @@ public final class ContainerSchema {
             """
                     CREATE TABLE part (
                       upload BLOB NOT NULL, number INTEGER NOT NULL, write BLOB NOT NULL, size INTEGER NOT NULL,
-                      etag TEXT NOT NULL, modified INTEGER NOT NULL, metachunks INTEGER NOT NULL, checksums BLOB NOT NULL,
+                      etag TEXT NOT NULL, modified INTEGER NOT NULL, metachunks INTEGER NOT NULL, checksums BLOB NOT \
+                    NULL,
                       crc INTEGER NOT NULL, PRIMARY KEY (upload, number)) STRICT, WITHOUT ROWID""",
             """
                     CREATE TABLE garbage (
-                      id INTEGER PRIMARY KEY, due INTEGER NOT NULL, ends INTEGER NOT NULL, write BLOB, pack INTEGER, position INTEGER NOT NULL,
+                      id INTEGER PRIMARY KEY, due INTEGER NOT NULL, ends INTEGER NOT NULL, write BLOB, pack INTEGER, \
+                    position INTEGER NOT NULL,
                       note BLOB NOT NULL,
                       crc INTEGER NOT NULL) STRICT""",
             """
@@ -124,14 +132,16 @@ public final class ContainerSchema {
             """
                     CREATE TABLE stream (
                       id INTEGER PRIMARY KEY CHECK (id = 1), highest INTEGER NOT NULL, whole INTEGER NOT NULL, key BLOB,
-                      stamp INTEGER NOT NULL, late INTEGER NOT NULL, complete INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT""",
+                      stamp INTEGER NOT NULL, late INTEGER NOT NULL, complete INTEGER NOT NULL, crc INTEGER NOT NULL) \
+                    STRICT""",
             """
                     CREATE TABLE late (
                       key BLOB NOT NULL, slot BLOB NOT NULL, reason TEXT NOT NULL, since INTEGER NOT NULL,
                       crc INTEGER NOT NULL, PRIMARY KEY (key, slot)) STRICT, WITHOUT ROWID""",
             """
                     CREATE TABLE follower (
-                      name TEXT PRIMARY KEY, position INTEGER NOT NULL, dropped INTEGER NOT NULL, points INTEGER NOT NULL,
+                      name TEXT PRIMARY KEY, position INTEGER NOT NULL, dropped INTEGER NOT NULL, points INTEGER NOT \
+                    NULL,
                       crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""",
             """
                     CREATE TABLE carried (
@@ -160,7 +170,8 @@ public final class ContainerSchema {
             """
                     CREATE TABLE proof (
                       pack INTEGER PRIMARY KEY, kind TEXT NOT NULL, value TEXT NOT NULL, first INTEGER NOT NULL,
-                      grade INTEGER NOT NULL, at INTEGER NOT NULL, doubt INTEGER, since INTEGER, crc INTEGER NOT NULL) STRICT""",
+                      grade INTEGER NOT NULL, at INTEGER NOT NULL, doubt INTEGER, since INTEGER, crc INTEGER NOT NULL) \
+                    STRICT""",
             """
                     CREATE INDEX proof_doubt ON proof (pack) WHERE doubt IS NOT NULL"""),
             List.of(new FileFormat.Migration(FormatLevel.V24, List.of("""
@@ -179,17 +190,20 @@ public final class ContainerSchema {
                     INSERT INTO fill SELECT 'file_time', x'' WHERE EXISTS (SELECT 1 FROM attributes)""",
                     """
                             CREATE TABLE renamed (
-                              version BLOB PRIMARY KEY, origin BLOB NOT NULL, key BLOB NOT NULL, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""",
+                              version BLOB PRIMARY KEY, origin BLOB NOT NULL, key BLOB NOT NULL, crc INTEGER NOT NULL) \
+                            STRICT, WITHOUT ROWID""",
                     """
                             CREATE INDEX change_renamed ON change (key) WHERE kind = 'DELETE' AND way = 'COPY'""",
                     """
                             CREATE TABLE token (
-                              id TEXT PRIMARY KEY, request TEXT NOT NULL, time INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""",
+                              id TEXT PRIMARY KEY, request TEXT NOT NULL, time INTEGER NOT NULL, crc INTEGER NOT NULL) \
+                            STRICT, WITHOUT ROWID""",
                     """
                             CREATE INDEX token_time ON token (time)""",
                     """
                             CREATE TABLE holding (
-                              id INTEGER PRIMARY KEY, key BLOB NOT NULL UNIQUE, chunks INTEGER NOT NULL, bytes INTEGER NOT NULL,
+                              id INTEGER PRIMARY KEY, key BLOB NOT NULL UNIQUE, chunks INTEGER NOT NULL, bytes INTEGER \
+                            NOT NULL,
                               metachunks INTEGER NOT NULL, object_bytes INTEGER NOT NULL) STRICT""",
                     """
                             CREATE TABLE held (

@@ -1,43 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.backup.Backups;
-import io.spillway.cluster.directory.container.policy.CandidatePage;
-import io.spillway.cluster.directory.container.policy.CandidateWalk;
-import io.spillway.cluster.directory.container.site.ChangeTable;
-import io.spillway.cluster.directory.container.policy.ChangedWalk;
-import io.spillway.cluster.directory.container.move.Cohorts;
-import io.spillway.cluster.directory.container.setting.ContainerSettings;
-import io.spillway.cluster.directory.container.site.DivergentTable;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.policy.ExpiryBrake;
-import io.spillway.cluster.directory.container.history.FileHistoryReads;
-import io.spillway.cluster.directory.container.version.FileTimeTable;
-import io.spillway.cluster.directory.container.policy.FolderScan;
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.setting.LifecycleTable;
-import io.spillway.cluster.directory.container.version.Listings;
-import io.spillway.cluster.directory.container.version.LockedWalk;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.setting.NotificationTable;
-import io.spillway.cluster.directory.container.policy.OutlinePart;
-import io.spillway.cluster.directory.container.location.PackTable;
-import io.spillway.cluster.directory.container.location.PackedWalk;
-import io.spillway.cluster.directory.container.policy.PlacedVersions;
-import io.spillway.cluster.directory.container.site.ReplicationProgressRow;
-import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
-import io.spillway.cluster.directory.container.policy.ReviewTable;
-import io.spillway.cluster.directory.container.site.SectionBuilder;
-import io.spillway.cluster.directory.container.setting.SettingTable;
-import io.spillway.cluster.directory.container.site.SlotDigest;
-import io.spillway.cluster.directory.container.setting.TagTable;
-import io.spillway.cluster.directory.container.move.TotalTables;
-import io.spillway.cluster.directory.container.version.UploadTable;
-import io.spillway.cluster.directory.container.location.VerificationTable;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.container.version.WriteTable;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -100,6 +62,44 @@ import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.LateSlot;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.container.backup.Backups;
+import io.spillway.cluster.directory.container.history.FileHistoryReads;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.location.PackTable;
+import io.spillway.cluster.directory.container.location.PackedWalk;
+import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
+import io.spillway.cluster.directory.container.location.VerificationTable;
+import io.spillway.cluster.directory.container.move.Cohorts;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.move.TotalTables;
+import io.spillway.cluster.directory.container.policy.CandidatePage;
+import io.spillway.cluster.directory.container.policy.CandidateWalk;
+import io.spillway.cluster.directory.container.policy.ChangedWalk;
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.policy.ExpiryBrake;
+import io.spillway.cluster.directory.container.policy.FolderScan;
+import io.spillway.cluster.directory.container.policy.OutlinePart;
+import io.spillway.cluster.directory.container.policy.PlacedVersions;
+import io.spillway.cluster.directory.container.policy.ReviewTable;
+import io.spillway.cluster.directory.container.setting.ContainerSettings;
+import io.spillway.cluster.directory.container.setting.LifecycleTable;
+import io.spillway.cluster.directory.container.setting.NotificationTable;
+import io.spillway.cluster.directory.container.setting.SettingTable;
+import io.spillway.cluster.directory.container.setting.TagTable;
+import io.spillway.cluster.directory.container.site.ChangeTable;
+import io.spillway.cluster.directory.container.site.DivergentTable;
+import io.spillway.cluster.directory.container.site.ReplicationProgressRow;
+import io.spillway.cluster.directory.container.site.SectionBuilder;
+import io.spillway.cluster.directory.container.site.SlotDigest;
+import io.spillway.cluster.directory.container.version.FileTimeTable;
+import io.spillway.cluster.directory.container.version.Listings;
+import io.spillway.cluster.directory.container.version.LockedWalk;
+import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.UploadTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
+import io.spillway.cluster.directory.container.version.WriteTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.LoggedFile;
 import io.spillway.cluster.directory.sqlite.Row;
@@ -359,14 +359,16 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
     @Override
     public Map<String, ObjectKey> keysOf(Set<String> versions) {
         String ids = versions.stream().collect(Collectors.joining("\",\"", "[\"", "\"]"));
-        String select = "SELECT lower(hex(version)), key FROM %s WHERE version IN (SELECT unhex(value) FROM json_each(?))";
+        String select = "SELECT lower(hex(version)), key FROM %s WHERE version IN (SELECT unhex(value) FROM"
+                + " json_each(?))";
         Map<String, ObjectKey> keys = new HashMap<>();
         Row.Reader<Boolean> found = row -> keys.put(row.text(1), Ids.key(row.bytes(2))) == null;
         Optional<byte[]> next = Optional.of(new byte[0]);
         while (next.isPresent() && keys.size() < versions.size()) {
             byte[] from = next.get();
             next = logged.step(file, _ -> true, _ -> {
-                file.forEachRow(select.formatted("(SELECT version, key FROM version WHERE key>=? ORDER BY key LIMIT ?)"),
+                file.forEachRow(select.formatted(
+                        "(SELECT version, key FROM version WHERE key>=? ORDER BY key LIMIT ?)"),
                         found, from,
                         ROWS_PER_TRANSACTION, ids);
                 return file.one("SELECT key FROM version WHERE key>=? ORDER BY key LIMIT 1 OFFSET ?",

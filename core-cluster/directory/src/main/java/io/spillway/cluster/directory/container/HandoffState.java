@@ -18,8 +18,8 @@ import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * The last step of a move between groups that a bucket's file has taken. A file serves only after RESUME, which follows the root's
- * decision, so at most one group serves a bucket.
+ * The last step of a move between groups that a bucket's file has taken. A file serves only after RESUME, which follows
+ * the root's decision, so at most one group serves a bucket.
  *
  * <pre>
  *   source:       RESUME --> FREEZE --> EVICT (committed) | RESUME (aborted)
@@ -54,7 +54,10 @@ public record HandoffState(long move, Step step) {
         }
     }
 
-    /** For a survivor that may have missed the end of a move: its closed file serves again, or is deleted if it is no copy of the bucket. */
+    /**
+     * For a survivor that may have missed the end of a move: its closed file serves again, or is deleted if it is no
+     * copy of the bucket.
+     */
     public static void recover(Path path, long move) throws IOException {
         try (Database file = Database.open(path, ContainerSchema.FORMAT)) {
             Header header = Header.load(file);

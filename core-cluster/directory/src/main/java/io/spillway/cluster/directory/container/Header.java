@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.site.ChangeTable;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
-import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
 import java.sql.SQLException;
 import java.time.Period;
 import java.util.Optional;
@@ -17,6 +14,9 @@ import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.directory.FileCommand.CreateFile;
 import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
+import io.spillway.cluster.directory.container.site.ChangeTable;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -70,7 +70,9 @@ public final class Header {
     public Long maxObjects;
     @Nullable
     public Long maxBytes;
-    /** Whether an operation of this transaction has replaced the lifecycle configuration, which others keep in memory. */
+    /**
+     * Whether an operation of this transaction has replaced the lifecycle configuration, which others keep in memory.
+     */
     public boolean newLifecycle;
     /** The protection settings, loaded on first use. */
     @Nullable
@@ -114,8 +116,10 @@ public final class Header {
     public static Header load(Database file) {
         Header header = file
                 .one("""
-                        SELECT ref, account, name, applied_term, applied_index, log_time, state, versioning, objects, bytes,
-                          last_change, open_uploads, part_bytes, open_intents, garbage_notes, last_note, last_body, backup_sequence, current,
+                        SELECT ref, account, name, applied_term, applied_index, log_time, state, versioning, objects, \
+                        bytes,
+                          last_change, open_uploads, part_bytes, open_intents, garbage_notes, last_note, last_body, \
+                        backup_sequence, current,
                           current_bytes, counted, followers, dropped, backup, most_objects, most_bytes, locking, crc
                         FROM container""",
                         Header::read)
@@ -185,9 +189,12 @@ public final class Header {
     public void store(Database file) {
         file.updateChecked(
                 """
-                        UPDATE container SET ref=?, account=?, name=?, applied_term=?, applied_index=?, log_time=?, state=?,
-                          versioning=?, objects=?, bytes=?, last_change=?, open_uploads=?, part_bytes=?, open_intents=?, garbage_notes=?,
-                          last_note=?, last_body=?, backup_sequence=?, current=?, current_bytes=?, counted=?, followers=?,
+                        UPDATE container SET ref=?, account=?, name=?, applied_term=?, applied_index=?, log_time=?, \
+                        state=?,
+                          versioning=?, objects=?, bytes=?, last_change=?, open_uploads=?, part_bytes=?, \
+                        open_intents=?, garbage_notes=?,
+                          last_note=?, last_body=?, backup_sequence=?, current=?, current_bytes=?, counted=?, \
+                        followers=?,
                           dropped=?, backup=?, most_objects=?, most_bytes=?, locking=?, crc=?""",
                 values());
     }

@@ -12,10 +12,10 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.sqlite.ConstraintViolationException;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
-import io.spillway.cluster.directory.sqlite.ConstraintViolationException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,7 +114,8 @@ public final class OperationTable {
     /** Returns the stored outcome of an operation that the file has already applied. */
     public static byte[] storedOutcome(Database file, Operation operation) {
         return find(file, operation.id()).orElseGet(
-                () -> CommandCodec.encode(new Outcome.Unknown("the operation was already processed, but its result has expired")));
+                () -> CommandCodec.encode(new Outcome.Unknown(
+                        "the operation was already processed, but its result has expired")));
     }
 
     private static Optional<byte[]> find(Database file, OperationId id) {
@@ -129,7 +130,9 @@ public final class OperationTable {
             } catch (DamagedRowException e) {
                 // The operation was applied all the same, and must not be again.
                 return CommandCodec
-                        .encode(new Outcome.Unknown("the operation was already processed, but its result is unreadable: " + e.getMessage()));
+                        .encode(new Outcome.Unknown(
+                                "the operation was already processed, but its result is unreadable: "
+                                        + e.getMessage()));
             }
         }, raw(id));
     }

@@ -22,7 +22,8 @@ final class PrefetchQueries {
     /** Leaves out the first operation, which the writer starts at once. */
     static List<Consumer<Database>> of(List<Operation> operations) {
         return operations.stream().skip(1).flatMap(operation -> key(operation).stream())
-                .<Consumer<Database>>map(key -> file -> file.forEachRow(CURRENT_VERSION, _ -> true, key.utf8())).toList();
+                .<Consumer<Database>>map(key -> file -> file.forEachRow(CURRENT_VERSION, _ -> true, key.utf8()))
+                .toList();
     }
 
     private static Optional<ObjectKey> key(Operation operation) {

@@ -10,8 +10,8 @@ import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.directory.sqlite.LoggedFile;
 
 /**
- * Counts a bucket's versions exactly while it is written, without a long read transaction. Pages are counted between two commits, and
- * temporary triggers keep the tally right for the keys that have been passed.
+ * Counts a bucket's versions exactly while it is written, without a long read transaction. Pages are counted between
+ * two commits, and temporary triggers keep the tally right for the keys that have been passed.
  */
 final class Recount {
     /** Counting this many rows blocks writers for about a millisecond. */

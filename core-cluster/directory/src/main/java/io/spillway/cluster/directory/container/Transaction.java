@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.site.ChangeTable;
-import io.spillway.cluster.directory.container.history.HistoryLog;
-import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
-import io.spillway.cluster.directory.container.version.VersionRow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -15,6 +11,10 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.container.history.HistoryLog;
+import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
+import io.spillway.cluster.directory.container.site.ChangeTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.adapter.DirectoryMetachunks;
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +41,8 @@ import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
 import io.spillway.cluster.directory.container.version.LockedWalk;
+import io.spillway.cluster.directory.engine.adapter.DirectoryMetachunks;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.policy.lifecycle.Deadlines;
 
 /** The directory queries that read a bucket's file, possibly on another node. */

@@ -1,10 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.placement.BucketPlacement;
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
-import io.spillway.cluster.directory.engine.recovery.DirectoryService;
-import io.spillway.cluster.directory.engine.placement.Groups;
-import io.spillway.cluster.directory.engine.routing.RoutedProposal;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -40,6 +35,11 @@ import io.spillway.cluster.directory.NamespaceCommand.FreeName;
 import io.spillway.cluster.directory.NamespaceCommand.ReserveName;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.engine.placement.BucketPlacement;
+import io.spillway.cluster.directory.engine.placement.Groups;
+import io.spillway.cluster.directory.engine.recovery.DirectoryService;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
+import io.spillway.cluster.directory.engine.routing.RoutedProposal;
 import io.spillway.cluster.directory.topology.GroupMap;
 
 /**
@@ -113,7 +113,10 @@ public final class ContainerCreation {
         return new Outcome.Refused(new Refusal.Busy("this node is forming a cluster"));
     }
 
-    /** While this lock is held, requests wait to begin. Their steps must share a term, so a planned change of term takes it. */
+    /**
+     * While this lock is held, requests wait to begin. Their steps must share a term, so a planned change of term takes
+     * it.
+     */
     Lock pauseLock() {
         return requests.writeLock();
     }
@@ -132,7 +135,8 @@ public final class ContainerCreation {
         long term = router.root().term();
         return switch (first) {
             case ReserveName reserve -> finishReservation(reserve.name(), router.proposeHere(term, reserve));
-            case AdoptContainer adopted -> finishReservation(adopted.container().name(), router.proposeHere(term, adopted));
+            case AdoptContainer adopted -> finishReservation(adopted.container().name(), router.proposeHere(term,
+                    adopted));
             case NamespaceCommand.ReclaimName(ContainerRef ref, boolean _) -> withContainerLock(ref, () -> {
                 // A removal that has dropped the file must forget the row first.
                 Outcome _ = resumePending(ref);
@@ -145,7 +149,8 @@ public final class ContainerCreation {
                 Outcome begun = router.proposeHere(term, first);
                 return begun instanceof Outcome.Done ? finishClosing(term, ref) : begun;
             });
-            case Command other -> throw new IllegalArgumentException("not a command that creates or deletes a container: " + other);
+            case Command other -> throw new IllegalArgumentException(
+                    "not a command that creates or deletes a container: " + other);
         };
     }
 

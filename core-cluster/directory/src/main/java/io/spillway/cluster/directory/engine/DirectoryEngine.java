@@ -1,27 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.adapter.DirectoryBackups;
-import io.spillway.cluster.directory.engine.adapter.DirectoryCandidates;
-import io.spillway.cluster.directory.engine.adapter.DirectoryChangeLog;
-import io.spillway.cluster.directory.engine.adapter.DirectoryDocuments;
-import io.spillway.cluster.directory.engine.adapter.DirectoryExpiry;
-import io.spillway.cluster.directory.engine.adapter.DirectoryGarbage;
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.adapter.DirectoryHistory;
-import io.spillway.cluster.directory.engine.adapter.DirectoryRemoteObjects;
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
-import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
-import io.spillway.cluster.directory.engine.adapter.DirectoryTransitions;
-import io.spillway.cluster.directory.engine.port.EventDirectory;
-import io.spillway.cluster.directory.engine.routing.GroupService;
-import io.spillway.cluster.directory.engine.placement.Groups;
-import io.spillway.cluster.directory.engine.replica.HostedGroups;
-import io.spillway.cluster.directory.engine.port.MemberDirectory;
-import io.spillway.cluster.directory.engine.placement.NodeAdmission;
-import io.spillway.cluster.directory.engine.replica.ReadBarrier;
-import io.spillway.cluster.directory.engine.routing.RemoteGroup;
-import io.spillway.cluster.directory.engine.adapter.ReverseDirectory;
-import io.spillway.cluster.directory.engine.routing.RootView;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -61,6 +39,28 @@ import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.NamespaceCommand.DrawTerm;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.container.ContainerFiles;
+import io.spillway.cluster.directory.engine.adapter.DirectoryBackups;
+import io.spillway.cluster.directory.engine.adapter.DirectoryCandidates;
+import io.spillway.cluster.directory.engine.adapter.DirectoryChangeLog;
+import io.spillway.cluster.directory.engine.adapter.DirectoryDocuments;
+import io.spillway.cluster.directory.engine.adapter.DirectoryExpiry;
+import io.spillway.cluster.directory.engine.adapter.DirectoryGarbage;
+import io.spillway.cluster.directory.engine.adapter.DirectoryHistory;
+import io.spillway.cluster.directory.engine.adapter.DirectoryRemoteObjects;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
+import io.spillway.cluster.directory.engine.adapter.DirectoryTransitions;
+import io.spillway.cluster.directory.engine.adapter.ReverseDirectory;
+import io.spillway.cluster.directory.engine.placement.Groups;
+import io.spillway.cluster.directory.engine.placement.NodeAdmission;
+import io.spillway.cluster.directory.engine.port.EventDirectory;
+import io.spillway.cluster.directory.engine.port.MemberDirectory;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.replica.HostedGroups;
+import io.spillway.cluster.directory.engine.replica.ReadBarrier;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
+import io.spillway.cluster.directory.engine.routing.GroupService;
+import io.spillway.cluster.directory.engine.routing.RemoteGroup;
+import io.spillway.cluster.directory.engine.routing.RootView;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.topology.GroupMap;
@@ -68,7 +68,10 @@ import io.spillway.cluster.directory.topology.GroupSurvey;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCall;
 
-/** The directory on one node. Only wiring knows this class; all other code takes one of the ports that it implements or returns. */
+/**
+ * The directory on one node. Only wiring knows this class; all other code takes one of the ports that it implements or
+ * returns.
+ */
 public final class DirectoryEngine extends BucketQueries implements MemberDirectory, EventDirectory, AutoCloseable {
     private final ContainerCreation containers;
     private final DirectoryUsage usage;

@@ -32,8 +32,8 @@ public record DirectorySettings(Path folder, int openFiles, ReplicatedLogSetting
     }
 
     /**
-     * The defaults: 256 files, a flush every two seconds, an hour for readers, seven days for remote objects, and 32 MiB
-     * in reserve.
+     * The defaults: 256 files, a flush every two seconds, an hour for readers, seven days for remote objects, and 32
+     * MiB in reserve.
      */
     public static DirectorySettings in(Path folder) {
         return new DirectorySettings(folder, 256, ReplicatedLogSettings.SMALL, Duration.ofSeconds(2),

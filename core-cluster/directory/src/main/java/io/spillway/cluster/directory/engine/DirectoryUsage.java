@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,15 +27,17 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.link.RefusedCall;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies what buckets hold into directory.db, where quotas read it. From format level 25 on, both steps are conditional, so late
- * commands of a deposed leader do no harm: a count is refused if another has arrived since it was read, and a bucket stays uncounted
- * if its file has changed since.
+ * Copies what buckets hold into directory.db, where quotas read it. From format level 25 on, both steps are
+ * conditional, so late commands of a deposed leader do no harm: a count is refused if another has arrived since it was
+ * read, and a bucket stays uncounted if its file has changed since.
  */
 final class DirectoryUsage {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryUsage.class);
@@ -89,7 +89,10 @@ final class DirectoryUsage {
         return cursor.isPresent() ? limit : counted;
     }
 
-    /** Makes one pass over the changed buckets whose counts a quota needs: those with open uploads, and those of limited accounts. */
+    /**
+     * Makes one pass over the changed buckets whose counts a quota needs: those with open uploads, and those of limited
+     * accounts.
+     */
     synchronized void countForQuotas(int limit, Function<AccountName, Map<Limit, Long>> limits)
             throws ObjectStoreException {
         Map<AccountName, Boolean> limited = new HashMap<>();
@@ -119,12 +122,16 @@ final class DirectoryUsage {
         }
     }
 
-    /** Keeps quotas current during a backlog. The buckets stay uncounted until their turn, because a note reopens the file. */
+    /**
+     * Keeps quotas current during a backlog. The buckets stay uncounted until their turn, because a note reopens the
+     * file.
+     */
     private void publishRecent() throws ObjectStoreException {
         for (var group : router.hosted().all().entrySet()) {
             Optional<Long> seen = guardIndex();
             if (group.getValue().leads() && isCurrent(group.getValue())) {
-                List<NamespaceCommand.Count> counts = group.getValue().applier().usage().removeOldest(RECENT_BATCH_SIZE).entrySet()
+                List<NamespaceCommand.Count> counts = group.getValue().applier().usage().removeOldest(RECENT_BATCH_SIZE)
+                        .entrySet()
                         .stream()
                         .filter(bucket -> router.root().home(bucket.getKey()).group() == group.getKey())
                         .map(bucket -> countOf(bucket.getKey(), bucket.getValue())).toList();
@@ -172,7 +179,10 @@ final class DirectoryUsage {
         }
     }
 
-    /** A deposed leader's counts may have overwritten its successor's. An empty correction marks each bucket as uncounted. */
+    /**
+     * A deposed leader's counts may have overwritten its successor's. An empty correction marks each bucket as
+     * uncounted.
+     */
     private void recountIfDeposed(Map<Integer, Long> terms) {
         if (!published.isEmpty() && !router.hosted().ledTerms().entrySet().containsAll(terms.entrySet())) {
             proposeAll(

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -17,6 +16,7 @@ import io.spillway.cluster.api.registry.PolicyRecords.LifecyclePause;
 import io.spillway.cluster.directory.ObjectCommand.AbortUpload;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.namespace.PolicyRows;
 import io.spillway.policy.lifecycle.Deadlines;
 import io.spillway.policy.lifecycle.Deadlines.Deadline;
@@ -96,7 +96,8 @@ final class IdleUploads {
                 deadline.isPresent() ? Optional.empty() : Optional.of(cutoff))) instanceof Outcome.Applied;
         if (aborted) {
             LOG.info("the multipart upload {} of {} in bucket {} is aborted: {}", open.id(), open.key(), container,
-                    deadline.map(due -> "rule \"" + due.rule() + "\" of the bucket's lifecycle configuration requires it")
+                    deadline.map(due -> "rule \"" + due.rule()
+                            + "\" of the bucket's lifecycle configuration requires it")
                             .orElse("no part was uploaded for " + idle.toDays() + " days"));
         }
         return aborted;

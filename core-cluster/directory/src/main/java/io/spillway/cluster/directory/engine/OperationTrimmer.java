@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +9,7 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.UpkeepCommand;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 /** Removes expired operation outcomes from idle containers. Busy ones remove theirs with each write. */

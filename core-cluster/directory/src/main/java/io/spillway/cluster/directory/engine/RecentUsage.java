@@ -8,7 +8,9 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
 
-/** The usage that applied entries left in uncounted buckets, so that it can be published without opening their files. */
+/**
+ * The usage that applied entries left in uncounted buckets, so that it can be published without opening their files.
+ */
 public final class RecentUsage {
     /** Buckets beyond this are counted from their files. */
     private static final int MAX_BUCKETS = 4096;

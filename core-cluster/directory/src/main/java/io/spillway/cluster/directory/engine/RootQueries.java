@@ -1,11 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.port.ChunkDirectory;
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
-import io.spillway.cluster.directory.engine.adapter.DirectoryStateStore;
-import io.spillway.cluster.directory.engine.port.HealthDirectory;
-import io.spillway.cluster.directory.engine.port.SiteDirectory;
-import io.spillway.cluster.directory.engine.port.UsageDirectory;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +23,12 @@ import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.SealedTarget;
 import io.spillway.cluster.directory.SealedWebhook;
 import io.spillway.cluster.directory.container.ContainerFiles;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStateStore;
+import io.spillway.cluster.directory.engine.port.ChunkDirectory;
+import io.spillway.cluster.directory.engine.port.HealthDirectory;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
+import io.spillway.cluster.directory.engine.port.UsageDirectory;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.namespace.NamespaceFile.SealedKey;
 import io.spillway.cluster.directory.namespace.PolicyRows;
 

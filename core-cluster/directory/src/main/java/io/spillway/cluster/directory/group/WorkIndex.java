@@ -32,7 +32,8 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
                     CREATE TABLE work (
                       ref TEXT PRIMARY KEY, applied_index INTEGER NOT NULL, open_intents INTEGER NOT NULL,
                       garbage_notes INTEGER NOT NULL, oldest_due INTEGER, open_uploads INTEGER NOT NULL,
-                      part_bytes INTEGER NOT NULL, uncounted INTEGER NOT NULL, unread INTEGER NOT NULL, lifecycle INTEGER NOT NULL, closed INTEGER NOT NULL, dropped INTEGER NOT NULL) STRICT, WITHOUT ROWID""",
+                      part_bytes INTEGER NOT NULL, uncounted INTEGER NOT NULL, unread INTEGER NOT NULL, lifecycle \
+                    INTEGER NOT NULL, closed INTEGER NOT NULL, dropped INTEGER NOT NULL) STRICT, WITHOUT ROWID""",
                     """
                             CREATE INDEX work_intents ON work (ref) WHERE open_intents > 0""", """
                             CREATE INDEX work_garbage ON work (ref) WHERE garbage_notes > 0""", """
@@ -227,7 +228,8 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
     /** Notes that the file of a dropped container has been removed. */
     public void markFileRemoved(ContainerRef ref) {
         boolean _ = file.write(database -> database.update(
-                "UPDATE work SET dropped=" + DROPPED_FILE_DELETED + " WHERE ref=? AND dropped=" + DROPPED_FILE_PRESENT, ref.value()) > 0);
+                "UPDATE work SET dropped=" + DROPPED_FILE_DELETED + " WHERE ref=? AND dropped=" + DROPPED_FILE_PRESENT,
+                ref.value()) > 0);
     }
 
     @Override

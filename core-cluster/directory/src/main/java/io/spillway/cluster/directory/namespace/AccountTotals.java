@@ -9,7 +9,10 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** Each account's sums over its buckets, kept by triggers, so that quotas cost the same for any number of buckets. From format level 24 on. */
+/**
+ * Each account's sums over its buckets, kept by triggers, so that quotas cost the same for any number of buckets. From
+ * format level 24 on.
+ */
 final class AccountTotals {
     private static final String BUCKET = """
             INSERT INTO account_total (account, named, listed)
@@ -28,7 +31,8 @@ final class AccountTotals {
             ALTER TABLE usage ADD part_bytes INTEGER NOT NULL DEFAULT 0;
             DROP INDEX usage_account;
             CREATE TABLE account_total (
-              account TEXT PRIMARY KEY, named INTEGER, listed INTEGER, objects INTEGER DEFAULT 0, bytes INTEGER DEFAULT 0,
+              account TEXT PRIMARY KEY, named INTEGER, listed INTEGER, objects INTEGER DEFAULT 0, bytes INTEGER \
+            DEFAULT 0,
               former INTEGER DEFAULT 0, former_bytes INTEGER DEFAULT 0, uploads INTEGER DEFAULT 0,
               part_bytes INTEGER DEFAULT 0) STRICT, WITHOUT ROWID;
             """
@@ -36,7 +40,9 @@ final class AccountTotals {
 
     private AccountTotals() {}
 
-    /** Adds up the existing rows, and follows later changes. The template takes a sign, a row's name and a FROM clause. */
+    /**
+     * Adds up the existing rows, and follows later changes. The template takes a sign, a row's name and a FROM clause.
+     */
     private static String sum(String table, String template) {
         return template.formatted("+", table, "FROM " + table) + """
                 CREATE TRIGGER %1$s_insert AFTER INSERT ON %1$s BEGIN %2$s END;

@@ -39,7 +39,8 @@ public final class GroupRows {
 
     static Outcome swap(Database file, NamespaceCommand.SwapSetting swap) {
         return RegistryRows.findSetting(file, swap.name()).orElse("").equals(swap.expected())
-                ? RegistryCommands.putSetting(file, swap.name(), Optional.of(swap.value()).filter(text -> !text.isEmpty()))
+                ? RegistryCommands.putSetting(file, swap.name(), Optional.of(swap.value())
+                        .filter(text -> !text.isEmpty()))
                 : new Outcome.Refused(new Refusal.ConditionFailed());
     }
 

@@ -32,15 +32,19 @@ public final class IdentityRows {
         if (file.one("SELECT 1 FROM account WHERE name=?", _ -> true, account.value()).isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchAccount());
         }
-        if (!RegistryRows.findSetting(file, REVISION_PREFIX + account).orElse("").equals(creates ? "" : change.expected())) {
+        if (!RegistryRows.findSetting(file, REVISION_PREFIX + account).orElse("").equals(creates
+                ? ""
+                : change.expected())) {
             return new Outcome.Refused(new Refusal.ConditionFailed());
         }
-        new TreeMap<>(change.documents()).forEach((id, sealed) -> RegistryCommands.putSetting(file, documentPrefix(account) + id,
+        new TreeMap<>(change.documents()).forEach((id, sealed) -> RegistryCommands.putSetting(file,
+                documentPrefix(account) + id,
                 Optional.of(sealed).filter(text -> !text.isEmpty())));
         return RegistryCommands.putSetting(file, REVISION_PREFIX + account, Optional.of(change.revision()));
     }
 
     static void remove(Database file, AccountName account) {
-        file.update("DELETE FROM setting WHERE name=? OR name GLOB ?", REVISION_PREFIX + account, documentPrefix(account) + "*");
+        file.update("DELETE FROM setting WHERE name=? OR name GLOB ?", REVISION_PREFIX + account,
+                documentPrefix(account) + "*");
     }
 }

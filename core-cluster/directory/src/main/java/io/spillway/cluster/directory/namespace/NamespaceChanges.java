@@ -24,7 +24,8 @@ final class NamespaceChanges {
     static void append(Database file, NamespaceCommand command, Origin origin, long now) {
         changedEntity(command).ifPresent(entity -> {
             long position = lastPosition(file) + 1;
-            file.updateChecked("INSERT INTO change VALUES (?,?,?,?,?,?)", position, now, entity.kind.name(), entity.name,
+            file.updateChecked("INSERT INTO change VALUES (?,?,?,?,?,?)", position, now, entity.kind.name(),
+                    entity.name,
                     origin.by());
             file.update("DELETE FROM change WHERE position<=?", position - MAX_ENTRIES);
         });
@@ -60,7 +61,11 @@ final class NamespaceChanges {
             case NamespaceCommand.SwapSetting _ -> Optional.empty();
             case NamespaceCommand.OfNamespace _ -> Optional.empty();
             // Intermediate steps and statistics are not logged.
-            case NamespaceCommand.ReserveName _,NamespaceCommand.AdoptContainer _,NamespaceCommand.ReclaimName _,NamespaceCommand.PutSite _,NamespaceCommand.RemoveSite _,NamespaceCommand.BeginClosing _,NamespaceCommand.Forget _,NamespaceCommand.SealAccessKeys _,NamespaceCommand.CountUsage _,NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.RaiseLevel _,NamespaceCommand.NoteMissed _ ->
+            case NamespaceCommand.ReserveName _,NamespaceCommand.AdoptContainer _,NamespaceCommand.ReclaimName _,
+                    NamespaceCommand.PutSite _,NamespaceCommand.RemoveSite _,NamespaceCommand.BeginClosing _,
+                    NamespaceCommand.Forget _,NamespaceCommand.SealAccessKeys _,NamespaceCommand.CountUsage _,
+                    NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,
+                    NamespaceCommand.RaiseLevel _,NamespaceCommand.NoteMissed _ ->
                 Optional.empty();
         };
     }

@@ -67,7 +67,8 @@ final class NamespaceCommands {
             case NamespaceCommand.RemoveSite _ -> RegistryCommands.removeSite(file);
             case NamespaceCommand.AdoptContainer(ContainerEntry container) -> adopt(file, container);
             case NamespaceCommand.ReclaimName reclaim -> reclaim(file, reclaim);
-            case NamespaceCommand.NoteMissed(String webhook, var event) -> RegistryCommands.recordMissedEvent(file, webhook, event);
+            case NamespaceCommand.NoteMissed(String webhook, var event) -> RegistryCommands.recordMissedEvent(file,
+                    webhook, event);
             case RegisterPolicy register -> RegistryCommands.registerPolicy(file, register, now);
             case NamespaceCommand.RemovePolicy(String policy) -> RegistryCommands.removePolicy(file, policy);
             case NamespaceCommand.TimePolicy time -> RegistryCommands.setPolicyTiming(file, time);
@@ -150,7 +151,9 @@ final class NamespaceCommands {
                 return new Outcome.Refused(new Refusal.NameTaken(holder.get().account()));
             }
             addAccount(file, known.get().account());
-            NamespaceRows.updateState(file, known.get(), command.following() ? State.CREATING_FOLLOWING : State.CREATING);
+            NamespaceRows.updateState(file, known.get(), command.following()
+                    ? State.CREATING_FOLLOWING
+                    : State.CREATING);
         }
         return new Outcome.Created(known.get());
     }

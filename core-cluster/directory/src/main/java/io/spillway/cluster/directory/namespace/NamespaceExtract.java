@@ -10,8 +10,8 @@ import io.spillway.cluster.api.state.StateLocation;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * Reduces a copy of {@code directory.db} to what the catalogue assigns to one namespace, for a backup in a target of that namespace.
- * Undeclared rows and tables are emptied, since they may be another tenant's.
+ * Reduces a copy of {@code directory.db} to what the catalogue assigns to one namespace, for a backup in a target of
+ * that namespace. Undeclared rows and tables are emptied, since they may be another tenant's.
  */
 public final class NamespaceExtract {
     private NamespaceExtract() {}
@@ -21,7 +21,8 @@ public final class NamespaceExtract {
             file.update("BEGIN IMMEDIATE");
             // Pauses refer to buckets, and triggers of other tables write to account_total.
             file.all(
-                    "SELECT name FROM sqlite_schema WHERE type='table' ORDER BY name='account_total', name='lifecycle_pause'",
+                    "SELECT name FROM sqlite_schema WHERE type='table' ORDER BY name='account_total',"
+                            + " name='lifecycle_pause'",
                     row -> row.text(1))
                     .forEach(table -> reduce(file, table, namespace));
             file.update("COMMIT");

@@ -182,9 +182,20 @@ public final class NamespaceFile implements AutoCloseable {
         return switch ((NamespaceCommand) operation.command()) {
             case NamespaceCommand.SwapSetting _ -> false;
             case NamespaceCommand.OfNamespace _ -> false;
-            case NamespaceCommand.ReserveName _,NamespaceCommand.AdoptContainer _,NamespaceCommand.ReclaimName _,NamespaceCommand.Activate _,NamespaceCommand.BeginClosing _,NamespaceCommand.FreeName _,NamespaceCommand.Forget _ ->
+            case NamespaceCommand.ReserveName _,NamespaceCommand.AdoptContainer _,NamespaceCommand.ReclaimName _,
+                    NamespaceCommand.Activate _,NamespaceCommand.BeginClosing _,NamespaceCommand.FreeName _,
+                    NamespaceCommand.Forget _ ->
                 true;
-            case NamespaceCommand.AddAccessKey _,NamespaceCommand.RemoveAccount _,NamespaceCommand.ChangeIdentities _,NamespaceCommand.ChangeFunctions _,NamespaceCommand.EndAccessKey _,NamespaceCommand.SealAccessKeys _,NamespaceCommand.RemoveAccessKey _,NamespaceCommand.LimitAccount _,NamespaceCommand.CountUsage _,NamespaceCommand.PutTarget _,NamespaceCommand.RemoveTarget _,NamespaceCommand.RegisterPolicy _,NamespaceCommand.RemovePolicy _,NamespaceCommand.TimePolicy _,NamespaceCommand.PauseLifecycles _,NamespaceCommand.ResumeLifecycles _,NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.RaiseLevel _,NamespaceCommand.PutWebhook _,NamespaceCommand.RemoveWebhook _,NamespaceCommand.NoteMissed _,NamespaceCommand.PutSite _,NamespaceCommand.RemoveSite _ ->
+            case NamespaceCommand.AddAccessKey _,NamespaceCommand.RemoveAccount _,NamespaceCommand.ChangeIdentities _,
+                    NamespaceCommand.ChangeFunctions _,NamespaceCommand.EndAccessKey _,
+                    NamespaceCommand.SealAccessKeys _,NamespaceCommand.RemoveAccessKey _,
+                    NamespaceCommand.LimitAccount _,NamespaceCommand.CountUsage _,NamespaceCommand.PutTarget _,
+                    NamespaceCommand.RemoveTarget _,NamespaceCommand.RegisterPolicy _,NamespaceCommand.RemovePolicy _,
+                    NamespaceCommand.TimePolicy _,NamespaceCommand.PauseLifecycles _,
+                    NamespaceCommand.ResumeLifecycles _,NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,
+                    NamespaceCommand.KeepSetting _,NamespaceCommand.RaiseLevel _,NamespaceCommand.PutWebhook _,
+                    NamespaceCommand.RemoveWebhook _,NamespaceCommand.NoteMissed _,NamespaceCommand.PutSite _,
+                    NamespaceCommand.RemoveSite _ ->
                 false;
         };
     }
@@ -199,7 +210,8 @@ public final class NamespaceFile implements AutoCloseable {
                         NamespaceCommand command = (NamespaceCommand) operation.command();
                         Outcome outcome = apply(database, command, time);
                         if (outcome instanceof Outcome.Applied) {
-                            NamespaceChanges.append(database, command, operation.origin().orElse(Origin.APPLIANCE), time);
+                            NamespaceChanges.append(database, command, operation.origin().orElse(Origin.APPLIANCE),
+                                    time);
                         }
                         return outcome;
                     }, () -> {}));
@@ -232,7 +244,8 @@ public final class NamespaceFile implements AutoCloseable {
 
     private void reportDamage(DamagedRowException e) {
         String message = String.valueOf(e.getMessage());
-        if (damages.merge(message, new Damage(message, clock.instant(), 1), (known, _) -> known.incremented()).times() == 1) {
+        if (damages.merge(message, new Damage(message, clock.instant(), 1), (known, _) -> known.incremented())
+                .times() == 1) {
             LOG.error("{}", message);
         }
     }
@@ -266,7 +279,8 @@ public final class NamespaceFile implements AutoCloseable {
     }
 
     public List<ContainerEntry> active(Optional<ContainerName> after, int limit) {
-        return read(database -> NamespaceRows.active(database, this::reportDamage, after.map(ContainerName::value).orElse(""),
+        return read(database -> NamespaceRows.active(database, this::reportDamage, after.map(ContainerName::value)
+                .orElse(""),
                 limit));
     }
 
@@ -279,7 +293,8 @@ public final class NamespaceFile implements AutoCloseable {
     /** Lists the containers that are being created or deleted, ordered by reference. */
     public List<ContainerEntry> unsettled(Optional<ContainerRef> after, int limit) {
         return read(
-                database -> NamespaceRows.unsettled(database, this::reportDamage, after.map(ContainerRef::value).orElse(""),
+                database -> NamespaceRows.unsettled(database, this::reportDamage, after.map(ContainerRef::value)
+                        .orElse(""),
                         limit));
     }
 

@@ -27,7 +27,8 @@ import io.spillway.cluster.directory.sqlite.Row;
 
 /** Rows of the namespace's tables. */
 final class NamespaceRows {
-    private static final String SELECT_ENTRY = "SELECT ref, account, name, incarnation, created, policy, state, crc FROM meta1 ";
+    private static final String SELECT_ENTRY =
+            "SELECT ref, account, name, incarnation, created, policy, state, crc FROM meta1 ";
     private static final String SELECT_KEY = """
             SELECT id, account, secret, access, container, prefix, created, expires, stopped, crc FROM access_key
             """;
@@ -93,7 +94,8 @@ final class NamespaceRows {
     }
 
     static List<ContainerEntry> containersOf(Database file, Consumer<DamagedRowException> damage, AccountName account) {
-        return readIntactRows(file, damage, SELECT_ENTRY + "WHERE account=? AND state IN ('ACTIVE','CLOSING') ORDER BY name",
+        return readIntactRows(file, damage, SELECT_ENTRY
+                + "WHERE account=? AND state IN ('ACTIVE','CLOSING') ORDER BY name",
                 NamespaceRows::entry, account.value());
     }
 
@@ -111,7 +113,8 @@ final class NamespaceRows {
     /** Lists the containers that are being created or deleted. */
     static List<ContainerEntry> unsettled(Database file, Consumer<DamagedRowException> damage, String after,
             int limit) {
-        return readIntactRows(file, damage, SELECT_ENTRY + "WHERE state<>'ACTIVE' AND ref>? ORDER BY ref LIMIT ?", NamespaceRows::entry,
+        return readIntactRows(file, damage, SELECT_ENTRY + "WHERE state<>'ACTIVE' AND ref>? ORDER BY ref LIMIT ?",
+                NamespaceRows::entry,
                 after,
                 limit);
     }
@@ -123,7 +126,8 @@ final class NamespaceRows {
         return file.one(
                 """
                         SELECT (SELECT count(*) FROM meta1 WHERE account=?1 AND state IN ('ACTIVE','CLOSING')),
-                          (SELECT total(objects) FROM usage WHERE account=?1), (SELECT total(bytes) FROM usage WHERE account=?1),
+                          (SELECT total(objects) FROM usage WHERE account=?1), (SELECT total(bytes) FROM usage WHERE \
+                        account=?1),
                           (SELECT total(former) FROM usage WHERE account=?1),
                           (SELECT total(former_bytes) FROM usage WHERE account=?1)
                         FROM account WHERE name=?1""",
@@ -179,7 +183,8 @@ final class NamespaceRows {
         try {
             row.verifyChecksum("access_key", 10);
         } catch (DamagedRowException e) {
-            throw new DamagedRowException("access key " + id + " is no longer accepted; create a new key for its owner: "
+            throw new DamagedRowException("access key " + id
+                    + " is no longer accepted; create a new key for its owner: "
                     + e.getMessage());
         }
         return new NamespaceFile.SealedKey(new KeyEntry(id, new AccountName(account),

@@ -6,7 +6,9 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.container.OperationTable;
 import io.spillway.cluster.directory.sqlite.FileFormat;
 
-/** The tables of {@code directory.db}. Its version is the appliance's format level, so every level has a migration here. */
+/**
+ * The tables of {@code directory.db}. Its version is the appliance's format level, so every level has a migration here.
+ */
 final class NamespaceSchema {
     /** The SQLite application ID is "SpDi" in ASCII. */
     private static final int APPLICATION_ID = 0x53704469;
@@ -43,7 +45,8 @@ final class NamespaceSchema {
                       PRIMARY KEY (account, kind)) STRICT, WITHOUT ROWID""",
             """
                     CREATE TABLE access_key (
-                      id TEXT PRIMARY KEY, account TEXT NOT NULL, secret BLOB NOT NULL, access TEXT NOT NULL, container TEXT,
+                      id TEXT PRIMARY KEY, account TEXT NOT NULL, secret BLOB NOT NULL, access TEXT NOT NULL, \
+                    container TEXT,
                       prefix TEXT NOT NULL, created INTEGER NOT NULL, expires INTEGER, stopped INTEGER,
                       crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""",
             """

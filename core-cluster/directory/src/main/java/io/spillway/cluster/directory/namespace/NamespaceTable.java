@@ -89,7 +89,8 @@ final class NamespaceTable {
         List<Namespace> others = all(file, _ -> {}).values().stream()
                 .filter(other -> !other.name().equals(namespace.name())).toList();
         if (others.size() >= Namespaces.MAX_NAMESPACES) {
-            return refused("a cluster has at most " + Namespaces.MAX_NAMESPACES + " namespaces; remove one, or use accounts");
+            return refused("a cluster has at most " + Namespaces.MAX_NAMESPACES
+                    + " namespaces; remove one, or use accounts");
         }
         for (Namespace other : others) {
             if (other.domain().filter(namespace::overlaps).isPresent()) {

@@ -64,7 +64,8 @@ public final class PolicyRows {
 
     public Optional<PolicyRecord> find(String policy, long number) {
         return namespace
-                .read(file -> file.one(SELECT_POLICY + "WHERE name=? AND number=?", PolicyRows::policy, policy, number));
+                .read(file -> file.one(SELECT_POLICY + "WHERE name=? AND number=?", PolicyRows::policy, policy,
+                        number));
     }
 
     static Optional<PolicyRecord> newest(Database file, String policy) {

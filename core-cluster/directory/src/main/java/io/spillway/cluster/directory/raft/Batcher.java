@@ -16,15 +16,18 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * Pipelined group commit: operations that arrive together share an entry and its sync, and one entry is replicated while another is
- * applied. Operations enter the log in the order of their arrival.
+ * Pipelined group commit: operations that arrive together share an entry and its sync, and one entry is replicated
+ * while another is applied. Operations enter the log in the order of their arrival.
  *
- * <p>Each entry costs CPU time on every member. So an entry joins those in flight only when it is full, or has its {@link #batchShare} of the
- * active writers.
+ * <p>Each entry costs CPU time on every member. So an entry joins those in flight only when it is full, or has its
+ * {@link #batchShare} of the active writers.
  */
 final class Batcher implements AutoCloseable {
     interface EntryWriter {
-        /** Appends an entry behind all earlier ones. An entry whose future fails may be retried; one for which this throws is not. */
+        /**
+         * Appends an entry behind all earlier ones. An entry whose future fails may be retried; one for which this
+         * throws is not.
+         */
         CompletableFuture<List<byte[]>> append(byte[] entry) throws ProposalOutcomeUnknown, InterruptedException;
     }
 
@@ -47,7 +50,10 @@ final class Batcher implements AutoCloseable {
     private volatile boolean closed;
     /** The number of waiting operations that is worth waking the thread. */
     private volatile int wakeThreshold = 1;
-    /** The writers that were active when the last entry ended. An idle log waits for them, but no longer than that entry took. */
+    /**
+     * The writers that were active when the last entry ended. An idle log waits for them, but no longer than that entry
+     * took.
+     */
     private int activeWriters = 1;
     private long lingerUntil = System.nanoTime();
 
@@ -125,7 +131,8 @@ final class Batcher implements AutoCloseable {
      */
     private int batchShare() {
         int stages = Math.clamp(settings.cores() / 2, 1, MAX_IN_FLIGHT);
-        return Math.min(Math.max(Math.ceilDiv(activeWriters, stages), AMPLE_CORES / settings.cores()), settings.maxBatch());
+        return Math.min(Math.max(Math.ceilDiv(activeWriters, stages), AMPLE_CORES / settings.cores()),
+                settings.maxBatch());
     }
 
     private void run() {

@@ -15,8 +15,9 @@ public final class CoalescedRead<T> {
     /** The longest that a request waits for the response to the previous one. */
     private static final long MAX_WAIT_MILLIS = 1000;
     /**
-     * A follower's read waits for the commit index, which the leader sends in a heartbeat after each read. That heartbeat carries none while an
-     * entry is unacknowledged, and the next regular one is 300 ms away. Asking again triggers another.
+     * A follower's read waits for the commit index, which the leader sends in a heartbeat after each read. That
+     * heartbeat carries none while an entry is unacknowledged, and the next regular one is 300 ms away. Asking again
+     * triggers another.
      */
     private static final Duration REPEAT_AFTER = Duration.ofMillis(10);
 
@@ -73,7 +74,10 @@ public final class CoalescedRead<T> {
         attempt(response, repeatAfter.toMillis());
     }
 
-    /** Repeats with exponential backoff. Every attempt is sent after the callers asked, so the first answer to any of them is valid. */
+    /**
+     * Repeats with exponential backoff. Every attempt is sent after the callers asked, so the first answer to any of
+     * them is valid.
+     */
     private void attempt(CompletableFuture<T> response, long repeatMillis) {
         var _ = request.get().whenComplete((found, problem) -> {
             if (problem == null) {

@@ -24,8 +24,8 @@ public final class LogEntries {
     private LogEntries() {}
 
     /**
-     * Passes on, in order and with its entry's index, each operation that the directory's files may lack after a crash. A torn last
-     * entry is truncated first, as at a start.
+     * Passes on, in order and with its entry's index, each operation that the directory's files may lack after a crash.
+     * A torn last entry is truncated first, as at a start.
      *
      * @return the index of the last entry
      * @throws IOException if entries are damaged or missing

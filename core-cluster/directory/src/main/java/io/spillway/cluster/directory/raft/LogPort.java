@@ -32,8 +32,9 @@ import org.apache.ratis.thirdparty.io.netty.channel.local.LocalAddress;
 import org.apache.ratis.thirdparty.io.netty.channel.local.LocalServerChannel;
 
 /**
- * The one gRPC port of all Raft groups on a node. Each group has its own Ratis server, so that it can fail, be copied and be reopened alone.
- * Member names are unique across groups, and the port passes each message to the member that it is addressed to.
+ * The one gRPC port of all Raft groups on a node. Each group has its own Ratis server, so that it can fail, be copied
+ * and be reopened alone. Member names are unique across groups, and the port passes each message to the member that it
+ * is addressed to.
  */
 final class LogPort {
     /** Holds the open ports by address; a port stays open while it has members. */
@@ -43,8 +44,8 @@ final class LogPort {
 
     private final Map<String, RaftMember> members = new ConcurrentHashMap<>();
     /**
-     * Appends that await their reply. Ratis leaves them open when a member closes, and answers a stream in order. The leader's stream outlives
-     * the member here, so one such append would block all later replies.
+     * Appends that await their reply. Ratis leaves them open when a member closes, and answers a stream in order. The
+     * leader's stream outlives the member here, so one such append would block all later replies.
      */
     private final Set<Append> unanswered = ConcurrentHashMap.newKeySet();
     private final RaftServerRpc listener;

@@ -174,8 +174,8 @@ final class LogStateMachine extends BaseStateMachine {
     }
 
     /**
-     * If this member ends exactly where the leader's log begins, Ratis 3.3 loops: the leader lacks the previous entry and offers a snapshot, and
-     * the member declines it. A copy ends that.
+     * If this member ends exactly where the leader's log begins, Ratis 3.3 loops: the leader lacks the previous entry
+     * and offers a snapshot, and the member declines it. A copy ends that.
      */
     void onSnapshotDeclined() {
         if (declined.incrementAndGet() % MAX_DECLINED == 0) {

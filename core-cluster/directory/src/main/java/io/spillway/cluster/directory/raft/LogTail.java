@@ -89,7 +89,8 @@ final class LogTail {
                         segment,
                         end);
             } else if (lastDamaged == lastIndex + 1 && isTorn(tail)) {
-                LOG.warn("{} ends with an unacknowledged entry that was torn by a power failure; its {} bytes are dropped",
+                LOG.warn("{} ends with an unacknowledged entry that was torn by a power failure; its {} bytes"
+                        + " are dropped",
                         segment, tail.remaining());
             } else {
                 discardDamagedEntries(lastDamaged);
@@ -204,12 +205,15 @@ final class LogTail {
         String what = "the Raft log is damaged: " + segment + " at byte " + end + ", entries " + (lastIndex + 1)
                 + " to " + lastDamaged;
         if (!Files.exists(consent)) {
-            throw new IOException(what + ". They may hold writes and deletes that were acknowledged just before the node stopped. Restore an undamaged copy of the file, or discard these entries: create the empty file " + consent + " and start again. All earlier entries are kept");
+            throw new IOException(what + ". They may hold writes and deletes that were acknowledged just before the"
+                    + " node stopped. Restore an undamaged copy of the file, or discard these entries: create the"
+                    + " empty file " + consent + " and start again. All earlier entries are kept");
         }
         Path aside = segment.resolveSibling("damaged-" + segment.getFileName());
         Files.copy(segment, aside, StandardCopyOption.REPLACE_EXISTING);
         Files.delete(consent);
-        LOG.error("{}. They were discarded as requested by {}; the damaged segment is saved as {}", what, consent, aside);
+        LOG.error("{}. They were discarded as requested by {}; the damaged segment is saved as {}", what, consent,
+                aside);
     }
 
     private void truncate() throws IOException {

@@ -15,8 +15,8 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis finds this as a service, and then measures nothing. Its own metrics keep samples of a dozen timers for each entry of the log,
- * and show them by JMX, where nobody looks.
+ * Ratis finds this as a service, and then measures nothing. Its own metrics keep samples of a dozen timers for each
+ * entry of the log, and show them by JMX, where nobody looks.
  */
 public final class NoRatisMetrics extends MetricRegistries {
     @Override

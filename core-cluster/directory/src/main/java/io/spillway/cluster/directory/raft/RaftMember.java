@@ -85,7 +85,9 @@ final class RaftMember implements AutoCloseable {
                 .setStateMachine(machine)
                 .setProperties(properties(directory, settings, membership))
                 .setParameters(parameters(membership))
-                .setOption(folder.isInitialized() ? RaftStorage.StartupOption.RECOVER : RaftStorage.StartupOption.FORMAT)
+                .setOption(folder.isInitialized()
+                        ? RaftStorage.StartupOption.RECOVER
+                        : RaftStorage.StartupOption.FORMAT)
                 .build();
         RaftMember member = new RaftMember(membership, folder, server, machine);
         try {
@@ -102,7 +104,8 @@ final class RaftMember implements AutoCloseable {
             server.close();
             throw new IOException(
                     "the Raft log under " + directory
-                            + " cannot be read; it is damaged, or of another version. Restore it, or all metadata, from a backup",
+                            + " cannot be read; it is damaged, or of another version. Restore it, or all metadata,"
+                            + " from a backup",
                     e);
         }
     }
@@ -179,7 +182,10 @@ final class RaftMember implements AutoCloseable {
         return new Parameters();
     }
 
-    /** Ratis syncs the file of a vote but not its folder. After a power cut, this member could otherwise vote twice in one term. */
+    /**
+     * Ratis syncs the file of a vote but not its folder. After a power cut, this member could otherwise vote twice in
+     * one term.
+     */
     void syncVote() throws IOException {
         FileTrees.sync(folder.current());
     }
@@ -242,11 +248,11 @@ final class RaftMember implements AutoCloseable {
     }
 
     /**
-    * Whether the group has admitted this member, and Ratis has not activated it. That lasts if the leader's appender was
-    * restarted during the join: the new one marks every request as initializing. Or Ratis has activated it
-     * before the entry that admits it arrived, and closed it at its first election timeout; the group may then lack its quorum.
-     * Opening the log again ends both.
-    */
+     * Whether the group has admitted this member, and Ratis has not activated it. That lasts if the leader's appender
+     * was restarted during the join: the new one marks every request as initializing. Or Ratis has activated it before
+     * the entry that admits it arrived, and closed it at its first election timeout; the group may then lack its
+     * quorum. Opening the log again ends both.
+     */
     boolean awaitsActivation() {
         try {
             return hasLeft() && !machine.wasAdmitted()
@@ -322,7 +328,10 @@ final class RaftMember implements AutoCloseable {
         }
     }
 
-    /** Ratis 3.3 joins its cache evictor while it holds the lock that the evictor may be waiting for, and then waits for a day. */
+    /**
+     * Ratis 3.3 joins its cache evictor while it holds the lock that the evictor may be waiting for, and then waits for
+     * a day.
+     */
     private void closeServer() throws IOException {
         FutureTask<Boolean> closing = new FutureTask<>(() -> {
             server.close();

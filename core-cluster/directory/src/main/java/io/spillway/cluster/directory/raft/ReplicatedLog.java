@@ -257,7 +257,9 @@ public final class ReplicatedLog implements AutoCloseable {
         return member.machine().durable();
     }
 
-    /** Whether a proposal would be written now; a log that has stopped is opened again for it if its cause has passed. */
+    /**
+     * Whether a proposal would be written now; a log that has stopped is opened again for it if its cause has passed.
+     */
     public boolean acceptsProposals() {
         LogStateMachine machine = member.machine();
         return (machine.fault() == null || !machine.isLogBroken()) && applier.canResume();
@@ -277,7 +279,9 @@ public final class ReplicatedLog implements AutoCloseable {
         }
     }
 
-    /** Ratis has given the entry its index when {@code submitClientRequestAsync} returns, so entries keep their order. */
+    /**
+     * Ratis has given the entry its index when {@code submitClientRequestAsync} returns, so entries keep their order.
+     */
     private CompletableFuture<List<byte[]>> append(byte[] entry) throws ProposalOutcomeUnknown, InterruptedException {
         RaftMember running = running();
         if (membership instanceof Membership.Member && !running.leads()) {
@@ -450,7 +454,8 @@ public final class ReplicatedLog implements AutoCloseable {
     /**
      * Changes who the members are, one at a time unless one takes the place of another. Only the leader can.
      *
-     * @throws IOException if the members are not the expected ones, the group has not agreed, or a new member has not caught up
+     * @throws IOException if the members are not the expected ones, the group has not agreed, or a new member has not
+     *     caught up
      */
     public void changeMembers(List<Peer> expected, List<Peer> members) throws IOException {
         RaftMember leading = member;
@@ -464,7 +469,8 @@ public final class ReplicatedLog implements AutoCloseable {
                             calls.incrementAndGet(), change))
                     .get(MEMBERSHIP_CHANGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             if (!reply.isSuccess()) {
-                throw new IOException("the membership change was rejected: " + reply.getException(), reply.getException());
+                throw new IOException("the membership change was rejected: " + reply.getException(),
+                        reply.getException());
             }
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("the outcome of the membership change is unknown: " + e, e);
@@ -503,7 +509,8 @@ public final class ReplicatedLog implements AutoCloseable {
         try {
             var _ = leading.server()
                     .transferLeadershipAsync(new TransferLeadershipRequest(client, leading.id(), LogFolder.GROUP,
-                            calls.incrementAndGet(), RaftPeerId.valueOf(next.get().name()), HANDOVER_TIMEOUT.toMillis()));
+                            calls.incrementAndGet(), RaftPeerId.valueOf(next.get().name()),
+                            HANDOVER_TIMEOUT.toMillis()));
         } catch (IOException e) {
             LOG.warn("leadership cannot be transferred to another node: {}", e.getMessage());
         }
@@ -526,7 +533,10 @@ public final class ReplicatedLog implements AutoCloseable {
         }
     }
 
-    /** Ratis' writer looks only once a second whether its log was closed, so it is woken. All entries are on disk by then. */
+    /**
+     * Ratis' writer looks only once a second whether its log was closed, so it is woken. All entries are on disk by
+     * then.
+     */
     private static void endWriter(RaftLogBase log, Thread writer) {
         try {
             while (log.isOpened()) {

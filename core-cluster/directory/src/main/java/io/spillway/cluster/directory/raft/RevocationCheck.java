@@ -12,7 +12,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
-/** Refuses Raft requests of removed nodes. It checks each message, because connections and streams outlive a removal. */
+/**
+ * Refuses Raft requests of removed nodes. It checks each message, because connections and streams outlive a removal.
+ */
 record RevocationCheck(Predicate<SSLSession> revoked) implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,

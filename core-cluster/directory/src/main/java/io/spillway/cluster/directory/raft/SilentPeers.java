@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the connections to members that have stopped answering. Ratis sets no keepalive, so it would use a connection to a vanished host
- * until TCP gives up, after 13 minutes or more. A new connection also resolves the member's name again.
+ * Replaces the connections to members that have stopped answering. Ratis sets no keepalive, so it would use a
+ * connection to a vanished host until TCP gives up, after 13 minutes or more. A new connection also resolves the
+ * member's name again.
  */
 final class SilentPeers {
     private static final Logger LOG = LoggerFactory.getLogger(SilentPeers.class);

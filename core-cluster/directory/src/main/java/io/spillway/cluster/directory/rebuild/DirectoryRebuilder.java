@@ -32,16 +32,16 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.NamespaceCommand.Count;
 import io.spillway.cluster.directory.SealedTarget;
+import io.spillway.cluster.directory.container.ContainerFiles;
+import io.spillway.cluster.directory.container.backup.AvailableVolumes;
 import io.spillway.cluster.directory.container.backup.BackupIncrement;
 import io.spillway.cluster.directory.container.backup.ChunkRelink;
-import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.backup.ContainerRestore;
 import io.spillway.cluster.directory.container.backup.ContainerRestore.BackupSummary;
 import io.spillway.cluster.directory.container.backup.ContainerRestore.RestoreOptions;
 import io.spillway.cluster.directory.container.backup.ContainerRestore.RestoreResult;
 import io.spillway.cluster.directory.container.backup.ContainerSurvey;
 import io.spillway.cluster.directory.container.backup.InlineBodies;
-import io.spillway.cluster.directory.container.backup.AvailableVolumes;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.namespace.NamespaceRestore;
@@ -138,7 +138,9 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         locator = Optional.of(chunks).filter(_ -> !settings.volumes().isEmpty());
     }
 
-    /** Leaves out what a read-only view must not have: an old backup revives revoked keys, and its jobs are the owner's. */
+    /**
+     * Leaves out what a read-only view must not have: an old backup revives revoked keys, and its jobs are the owner's.
+     */
     public void dropAccessAndWork() {
         readOnly = true;
     }
@@ -217,7 +219,8 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         }
     }
 
-    private void addContainerFile(BackupSummary found, Path copy, RemoteObject backup, Instant made) throws IOException {
+    private void addContainerFile(BackupSummary found, Path copy, RemoteObject backup, Instant made)
+            throws IOException {
         ContainerRef container = found.ref();
         Path place = files.pathOf(container);
         Files.createDirectories(Objects.requireNonNull(place.getParent(), "a container's file has a folder"));
@@ -297,7 +300,8 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         };
     }
 
-    private void refitContainer(BackupSummary file, ContainerRestore.Fate fate, RestoreOptions manner, NamespaceRestore namespace, WorkIndex index,
+    private void refitContainer(BackupSummary file, ContainerRestore.Fate fate, RestoreOptions manner,
+            NamespaceRestore namespace, WorkIndex index,
             RebuildTally tally) throws IOException {
         Path path = files.pathOf(file.ref());
         Backup backup = Objects.requireNonNull(backups.get(file.ref()), "every file came from a backup");

@@ -61,7 +61,8 @@ final class InheritedBuckets {
                 .filter(row -> row.ref().equals(file.ref()));
         if (incarnation.isEmpty() || !file.open()
                 || (listed.isEmpty()
-                        && theirs.filter(namespace -> lastIncarnation(namespace, file) >= incarnation.get()).isPresent())) {
+                        && theirs.filter(namespace -> lastIncarnation(namespace, file) >= incarnation.get())
+                                .isPresent())) {
             return false;
         }
         if (Stream
@@ -80,8 +81,9 @@ final class InheritedBuckets {
         BackupSummary successor = row.isPresent() ? files.get(row.get().ref()) : filesByName.get(file.name());
         if (successor != null && successor.account().equals(file.account())
                 && successor.origin().equals(file.origin())
-                && NamespaceRestore.incarnationOf(successor.ref(), file.account(), file.name()).orElse(0L) >= incarnation
-                        .get()) {
+                && NamespaceRestore.incarnationOf(successor.ref(), file.account(), file.name())
+                        .orElse(0L) >= incarnation
+                                .get()) {
             if (successor.ref().equals(file.ref()) && isStale(successor, file)) {
                 findings.add(new Finding.StaleCopy(file.account(), file.name(), owner));
             }
@@ -104,7 +106,9 @@ final class InheritedBuckets {
         return true;
     }
 
-    /** Whether a copy lacks more of its original than the replication lag, which the operator accepted at the promotion. */
+    /**
+     * Whether a copy lacks more of its original than the replication lag, which the operator accepted at the promotion.
+     */
     private static boolean isStale(BackupSummary copy, BackupSummary original) {
         Section.Standing here = copy.stream();
         long shared = Math.min(here.position(), Section.lastCommonPosition(here.epochs(), original.stream().epochs()));
@@ -137,7 +141,10 @@ final class InheritedBuckets {
         }
     }
 
-    /** Lists the accepted buckets. Their lifecycle rules are paused, since the holds that overrode them may be unknown here. */
+    /**
+     * Lists the accepted buckets. Their lifecycle rules are paused, since the holds that overrode them may be unknown
+     * here.
+     */
     List<Finding> registerAccepted(NamespaceRestore namespace, Instant now) throws IOException {
         for (ContainerEntry entry : added) {
             namespace.add(entry);

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.ReplicatedFile;
+import io.spillway.cluster.api.registry.StateStore;
 
 /** Keeps the volumes and objects that the last restore lost in the directory, where every node finds them. */
 public final class RestoreLosses {
@@ -31,7 +31,9 @@ public final class RestoreLosses {
         this.directory = directory;
     }
 
-    /** Copies the files that a restore left on this node into the directory, in place of those of any earlier restore. */
+    /**
+     * Copies the files that a restore left on this node into the directory, in place of those of any earlier restore.
+     */
     public void publish() throws IOException {
         Optional<RestoredMark> mark = RestoredMark.of(directory);
         if (mark.isEmpty()) {
@@ -94,6 +96,9 @@ public final class RestoreLosses {
 
     private static Optional<RestoredMark> published(StateStore texts) throws IOException {
         Optional<String> text = texts.find(MARK_ROW);
-        return text.isEmpty() ? Optional.empty() : Optional.of(RestoredMark.parse(text.get(), "the record " + MARK_ROW));
+        return text.isEmpty()
+                ? Optional.empty()
+                : Optional.of(RestoredMark.parse(text.get(), "the record "
+                        + MARK_ROW));
     }
 }

@@ -66,7 +66,10 @@ public final class SalvageCatalog implements AutoCloseable {
                 row -> ObjectKey.fromUtf8(row.bytes(1)), key);
     }
 
-    /** Oldest first. A write that the backup lacks, though it has a later one, has probably failed: it goes below that one. */
+    /**
+     * Oldest first. A write that the backup lacks, though it has a later one, has probably failed: it goes below that
+     * one.
+     */
     public synchronized List<Item> items(ObjectKey key) {
         List<Item> all = file.all("SELECT id, stamp FROM item WHERE key=? ORDER BY stamp, id",
                 row -> new Item(new VersionId(row.text(1)), row.number(2) != AFTER_BACKUP, false), key.utf8());

@@ -32,8 +32,8 @@ import org.sqlite.core.CoreStatement;
 import org.sqlite.core.DB;
 
 /**
- * One connection to one file, for one thread at a time. Every statement is prepared once and kept. Rows are read below JDBC,
- * whose result sets ask SQLite for the name of every column at each query.
+ * One connection to one file, for one thread at a time. Every statement is prepared once and kept. Rows are read below
+ * JDBC, whose result sets ask SQLite for the name of every column at each query.
  */
 public final class Database implements AutoCloseable {
     /** The page cache is small so that hundreds of files can be open. The operating system caches the rest. */
@@ -94,7 +94,10 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    /** Opens a file for reading and writing. A missing, foreign or corrupt one is damaged; a newer one is {@link FormatTooNewException}. */
+    /**
+     * Opens a file for reading and writing. A missing, foreign or corrupt one is damaged; a newer one is
+     * {@link FormatTooNewException}.
+     */
     public static Database open(Path file, FileFormat format) {
         return openChecked(file, format, false);
     }
@@ -135,7 +138,8 @@ public final class Database implements AutoCloseable {
             config.resetOpenMode(SQLiteOpenMode.CREATE);
             config.setJournalMode(SQLiteConfig.JournalMode.WAL);
         }
-        // One thread at a time uses a connection; to lock it for each column takes a quarter of the time of a long read.
+        // One thread at a time uses a connection; to lock it for each column takes a quarter of the time of a long
+        // read.
         config.setOpenMode(SQLiteOpenMode.NOMUTEX);
         config.setSynchronous(SQLiteConfig.SynchronousMode.NORMAL);
         config.setCacheSize(-CACHE_KIB);
@@ -237,7 +241,8 @@ public final class Database implements AutoCloseable {
 
     /**
      * Runs work inside a transaction, and combines its {@link #write row writes} into multi-row statements. Any other
-     * statement sees all earlier writes. A violated constraint is reported late, so the caller must undo the whole work.
+     * statement sees all earlier writes. A violated constraint is reported late, so the caller must undo the whole
+     * work.
      */
     public <T> T inBatch(Supplier<T> work) {
         WriteQueue writes = new WriteQueue((sql, values) -> {
@@ -330,8 +335,8 @@ public final class Database implements AutoCloseable {
     }
 
     /**
-     * Runs an INSERT or UPDATE whose last parameter is the checksum of all before it. They are the whole row in the order of
-     * its columns, also where the statement changes only some. {@link Row#verifyChecksum} checks them.
+     * Runs an INSERT or UPDATE whose last parameter is the checksum of all before it. They are the whole row in the
+     * order of its columns, also where the statement changes only some. {@link Row#verifyChecksum} checks them.
      */
     public int updateChecked(String sql, @Nullable Object... values) {
         return update(sql, withChecksum(values));

@@ -283,7 +283,8 @@ public final class LoggedFile implements AutoCloseable {
     }
 
     /**
-     * Runs one short transaction of a long read. No checkpoint passes an open reader, so the WAL is checkpointed between the steps.
+     * Runs one short transaction of a long read. No checkpoint passes an open reader, so the WAL is checkpointed
+     * between the steps.
      *
      * @param atStart runs on the writer, in exactly the state that {@code work} then reads
      */

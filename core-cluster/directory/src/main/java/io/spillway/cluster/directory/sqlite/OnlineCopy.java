@@ -14,9 +14,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Copies a file that is being written, in short read transactions, so that its WAL stays short. Temporary triggers on the writer list the
- * rows that change. Each step first refreshes those, then copies further rows. So every row in the copy is as of the current step, and
- * the copy is consistent as soon as the last table is done.
+ * Copies a file that is being written, in short read transactions, so that its WAL stays short. Temporary triggers on
+ * the writer list the rows that change. Each step first refreshes those, then copies further rows. So every row in the
+ * copy is as of the current step, and the copy is consistent as soon as the last table is done.
  */
 public final class OnlineCopy {
     /** A page of this many inline objects takes at most 16 MiB. */
@@ -77,7 +77,9 @@ public final class OnlineCopy {
         } while (!done);
     }
 
-    /** Attaches a new, empty database as {@code copy}. It has no journal, since it is worthless until it is complete. */
+    /**
+     * Attaches a new, empty database as {@code copy}. It has no journal, since it is worthless until it is complete.
+     */
     public static void attach(Database reader, Path copy, long maxBytes) {
         try {
             Database.deleteWithCompanions(copy);

@@ -13,7 +13,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads pages into the operating system's cache in parallel, ahead of a file's writer, which would wait for them one at a time. */
+/**
+ * Reads pages into the operating system's cache in parallel, ahead of a file's writer, which would wait for them one at
+ * a time.
+ */
 final class Prefetcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Prefetcher.class);
     private static final int THREADS_PER_FILE = 2;
@@ -29,7 +32,10 @@ final class Prefetcher implements AutoCloseable {
         this.connect = connect;
     }
 
-    /** Runs the queries while the work lasts, and drops the rest. No read transaction outlives the call, so none blocks the flusher's checkpoint. */
+    /**
+     * Runs the queries while the work lasts, and drops the rest. No read transaction outlives the call, so none blocks
+     * the flusher's checkpoint.
+     */
     <T> T during(List<Consumer<Database>> queries, Supplier<T> work) {
         Queue<Consumer<Database>> pending = new ConcurrentLinkedQueue<>(queries);
         List<CompletableFuture<Void>> workers = new ArrayList<>();

@@ -24,15 +24,17 @@ public final class Row {
     }
 
     /**
-     * Starts the checksum that {@link #verifyChecksum} verifies. Columns must then be read in the order in which they were
-     * written.
+     * Starts the checksum that {@link #verifyChecksum} verifies. Columns must then be read in the order in which they
+     * were written.
      */
     public void startChecksum() {
         checksum.finish();
         checked = true;
     }
 
-    /** Makes sure that the values read since {@link #startChecksum} are those that {@link Database#updateChecked} wrote. */
+    /**
+     * Makes sure that the values read since {@link #startChecksum} are those that {@link Database#updateChecked} wrote.
+     */
     public void verifyChecksum(String table, int checksumColumn) throws SQLException {
         verifyExpectedChecksum(table, driver.column_int(statement, checksumColumn - 1));
     }

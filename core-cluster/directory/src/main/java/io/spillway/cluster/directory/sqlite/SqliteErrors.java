@@ -24,8 +24,8 @@ final class SqliteErrors {
         // The primary result codes of https://sqlite.org/rescode.html.
         return switch (extended & 0xff) {
             case 11, 26 -> new DamagedFileException(file + " is damaged: " + error.getMessage(), error);
-            // 7: no memory. 14: it is there and cannot be opened (too many open files, permissions), which says nothing of
-            // its content. 9: a scan was aborted to save the disk.
+            // 7: no memory. 14: it is there and cannot be opened (too many open files, permissions), which says nothing
+            // of its content. 9: a scan was aborted to save the disk.
             case 7, 9, 13, 14 -> exhausted(file, error);
             case 10 -> new VolumeFailedException("the volume of " + file + " failed: " + error.getMessage(), error);
             case 19 -> new ConstraintViolationException(file + ": " + error.getMessage(), error);

@@ -36,7 +36,8 @@ public record Table(String name, String definition, List<String> key, List<Strin
     }
 
     /**
-     * Defines triggers that list the key of every changed row. They miss a row that REPLACE removes for a secondary unique index.
+     * Defines triggers that list the key of every changed row. They miss a row that REPLACE removes for a secondary
+     * unique index.
      *
      * @param insert adds a row to a key list; {@code %s} stands for its values
      * @return what follows {@code CREATE TRIGGER} in each statement

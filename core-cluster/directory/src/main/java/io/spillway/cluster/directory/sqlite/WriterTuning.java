@@ -5,8 +5,8 @@ import java.util.concurrent.Semaphore;
 import io.spillway.cluster.api.schedule.Hardware;
 
 /**
- * Gives the writers of a few large, busy files a page cache for their B-trees' interior pages. They also get a longer WAL, so that the flusher
- * checkpoints beside them before SQLite does so within a commit.
+ * Gives the writers of a few large, busy files a page cache for their B-trees' interior pages. They also get a longer
+ * WAL, so that the flusher checkpoints beside them before SQLite does so within a commit.
  */
 final class WriterTuning {
     /** A file counts as large from 256 MiB. */
@@ -28,7 +28,8 @@ final class WriterTuning {
     /**
      * Called at each flush.
      *
-     * @param pages written since the last checkpoint. The WAL keeps room for twice as many, so a burst does not leave it long.
+     * @param pages written since the last checkpoint. The WAL keeps room for twice as many, so a burst does not leave
+     *     it long.
      */
     synchronized void adjust(Database writer, boolean busy, long pages) {
         int kept = Math.clamp(2 * pages * 4096, Database.WAL_SIZE_LIMIT_BYTES, WAL_PAGES * 4096);

@@ -11,7 +11,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
- * The nodes and Raft groups of a cluster that has outgrown its root group. It is empty while every node is a member of the root.
+ * The nodes and Raft groups of a cluster that has outgrown its root group. It is empty while every node is a member of
+ * the root.
  *
  * @param groups by id; the first is the root
  */
@@ -36,7 +37,10 @@ public record GroupMap(List<Node> nodes, List<Group> groups) {
         }
     }
 
-    /** One member of one group. A name is never used again, because a member that has lost its files has forgotten its votes. */
+    /**
+     * One member of one group. A name is never used again, because a member that has lost its files has forgotten its
+     * votes.
+     */
     public record Replica(String name, String address) {
         public static Replica on(Node node) {
             return new Replica(node.id() + "." + UUID.randomUUID().toString().substring(0, 8), node.address());
@@ -102,7 +106,8 @@ public record GroupMap(List<Node> nodes, List<Group> groups) {
         if (id < 0 || id >= groups.size()) {
             throw new IllegalArgumentException(groups.size() > 1
                     ? "there is no group " + id + "; \"spillway cluster groups\" lists them"
-                    : "all buckets are in the root group; a cluster gets more groups when it has more than three nodes");
+                    : "all buckets are in the root group; a cluster gets more groups when it has more than"
+                            + " three nodes");
         }
         return groups.get(id);
     }

@@ -19,8 +19,8 @@ import io.spillway.cluster.directory.topology.GroupMap.Node;
 import io.spillway.cluster.directory.topology.GroupMap.Replica;
 
 /**
- * Decides the next step towards a balanced cluster: a root of three or five, and above three nodes one group of three for each node. A group
- * changes by one member at a time, and only while it has a leader.
+ * Decides the next step towards a balanced cluster: a root of three or five, and above three nodes one group of three
+ * for each node. A group changes by one member at a time, and only while it has a leader.
  */
 public final class GroupPlanner {
     public static final int GROUP_SIZE = 3;
@@ -199,10 +199,14 @@ public final class GroupPlanner {
         return map.groups().stream().anyMatch(Group::changing)
                 ? Optional.empty()
                 : led.entrySet().stream()
-                        .flatMap(leader -> findTransferChain(leader.getKey(), leader.getValue().size(), led).stream()).findFirst();
+                        .flatMap(leader -> findTransferChain(leader.getKey(), leader.getValue().size(), led).stream())
+                        .findFirst();
     }
 
-    /** Finds the shortest chain of transfers from a busy node to one that leads two groups fewer, and returns its last link. */
+    /**
+     * Finds the shortest chain of transfers from a busy node to one that leads two groups fewer, and returns its last
+     * link.
+     */
     private Optional<Transfer> findTransferChain(String busy, int count, Map<String, List<Group>> led) {
         List<String> reached = new ArrayList<>(List.of(busy));
         for (int next = 0; next < reached.size(); next++) {

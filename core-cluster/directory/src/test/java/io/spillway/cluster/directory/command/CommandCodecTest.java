@@ -133,7 +133,8 @@ class CommandCodecTest {
     /** As in the description of the format. */
     @Test
     void placesAtTheSameDistanceTakeThreeBytes() {
-        assertThat(PackEntryListCodec.encode(List.of(new PackEntry(20, 100), new PackEntry(140, 100), new PackEntry(260, 100))))
+        assertThat(PackEntryListCodec
+                .encode(List.of(new PackEntry(20, 100), new PackEntry(140, 100), new PackEntry(260, 100))))
                 .isEqualTo(HexFormat.of().parseHex("28c801000004"));
     }
 

@@ -1,11 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.backup.AvailableVolumes;
-import io.spillway.cluster.directory.container.backup.BackupIncrement;
-import io.spillway.cluster.directory.container.backup.ContainerRestore;
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.backup.InlineBodies;
-import io.spillway.cluster.directory.container.location.PackTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -39,6 +33,12 @@ import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.StreamCommand;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.UpkeepCommand;
+import io.spillway.cluster.directory.container.backup.AvailableVolumes;
+import io.spillway.cluster.directory.container.backup.BackupIncrement;
+import io.spillway.cluster.directory.container.backup.ContainerRestore;
+import io.spillway.cluster.directory.container.backup.InlineBodies;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.location.PackTable;
 import io.spillway.cluster.directory.engine.Writes;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.DirectoryCounters;

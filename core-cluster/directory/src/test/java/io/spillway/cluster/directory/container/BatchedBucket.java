@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.location.GarbageTable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,6 +39,7 @@ import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.container.location.GarbageTable;
 import io.spillway.cluster.directory.engine.Writes;
 import io.spillway.cluster.directory.raft.LogPosition;
 
@@ -140,7 +140,8 @@ final class BatchedBucket implements AutoCloseable {
 
     List<GarbageNote> dueGarbage() {
         return file.logged().read(
-                database -> GarbageTable.listDue(database, NOW.toEpochMilli(), NOW.toEpochMilli(), Optional.empty(), 500));
+                database -> GarbageTable.listDue(database, NOW.toEpochMilli(), NOW.toEpochMilli(), Optional.empty(),
+                        500));
     }
 
     Outcome collect() {

@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.policy.CandidateWalk;
-import io.spillway.cluster.directory.container.policy.FolderScan;
-import io.spillway.cluster.directory.container.version.VersionLock;
-import io.spillway.cluster.directory.container.version.VersionRow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +26,10 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
 import io.spillway.cluster.directory.FileCommand.CreateFile;
 import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.container.policy.CandidateWalk;
+import io.spillway.cluster.directory.container.policy.FolderScan;
+import io.spillway.cluster.directory.container.version.VersionLock;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.fact.Facts;

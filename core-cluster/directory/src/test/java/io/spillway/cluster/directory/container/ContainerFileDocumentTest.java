@@ -1,12 +1,12 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.backup.BackupJournal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.directory.container.backup.BackupJournal;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

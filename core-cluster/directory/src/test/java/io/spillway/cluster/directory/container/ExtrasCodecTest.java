@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.version.ExtrasCodec;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +9,8 @@ import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.version.ExtrasCodec;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.move.IntentTable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +29,7 @@ import io.spillway.cluster.directory.TieringCommand.PlanIntents;
 import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.container.move.IntentTable;
 import io.spillway.cluster.directory.engine.Writes;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;

@@ -1,10 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.history.HistoryBatches;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +9,11 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.TieringCommand;
+import io.spillway.cluster.directory.container.history.HistoryBatches;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.engine.Writes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,7 +52,8 @@ class ReplicaPurgeTest {
     private static int collect(Transaction tx) {
         List<GarbageNote> due = GarbageTable.listDue(tx.file(), tx.now(), tx.now(), Optional.empty(), 1000).stream()
                 .filter(GarbageNote.ExpiredVersions.class::isInstance).toList();
-        due.forEach(note -> ExpiredTable.purgeBatch(tx, new TieringCommand.RemoveExpired(REF, note.id(), Writes.GRACES)));
+        due.forEach(
+                note -> ExpiredTable.purgeBatch(tx, new TieringCommand.RemoveExpired(REF, note.id(), Writes.GRACES)));
         return due.size();
     }
 }

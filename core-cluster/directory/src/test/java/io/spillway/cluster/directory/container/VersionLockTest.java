@@ -131,7 +131,8 @@ class VersionLockTest {
     }
 
     private static ExpireVersions expire(VersionId version, long place, Optional<Instant> touched) {
-        return new ExpireVersions(REF, new Expiry.ByRule("archive", 1, "old", 10, Optional.empty()), Expiry.UNDELETE_PERIOD,
+        return new ExpireVersions(REF, new Expiry.ByRule("archive", 1, "old", 10, Optional.empty()),
+                Expiry.UNDELETE_PERIOD,
                 List.of(new Expiring(new Expiry.Due(KEY, version, place, touched), version)));
     }
 

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -35,6 +34,7 @@ import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.raft.ReplicatedLogSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -205,7 +205,8 @@ class ContainerCreationTest {
                     WriteCondition.ALWAYS, Writes.MARKER, Writes.GRACES)))
                     .isNotEqualTo(new Outcome.Deleted(Optional.empty(), false));
         }
-        List<GarbageNote> notes = directory.garbage().dueNotes(ref, Instant.now().plus(Duration.ofDays(1)), Optional.empty(),
+        List<GarbageNote> notes = directory.garbage().dueNotes(ref, Instant.now().plus(Duration.ofDays(1)),
+                Optional.empty(),
                 10);
         assertThat(notes).hasSize(1);
         directory.garbage().removeNotes(ref, List.of(notes.getFirst().id()));
@@ -349,7 +350,8 @@ class ContainerCreationTest {
         AccountName account = directory.findContainer(new ContainerName("bucket-0")).orElseThrow().account();
         for (int counted : List.of(2, 2, 2, 1, 0)) {
             assertThat(directory.countUsage(2)).isEqualTo(counted);
-            assertThat(directory.usageByLimit(account)).containsEntry(Limit.OBJECTS, 7L).containsEntry(Limit.BYTES, 35L);
+            assertThat(directory.usageByLimit(account)).containsEntry(Limit.OBJECTS, 7L).containsEntry(Limit.BYTES,
+                    35L);
         }
     }
 }

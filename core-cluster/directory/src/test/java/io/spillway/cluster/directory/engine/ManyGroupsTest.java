@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
-import io.spillway.cluster.directory.engine.replica.GroupFolders;
-import io.spillway.cluster.directory.engine.placement.Groups;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,6 +36,10 @@ import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
+import io.spillway.cluster.directory.engine.placement.Groups;
+import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.replica.GroupFolders;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupMap.Group;
 import io.spillway.cluster.directory.topology.GroupMap.Replica;
@@ -252,7 +252,8 @@ class ManyGroupsTest {
         await("the deleted bucket's files to go", () -> files(fresh.getFirst()).isEmpty());
 
         await("one leader on each node", () -> nodes.running().stream()
-                .allMatch(node -> node.engine().groups().ledTerms().keySet().stream().filter(id -> id > 0).count() <= 1));
+                .allMatch(
+                        node -> node.engine().groups().ledTerms().keySet().stream().filter(id -> id > 0).count() <= 1));
         await("each bucket to be one node's work", () -> nodes.running().stream()
                 .mapToInt(node -> node.engine().led().containers(Optional.empty(), 10).size()).sum() == 5);
     }

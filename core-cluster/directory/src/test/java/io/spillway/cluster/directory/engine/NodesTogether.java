@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.recovery.DirectoryService;
-import io.spillway.cluster.directory.engine.placement.GroupBalancer;
-import io.spillway.cluster.directory.engine.placement.NodeAdmission;
-import io.spillway.cluster.directory.engine.recovery.OtherMembers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -31,6 +27,10 @@ import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.directory.engine.placement.GroupBalancer;
+import io.spillway.cluster.directory.engine.placement.NodeAdmission;
+import io.spillway.cluster.directory.engine.recovery.DirectoryService;
+import io.spillway.cluster.directory.engine.recovery.OtherMembers;
 import io.spillway.cluster.directory.raft.ReplicatedLogSettings;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupPlanner;

@@ -48,9 +48,11 @@ class StoragePolicyChangeTest extends TransitionScenario {
                 List.of(new Judged(KEY, put.version(), Optional.empty())));
         OperationId operation = directory.newOperation();
         for (int i = 0; i < 2; i++) {
-            assertThat(directory.propose(operation, change, Directory.PROPOSAL_TIMEOUT)).isEqualTo(new Outcome.Moved(1));
+            assertThat(directory.propose(operation, change, Directory.PROPOSAL_TIMEOUT))
+                    .isEqualTo(new Outcome.Moved(1));
         }
-        assertThat(transitions.setStoragePolicy(container, DISKS, List.of(candidate()))).as("it has it already").isZero();
+        assertThat(transitions.setStoragePolicy(container, DISKS, List.of(candidate()))).as("it has it already")
+                .isZero();
         directory.close();
         directory = DirectoryEngine.open(DirectorySettings.in(folder), Clock.systemUTC(), random);
 

@@ -35,7 +35,8 @@ class NamespaceExtractTest {
         Map<String, String> mixed = Map.of("usage/2026-12/00000", "default\tlab~x\nlab~default\tlocal", "used/node",
                 "cold 1\nlab~cold 2");
         Database.create(copy, NamespaceSchema.FORMAT, file -> List.of(OF_LAB, OF_OTHERS, mixed)
-                .forEach(rows -> rows.forEach((name, value) -> RegistryCommands.putSetting(file, name, Optional.of(value)))));
+                .forEach(rows -> rows
+                        .forEach((name, value) -> RegistryCommands.putSetting(file, name, Optional.of(value)))));
 
         NamespaceExtract.reduce(copy, new NamespaceName("lab"));
 

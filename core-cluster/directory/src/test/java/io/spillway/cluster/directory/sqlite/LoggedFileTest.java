@@ -147,7 +147,8 @@ class LoggedFileTest {
     void aLargeFileHasALargeCacheOnlyWhileItIsBusy() {
         try (LoggedFile file = LoggedFile.open(path, FORMAT)) {
             Supplier<Integer> cacheKib = () -> file.write(
-                    database -> -database.allUncached("PRAGMA cache_size", row -> row.integer(1), List.of()).getFirst());
+                    database -> -database.allUncached("PRAGMA cache_size", row -> row.integer(1), List.of())
+                            .getFirst());
             file.write(database -> database.update("INSERT INTO kept VALUES (NULL, zeroblob(8 << 20))"));
             file.flush();
             assertThat(cacheKib.get()).as("busy, but small").isEqualTo(Database.CACHE_KIB);

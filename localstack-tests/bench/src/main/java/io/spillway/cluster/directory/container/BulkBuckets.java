@@ -20,7 +20,9 @@ import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** Gives a stopped appliance many empty buckets, as copies of one. Creating them over S3 would take an hour of syncs. */
+/**
+ * Gives a stopped appliance many empty buckets, as copies of one. Creating them over S3 would take an hour of syncs.
+ */
 public final class BulkBuckets {
     private BulkBuckets() {}
 

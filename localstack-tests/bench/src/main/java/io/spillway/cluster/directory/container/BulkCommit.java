@@ -1,12 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.version.ObjectCommands;
-import io.spillway.cluster.directory.container.policy.ReadTable;
-import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.container.version.WriteTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,14 +18,21 @@ import io.spillway.cluster.directory.ObjectCommand.CommitObject;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.TieringCommand.PlanIntents;
 import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.container.location.MetachunkTable.Extent;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.policy.ReadTable;
+import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.ObjectCommands;
+import io.spillway.cluster.directory.container.version.VersionTable;
+import io.spillway.cluster.directory.container.version.WriteTable;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * Writes millions of objects into the closed file of a container. The rows are those that the same commits would have left
- * by now, and the tables' own classes write them, which is why this one stands in their package. It leaves out what commits
- * only need while they are new: the answer for a repeat, the change log, the looks for a former object where no versions are
- * kept, and for another move.
+ * Writes millions of objects into the closed file of a container. The rows are those that the same commits would have
+ * left by now, and the tables' own classes write them, which is why this one stands in their package. It leaves out
+ * what commits only need while they are new: the answer for a repeat, the change log, the looks for a former object
+ * where no versions are kept, and for another move.
  */
 public final class BulkCommit {
     private static final int TRANSACTION_SIZE = 50_000;
@@ -42,8 +42,8 @@ public final class BulkCommit {
     /**
      * Adds the objects, and syncs the file at the end.
      *
-     * @param operations commits of objects, notes of reads, and plans of moves, in order of time; where the container keeps no
-     *        versions, each object has a key of its own
+     * @param operations commits of objects, notes of reads, and plans of moves, in order of time; where the container
+     *     keeps no versions, each object has a key of its own
      */
     public static void write(Path file, Iterator<Operation> operations) {
         try (Database database = Database.open(file, ContainerSchema.FORMAT)) {

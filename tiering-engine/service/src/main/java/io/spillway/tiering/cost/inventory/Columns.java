@@ -66,7 +66,8 @@ record Columns(int bucket, int folder, int key, int size, long unit, int modifie
         int mtime = names.indexOf("mtime");
         return new Columns(names.indexOf("bucket"), path < 0 ? indexOfFirst(names, FOLDER) : -1,
                 path < 0 ? indexOfFirst(names, NAME) : path, size, unit, modified, mtime == modified ? -1 : mtime,
-                names.indexOf("islatest"), names.indexOf("isdeletemarker"), names.indexOf("tags"), indexOfFirst(names, TYPE),
+                names.indexOf("islatest"), names.indexOf("isdeletemarker"), names.indexOf("tags"), indexOfFirst(names,
+                        TYPE),
                 path >= 0 && names.get(path).contains("path") ? indexOfFirst(names, NAME) : -1,
                 size >= 0 && unit == 1 && !names.get(size).contains("byte") ? indexOfFirst(names, UNIT) : -1);
     }
@@ -110,7 +111,8 @@ record Columns(int bucket, int folder, int key, int size, long unit, int modifie
         }
         if (SizeParser.unit(named).isEmpty()) {
             notes.accept(
-                    "the inventory's unit column has values that are no unit such as MB or GiB; those sizes count as bytes");
+                    "the inventory's unit column has values that are no unit such as MB or GiB; those sizes"
+                            + " count as bytes");
             return written;
         }
         return written + " " + named;
@@ -129,7 +131,8 @@ record Columns(int bucket, int folder, int key, int size, long unit, int modifie
     }
 
     private static String normalizeName(String name) {
-        return NON_ALPHANUMERIC.matcher(Normalizer.normalize(name, Normalizer.Form.NFKC)).replaceAll("").toLowerCase(Locale.ROOT);
+        return NON_ALPHANUMERIC.matcher(Normalizer.normalize(name, Normalizer.Form.NFKC)).replaceAll("")
+                .toLowerCase(Locale.ROOT);
     }
 
     private static int indexOfFirst(List<String> names, List<String> wanted) {

@@ -30,15 +30,16 @@ import io.spillway.tiering.cost.inventory.JsonListing.Manifest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an inventory object by object. Its form, separator and encoding are told from its first lines. Rows that cannot be
- * read are counted and named; what is ambiguous is refused.
+ * Reads an inventory object by object. Its form, separator and encoding are told from its first lines. Rows that cannot
+ * be read are counted and named; what is ambiguous is refused.
  */
 public final class Inventory {
 
     /** This many characters are sampled to detect the format. */
     private static final int SAMPLE_CHARS = 256 << 10;
     private static final String GZIP = "1f8b";
-    private static final Map<String, String> BINARY_SIGNATURES = Map.of("504b0304", "a spreadsheet or a zip file", "d0cf11e0",
+    private static final Map<String, String> BINARY_SIGNATURES = Map.of("504b0304", "a spreadsheet or a zip file",
+            "d0cf11e0",
             "a spreadsheet", "50415231", "a Parquet file", "28b52ffd", "packed by zstd", "fd377a58", "packed by xz");
     /** Matches the start of JSON, but not the bracketed time that starts a line of {@code mc ls}. */
     private static final Pattern JSON = Pattern.compile("\\s*(?:// .*\\s+){0,20}(\\{|\\[\\s*([\\[\\]{\"]|$))");
@@ -147,8 +148,10 @@ public final class Inventory {
             throw lacksOptionalFields(file);
         }
         listing.orElseThrow(() -> new InventoryException("the inventory " + file
-                + " has no columns that are known, and its lines do not hold a key, a size and a time each; the first line has"
-                + " to name the columns, as in key,size,modified. For a folder, list with: find . -type f -printf '%s %T@ %P\\n'"))
+                + " has no columns that are known, and its lines do not hold a key, a size and a time each; the"
+                + " first line has"
+                + " to name the columns, as in key,size,modified. For a folder, list with: find . -type f -printf"
+                + " '%s %T@ %P\\n'"))
                 .read(file, text, end, rows);
     }
 

@@ -20,8 +20,8 @@ import io.spillway.tiering.cost.inventory.Rows.Row;
 import io.spillway.tiering.cost.inventory.Rows.Source;
 
 /**
- * An inventory in JSON: an array of objects, one object a line, an answer of the AWS CLI with its arrays, or the manifest of
- * an S3 Inventory. It is read as a stream.
+ * An inventory in JSON: an array of objects, one object a line, an answer of the AWS CLI with its arrays, or the
+ * manifest of an S3 Inventory. It is read as a stream.
  */
 final class JsonListing {
 

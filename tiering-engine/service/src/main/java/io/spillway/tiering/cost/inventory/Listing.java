@@ -16,8 +16,8 @@ import io.spillway.tiering.cost.inventory.Rows.Row;
 import io.spillway.tiering.cost.inventory.Rows.Source;
 
 /**
- * An inventory that a command printed, one object a line and without a header. The key is whatever size and time leave of
- * the line, so it may hold blanks and separators.
+ * An inventory that a command printed, one object a line and without a header. The key is whatever size and time leave
+ * of the line, so it may hold blanks and separators.
  *
  * @param line has the groups key, size and time
  */
@@ -78,7 +78,10 @@ record Listing(Pattern line, Keys keys) {
         return new Listing(Pattern.compile(line, Pattern.DOTALL), keys);
     }
 
-    /** What {@code find -printf}, {@code stat} and {@code rclone lsl} print: the three values in some order, perhaps behind {@code %y}. */
+    /**
+     * What {@code find -printf}, {@code stat} and {@code rclone lsl} print: the three values in some order, perhaps
+     * behind {@code %y}.
+     */
     private static Stream<Listing> printfFormats() {
         return Stream.of("\t", ",", ";", "\\|", " +").flatMap(gap -> Stream
                 .of(List.of(KEY, SIZE, TIME), List.of(KEY, TIME, SIZE), List.of(SIZE, TIME, KEY),

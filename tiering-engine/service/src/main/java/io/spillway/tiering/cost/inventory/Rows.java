@@ -176,7 +176,8 @@ final class Rows {
         }
         if (outsidePrefix > 0) {
             notes.add(PrintableWriter.line(
-                    "--strip-prefix fits %s, so keys such as \"%.200s\" keep their folders; give whole folders, spelt as there"
+                    ("--strip-prefix fits %s, so keys such as \"%.200s\" keep their folders; give whole folders,"
+                            + " spelt as there")
                             .formatted(
                                     outsidePrefix == read
                                             ? "no row"

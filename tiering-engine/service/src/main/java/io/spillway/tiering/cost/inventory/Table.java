@@ -129,7 +129,9 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
         }
         if (row.size() <= columns.lastRequiredIndex() || isShifted(row)) {
             rows.skipRow(source.file(), line, "it has " + Plural.count(row.size(), "column")
-                    + (row.size() > columns.lastRequiredIndex() ? "; put values that hold the separator in quotes" : ""));
+                    + (row.size() > columns.lastRequiredIndex()
+                            ? "; put values that hold the separator in quotes"
+                            : ""));
         } else if (columns.isNoncurrent(row)) {
             rows.countNoncurrent();
         } else {

@@ -22,10 +22,12 @@ final class TimestampParser {
 
     private static final Pattern CLOCK = Pattern
             .compile("(?:[T\\s+_,]|\\bat ){1,4}(\\d{1,2}):(\\d\\d)(?::(\\d\\d)(?:[.,]\\d+)?)?"
-                    + "(?:\\s?([aApP])\\.?[mM]\\.?)?\\s?(?:(?:UTC|GMT)?([+-])(\\d\\d?)(?::?(\\d\\d))?)?\\s?(?:Z|\\(?(?:UTC|[A-Z]{1,3}T)\\)?)?");
+                    + "(?:\\s?([aApP])\\.?[mM]\\.?)?\\s?(?:(?:UTC|GMT)?([+-])(\\d\\d?)(?::?(\\d\\d))?)?\\s?(?:Z"
+                    + "|\\(?(?:UTC|[A-Z]{1,3}T)\\)?)?");
     private static final Pattern COMPACT = Pattern
             .compile(
-                    "((?:19|20)\\d\\d)(0[1-9]|1[0-2])([0-3]\\d)(?:[T_ -]?([0-2]\\d)([0-5]\\d)(?:([0-5]\\d)(?:\\.\\d+|\\d{3})?)?(Z|[+-]\\d{4})?)?");
+                    "((?:19|20)\\d\\d)(0[1-9]|1[0-2])([0-3]\\d)(?:[T_"
+                            + " -]?([0-2]\\d)([0-5]\\d)(?:([0-5]\\d)(?:\\.\\d+|\\d{3})?)?(Z|[+-]\\d{4})?)?");
     private static final Pattern NUMBER = Pattern.compile("(?:@|/Date\\()?(-?\\d{1,19}(?:[.,]\\d{1,12})?)(?:\\)/)?");
     private static final Pattern SHORT_DATE = Pattern.compile("(\\d\\d)([-/])(0[1-9]|1[0-2])\\2(0[1-9]|[12]\\d|3[01])");
     private static final Pattern WEEKDAY = Pattern.compile("(?i)^(mon|tue|wed|thu|fri|sat|sun)[a-z]*[.,]*\\s+");
@@ -201,7 +203,8 @@ final class TimestampParser {
             // No country writes the month first with dots.
             return order.or(() -> Optional.of(DateOrder.DMY).filter(_ -> written.contains(".")))
                     .orElseThrow(() -> new CellException(Kind.AMBIGUOUS, "\"" + written
-                            + "\" may have the day or the month first; say which with --date-order dmy or --date-order mdy"));
+                            + "\" may have the day or the month first; say which with --date-order dmy or"
+                            + " --date-order mdy"));
         }
         // An invalid date must not determine the date order.
         LocalDate _ = LocalDate.of(year, Math.min(first, second), Math.max(first, second));

@@ -13,16 +13,16 @@ import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cluster.api.text.DataSize;
-import io.spillway.policy.bill.RemoteLayout;
 import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.bill.BillingTerms.Growth;
 import io.spillway.policy.bill.BillingTerms.TargetUsage;
+import io.spillway.policy.bill.RemoteLayout;
 import io.spillway.policy.forecast.Conditions;
 import io.spillway.policy.price.PairPrices;
-import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.PriceNotice;
 import io.spillway.policy.price.Tariff;
+import io.spillway.policy.price.TariffId;
 import io.spillway.policy.yaml.Problem;
 import io.spillway.tier.engine.EngineSettings;
 import io.spillway.tier.targets.Target.PackSize;
@@ -71,7 +71,8 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
      * @param already what each target stores now
      * @param layout how objects are uploaded
      */
-    public BillingTerms terms(Instant from, PriceBooks books, Map<String, TariffId> known, Map<String, TargetUsage> already,
+    public BillingTerms terms(Instant from, PriceBooks books, Map<String, TariffId> known,
+            Map<String, TargetUsage> already,
             RemoteLayout layout) throws TierException {
         if (until.filter(from::isAfter).isPresent()) {
             throw new TierException(

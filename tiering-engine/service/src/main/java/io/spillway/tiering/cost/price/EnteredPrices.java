@@ -20,7 +20,9 @@ import io.spillway.policy.price.EnteredPrice;
 import io.spillway.policy.price.Tariff;
 import io.spillway.tiering.TierException;
 
-/** Stores the prices that operators enter. A row holds the day of entry, then a line {@code KEY=VALUE} for each setting. */
+/**
+ * Stores the prices that operators enter. A row holds the day of entry, then a line {@code KEY=VALUE} for each setting.
+ */
 public record EnteredPrices(StateStore stateStore, TargetRecords targets, FormatLevels levels, InstantSource clock) {
     private static final RowCodec<Dated> ROWS = RowLayout.PRICE.of((_, text) -> parse(text),
             row -> Notation.LINES.join(Stream
@@ -51,7 +53,8 @@ public record EnteredPrices(StateStore stateStore, TargetRecords targets, Format
         if (targets.find(target).isEmpty()) {
             throw new TierException("there is no target " + target + "; see: spillway target list");
         }
-        ROWS.in(stateStore).put(target, new Dated(LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC).toString(), price));
+        ROWS.in(stateStore).put(target, new Dated(LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC).toString(),
+                price));
     }
 
     /** Deletes a target's entered prices, and returns whether it had any. */

@@ -10,16 +10,16 @@ import java.util.stream.Collectors;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
-import io.spillway.policy.bill.MovePrice;
-import io.spillway.policy.bill.RemoteLayout;
 import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.bill.BillingTerms.TargetUsage;
 import io.spillway.policy.bill.BreakEven;
+import io.spillway.policy.bill.MovePrice;
+import io.spillway.policy.bill.RemoteLayout;
 import io.spillway.policy.language.TargetPrices;
 import io.spillway.policy.price.PairPrices;
-import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.Tariff;
+import io.spillway.policy.price.TariffId;
 import io.spillway.tier.targets.Target.Layout;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.targets.OpenTargets;
@@ -66,10 +66,11 @@ public final class PriceCatalog implements TargetPrices {
     }
 
     public RemoteLayout layout() {
-        return BillRequest.DEFAULT_LAYOUT.withOverrides(targets.list().stream().collect(Collectors.toMap(TargetRecord::name,
-                target -> BillRequest.layout(TargetRequest.layout(target.settings()) == Layout.NATIVE
-                        ? TargetRequest.NO_PACKING
-                        : TargetRequest.packSize(target.settings())))));
+        return BillRequest.DEFAULT_LAYOUT.withOverrides(targets.list().stream()
+                .collect(Collectors.toMap(TargetRecord::name,
+                        target -> BillRequest.layout(TargetRequest.layout(target.settings()) == Layout.NATIVE
+                                ? TargetRequest.NO_PACKING
+                                : TargetRequest.packSize(target.settings())))));
     }
 
     public Optional<String> localDiskPrice() {
@@ -92,8 +93,12 @@ public final class PriceCatalog implements TargetPrices {
         return entered;
     }
 
-    /** The terms of a bill. An entered price has a place of its own, so that it changes no other target of the same class. */
-    public BillingTerms terms(BillRequest request, Instant from, Map<String, TargetUsage> already) throws TierException {
+    /**
+     * The terms of a bill. An entered price has a place of its own, so that it changes no other target of the same
+     * class.
+     */
+    public BillingTerms terms(BillRequest request, Instant from, Map<String, TargetUsage> already)
+            throws TierException {
         Map<String, Tariff> tariffs = singleTariffs();
         Map<String, TariffId> places = places();
         tariffs.forEach((name, tariff) -> places.put(name, tariff.place()));

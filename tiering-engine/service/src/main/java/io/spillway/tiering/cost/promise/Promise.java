@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 import io.spillway.cluster.api.registry.TargetRecords;
-import io.spillway.policy.bill.BillingYear;
 import io.spillway.policy.bill.BillingTerms;
+import io.spillway.policy.bill.BillingYear;
 import io.spillway.policy.bill.TrafficPrices;
 import io.spillway.policy.forecast.Traffic;
 import io.spillway.policy.forecast.TrafficLog;
@@ -59,7 +59,8 @@ public record Promise(long version, Instant since, Optional<Instant> finish, Lis
     }
 
     /** @param counted by target and month */
-    static Figures figures(long moved, Map<String, Map<Integer, Traffic>> counted, BillingYear months, BillingTerms terms) {
+    static Figures figures(long moved, Map<String, Map<Integer, Traffic>> counted, BillingYear months,
+            BillingTerms terms) {
         Traffic sum = Traffic.NONE;
         Money cost = Money.ZERO;
         for (var target : counted.entrySet()) {
@@ -68,7 +69,8 @@ public record Promise(long version, Instant since, Optional<Instant> finish, Lis
                 int days = months.firstDay(month.getKey() + 1) - months.firstDay(month.getKey());
                 sum = sum.plus(month.getValue());
                 cost = cost.plus(
-                        prices.map(known -> known.monthlyCost(month.getValue(), Traffic.NONE, days)).orElse(Money.UNKNOWN));
+                        prices.map(known -> known.monthlyCost(month.getValue(), Traffic.NONE, days))
+                                .orElse(Money.UNKNOWN));
             }
         }
         return new Figures(moved, Math.round(sum.requests()), Math.round(sum.egress()),

@@ -30,8 +30,8 @@ import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.bill.Bill;
-import io.spillway.policy.bill.BillingYear;
 import io.spillway.policy.bill.BillingTerms;
+import io.spillway.policy.bill.BillingYear;
 import io.spillway.policy.forecast.Traffic;
 import io.spillway.policy.forecast.TrafficLog;
 import io.spillway.tier.run.PolicyVersions;
@@ -49,7 +49,8 @@ import org.slf4j.LoggerFactory;
 public final class Promises implements AutoCloseable {
     private static final RowCodec<Promise> FORECAST_PREFIX = RowLayout.PROMISE
             .of((_, text) -> Cbor.decodeBase64(text, Promise.class), Cbor::encodeBase64);
-    private static final RowCodec<Actual> ACTUAL_PREFIX = RowLayout.ACTUAL.of((_, text) -> Cbor.decodeBase64(text, Actual.class),
+    private static final RowCodec<Actual> ACTUAL_PREFIX = RowLayout.ACTUAL.of((_, text) -> Cbor.decodeBase64(text,
+            Actual.class),
             Cbor::encodeBase64);
     private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
     /** Counting what the targets hold reads every bucket's journal. */
@@ -103,7 +104,8 @@ public final class Promises implements AutoCloseable {
      */
     public record Comparison(Promise promise, int days, Figures actual, List<String> others) {}
 
-    public Promises(StateStore stateStore, FormatLevels levels, NodeId node, BooleanSupplier isLeader, PolicyVersions policies,
+    public Promises(StateStore stateStore, FormatLevels levels, NodeId node, BooleanSupplier isLeader,
+            PolicyVersions policies,
             PriceCatalog prices, Meters meters, Clock clock) {
         this.stateStore = stateStore;
         this.levels = levels;
@@ -119,7 +121,9 @@ public final class Promises implements AutoCloseable {
         task.start();
     }
 
-    /** Stores the promise of a version that has come in force, unless it has one. A failure leaves the policy without. */
+    /**
+     * Stores the promise of a version that has come in force, unless it has one. A failure leaves the policy without.
+     */
     public synchronized void saveForecast(PolicyVersion version, Bill bill, BillingTerms terms) {
         String policy = version.policy().name();
         Optional<TrafficLog> log = bill.prognosis().traffic().filter(traffic -> !traffic.targets().isEmpty());
@@ -167,7 +171,8 @@ public final class Promises implements AutoCloseable {
 
     private BillingTerms pricesOf(Promise promise) {
         try {
-            BillingTerms terms = prices.terms(BillRequest.NO_ASSUMPTIONS, now(), Map.of()).inOneCurrency(promise.targets());
+            BillingTerms terms = prices.terms(BillRequest.NO_ASSUMPTIONS, now(),
+                    Map.of()).inOneCurrency(promise.targets());
             return Promise.currency(terms).equals(promise.currency()) ? terms : BillingTerms.unpriced(now());
         } catch (TierException _) {
             // An invalid price book has its own alarm.

@@ -71,7 +71,8 @@ public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
         Evacuations.EvacuationStatus status = evacuations.set(target, order);
         Progress job = open.orElse(
                 new Progress(target, order.to(), JobState.RUNNING, host().clock().instant(), 0, 0, Optional.empty()));
-        var _ = add(job.withState(order.paused() ? JobState.PAUSED : JobState.RUNNING).withStatus(status), Integer.MAX_VALUE);
+        var _ = add(job.withState(order.paused() ? JobState.PAUSED : JobState.RUNNING).withStatus(status),
+                Integer.MAX_VALUE);
         return status;
     }
 
@@ -156,7 +157,11 @@ public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
         return evacuations.targets().evacuation(id).map(order -> {
             Progress job = stored.filter(known -> known.to.equals(order.to()) && known.state != JobState.CANCELLED)
                     .orElse(new Progress(id, order.to(), JobState.RUNNING, Instant.EPOCH, 0, 0, Optional.empty()));
-            return job.state == JobState.DONE ? job : job.withState(order.paused() ? JobState.PAUSED : JobState.RUNNING);
+            return job.state == JobState.DONE
+                    ? job
+                    : job.withState(order.paused()
+                            ? JobState.PAUSED
+                            : JobState.RUNNING);
         }).or(() -> stored.map(job -> job.state.isOver() ? job : job.withState(JobState.CANCELLED))).map(this::write);
     }
 }

@@ -46,7 +46,8 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
      * @param stranded the part of {@code left} in deleted buckets' histories, which does not move
      * @param shredded the part of {@code left} whose key was destroyed
      */
-    public record EvacuationStatus(String target, Optional<Evacuation> evacuation, RemoteUsage left, Optional<Archived> archived,
+    public record EvacuationStatus(String target, Optional<Evacuation> evacuation, RemoteUsage left,
+            Optional<Archived> archived,
             Optional<Cost> cost, boolean decrypts, List<String> policies, List<String> waits, long arriving,
             long stranded, long shredded) {
         /** Whether waiting cannot finish the evacuation. Faults of targets have alarms of their own. */
@@ -100,7 +101,8 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
             }
         }
         List<DeletedHistory> frozen = DeletedHistory.in(target, candidates, objects);
-        RemoteUsage stranded = frozen.stream().map(DeletedHistory::amount).reduce(RemoteUsage.NOTHING, RemoteUsage::plus);
+        RemoteUsage stranded = frozen.stream().map(DeletedHistory::amount).reduce(RemoteUsage.NOTHING,
+                RemoteUsage::plus);
         if (inBoth > 0) {
             throw new TierException("target " + target + " cannot be emptied into target " + to.orElseThrow() + ": "
                     + inBoth
@@ -179,7 +181,8 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                     Tariff leaves = source.get().tariff();
                     Money reading = leaves.isSameRegion(there.tariff())
                             ? leaves.inRegionReadCost(held.remoteObjects(), held.bytes())
-                            : leaves.readCost(new StoredUsage(held.remoteObjects(), held.bytes(), 0, 0, List.of(0.0, 0.0)),
+                            : leaves.readCost(new StoredUsage(held.remoteObjects(), held.bytes(), 0, 0,
+                                    List.of(0.0, 0.0)),
                                     1);
                     // Packs go as packs, unless each object is to have its own name there.
                     long uploads = there.layout().packObjects() == 1 ? held.objects() : held.remoteObjects();

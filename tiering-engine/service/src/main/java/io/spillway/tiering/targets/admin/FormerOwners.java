@@ -30,7 +30,8 @@ record FormerOwners(Target target, ClusterId cluster, Candidates buckets, Direct
                 Optional<Candidates.ContainerEntry> here = buckets.container(backups.getKey());
                 if (here.isEmpty()) {
                     unknown++;
-                } else if (received(stream.replicationState(backups.getKey()), owner) < backups.getValue().getFirst().name()
+                } else if (received(stream.replicationState(backups.getKey()), owner) < backups.getValue().getFirst()
+                        .name()
                         .sequence()) {
                     unknown++;
                     differing.add(here.get().name().value());
@@ -43,7 +44,8 @@ record FormerOwners(Target target, ClusterId cluster, Candidates buckets, Direct
                         + (differing.isEmpty()
                                 ? ""
                                 : " or has with other content (" + String.join(", ", differing) + ")")
-                        + ", perhaps the only copy. To read them, run spillway backup restore with the target's options, a new"
+                        + ", perhaps the only copy. To read them, run spillway backup restore with the target's"
+                        + " options, a new"
                         + " --data folder, and --former-owner " + owner);
             }
         }
@@ -70,7 +72,8 @@ record FormerOwners(Target target, ClusterId cluster, Candidates buckets, Direct
             for (ClusterId owner : ClusterFolders.listOtherClusters(cluster, target.store())) {
                 if (keys.needsAnotherRecoveryKey(owner)) {
                     found.add("the former owner " + owner
-                            + " had another recovery key than this site. Keep both, and test this site's: spillway key recovery check");
+                            + " had another recovery key than this site. Keep both, and test this site's: spillway"
+                            + " key recovery check");
                 }
             }
         } catch (CloudException | ObjectStoreException e) {

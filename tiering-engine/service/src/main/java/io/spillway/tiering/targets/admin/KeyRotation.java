@@ -66,8 +66,8 @@ public final class KeyRotation {
     }
 
     /**
-     * Makes another recovery key, and wraps every key for it in every target. The former one opens them too until somebody
-     * has confirmed the new one. No data is written again.
+     * Makes another recovery key, and wraps every key for it in every target. The former one opens them too until
+     * somebody has confirmed the new one. No data is written again.
      */
     public synchronized Changed<RecoveryKey> rotateRecoveryKey() throws IOException {
         RecoveryKey fresh = keys.rotateRecoveryKey();
@@ -102,18 +102,20 @@ public final class KeyRotation {
     public synchronized void rotateMasterKey() throws IOException, TierException {
         if (!keys.damagedFiles().isEmpty()) {
             throw new TierException("the master key was not renewed: the key files " + keys.damagedFiles()
-                    + " are damaged, and only the current master key opens good copies of them; put those back and restart first");
+                    + " are damaged, and only the current master key opens good copies of them; put those back and"
+                    + " restart first");
         }
         if (keys.master().configuredVaultKey().isPresent() && !level.get().isAtLeast(FormatLevel.V24)) {
             throw new TierException(
-                    "older releases cannot read a master key that Vault wraps; first run: spillway cluster upgrade finish");
+                    "older releases cannot read a master key that Vault wraps; first run: spillway cluster"
+                            + " upgrade finish");
         }
         masterKey.run();
     }
 
     /**
-     * Destroys an account's key, here and in every target: what is encrypted with it can never be read again. Refused while a
-     * version of the account is locked, since nobody may destroy that.
+     * Destroys an account's key, here and in every target: what is encrypted with it can never be read again. Refused
+     * while a version of the account is locked, since nobody may destroy that.
      */
     public synchronized Changed<AccountName> shred(AccountName account)
             throws IOException, TierException, ObjectStoreException {

@@ -62,7 +62,8 @@ import io.spillway.tiering.targets.TargetRequest;
  * Adds, changes, describes and removes targets. The stored records and the owner marker resolve concurrent additions.
  */
 public final class TargetAdministration {
-    private static final String VERSIONING_REMEDY = "only S3 and B2 qualify: turn on the versioning of the S3 bucket, or leave out --layout native";
+    private static final String VERSIONING_REMEDY = "only S3 and B2 qualify: turn on the versioning of the S3 bucket,"
+            + " or leave out --layout native";
     /** The owner lookup starts with the probe, so it finishes soon after it or not at all. */
     private static final Duration OWNER_LOOKUP_TIMEOUT = Duration.ofSeconds(5);
 
@@ -100,7 +101,8 @@ public final class TargetAdministration {
      * @param use its usage since startup, if any
      * @param details how it is reached and verified, and warnings
      */
-    public record TargetDescription(TargetRecord record, String shownClass, String where, String owner, Optional<String> rateLimit,
+    public record TargetDescription(TargetRecord record, String shownClass, String where, String owner,
+            Optional<String> rateLimit,
             List<TargetBudget.BudgetStatus> budget, Optional<Targets.MovePause> rest, Optional<OpenTargets.Use> use,
             List<String> details) {
         /** Returns whether new objects are encrypted. */
@@ -169,7 +171,8 @@ public final class TargetAdministration {
                 || wanted.setting(TargetOptions.PATH).isEmpty() && wanted.setting(TargetOptions.BUCKET).isEmpty()) {
             return addOrChange(wanted);
         }
-        // A secondary's own target replaces the primary's of that name. Failing that, it may be the primary's at another address.
+        // A secondary's own target replaces the primary's of that name. Failing that, it may be the primary's at
+        // another address.
         records.remove(wanted.name());
         try {
             return addOrChange(wanted);
@@ -238,7 +241,8 @@ public final class TargetAdministration {
                 settings.put(TargetProviders.FINGERPRINT, fingerprint);
             }
             if (layout == Layout.NATIVE && store.capabilities().versions() == Versions.NONE) {
-                throw new TierException("--layout native needs a target that keeps versions; " + VERSIONING_REMEDY).forOption("layout");
+                throw new TierException("--layout native needs a target that keeps versions; " + VERSIONING_REMEDY)
+                        .forOption("layout");
             }
             Owner owner = readOnly ? ownerOfReadOnlyTarget(store, known) : claim(store, known);
             if (request.setting(TargetOptions.DETECT).isPresent()) {
@@ -567,7 +571,8 @@ public final class TargetAdministration {
         void run() throws ObjectStoreException;
     }
 
-    private TargetRecord remove(String name, ReferenceFinder uses, Cleanup cleanup) throws TierException, ObjectStoreException {
+    private TargetRecord remove(String name, ReferenceFinder uses, Cleanup cleanup) throws TierException,
+            ObjectStoreException {
         require(name);
         requireNotEvacuationDestination(name);
         requireUnreferenced(name, uses);
@@ -586,7 +591,8 @@ public final class TargetAdministration {
         }
     }
 
-    private static void requireUnreferenced(String name, ReferenceFinder uses) throws TierException, ObjectStoreException {
+    private static void requireUnreferenced(String name, ReferenceFinder uses) throws TierException,
+            ObjectStoreException {
         List<String> found = uses.of(name);
         if (!found.isEmpty()) {
             throw new TierException("target " + name + " is still needed: " + String.join("; ", found));
@@ -612,7 +618,10 @@ public final class TargetAdministration {
         });
         // The probe bypasses the rate limit, because throttling would look like a hang.
         TargetProbe probe = new TargetProbe(open.forProbe(name).orElseGet(target::store));
-        ProbeReport report = open.findReadOnly(name).isPresent() ? probe.runReadOnly(listener) : probe.run(depth, listener);
+        ProbeReport report = open.findReadOnly(name).isPresent()
+                ? probe.runReadOnly(listener)
+                : probe.run(depth,
+                        listener);
         boolean _ = owner.join(OWNER_LOOKUP_TIMEOUT);
         return target.layout() == Layout.NATIVE
                 && report.capabilities().filter(can -> can.versions() == Versions.NONE).isPresent()
@@ -656,8 +665,9 @@ public final class TargetAdministration {
         }
         return open.find(name).or(() -> open.findReadOnly(name))
                 .orElseThrow(() -> new TierException("there is no target \"" + NamespaceName.local(name) + "\": "
-                        + Suggestion.remedyFor(NamespaceName.local(name), records.list().stream().map(TargetRecord::name)
-                                .filter(NamespaceName.of(name)::contains).map(NamespaceName::local).toList())));
+                        + Suggestion.remedyFor(NamespaceName.local(name),
+                                records.list().stream().map(TargetRecord::name)
+                                        .filter(NamespaceName.of(name)::contains).map(NamespaceName::local).toList())));
     }
 
     private Optional<TargetRecord> findExisting(TargetRequest request, String fingerprint) throws TierException {
@@ -701,9 +711,12 @@ public final class TargetAdministration {
         return List.of();
     }
 
-    private Owner ownerOfReadOnlyTarget(CloudStore store, Optional<TargetRecord> known) throws CloudException, TierException {
+    private Owner ownerOfReadOnlyTarget(CloudStore store, Optional<TargetRecord> known) throws CloudException,
+            TierException {
         Owner owner = TargetOwnership.of(store).owner().orElseThrow(() -> new TierException(
-                "it is not a target of a Spillway node yet; add it at the primary site first, or leave out --read-only").forOption("read-only"));
+                "it is not a target of a Spillway node yet; add it at the primary site first, or leave out"
+                        + " --read-only")
+                .forOption("read-only"));
         if (owner.cluster().equals(cluster.value())
                 && known.filter(record -> TargetRequest.isReadOnly(record.settings())).isEmpty()) {
             throw new TierException("it belongs to this site; leave out --read-only").forOption("read-only");
@@ -730,7 +743,8 @@ public final class TargetAdministration {
     }
 
     TargetDescription describe(TargetRecord record, List<String> warnings) {
-        return new TargetDescription(record, OpenTargets.shownClass(record), providers.of(record).where(record.settings()),
+        return new TargetDescription(record, OpenTargets.shownClass(record),
+                providers.of(record).where(record.settings()),
                 open.describeOwner(record), TargetRateLimit.of(record.settings()).text(), open.budget(record),
                 open.movePause(record.name()),
                 open.use(record.name()), Stream.concat(providers.details(record).stream(), warnings.stream()).toList());

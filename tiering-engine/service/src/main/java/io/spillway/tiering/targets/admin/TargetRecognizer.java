@@ -26,8 +26,8 @@ import io.spillway.tiering.targets.TargetProviders;
 import io.spillway.tiering.targets.TargetRequest;
 
 /**
- * Recognises a target by what it holds, since one bucket can have several addresses. All markers of a cluster read alike, so the
- * marker's own version and the stored objects tell two targets apart. It only reads.
+ * Recognises a target by what it holds, since one bucket can have several addresses. All markers of a cluster read
+ * alike, so the marker's own version and the stored objects tell two targets apart. It only reads.
  */
 record TargetRecognizer(TargetRecords records, OpenTargets open, TargetReferences use, ClusterId cluster) {
     private static final int PAGE_SIZE = 1000;
@@ -90,7 +90,8 @@ record TargetRecognizer(TargetRecords records, OpenTargets open, TargetReference
         Optional<RemoteObject> own = target.resolve(object).filter(found -> found.bucket().equals(target.bucket())
                 && found.key().startsWith(target.store().identity().prefix()));
         // A listing, since a service may reject the version ID of another one as malformed.
-        return own.isPresent() && target.versions(target.exactRef(own.get()).key()).contains(target.exactRef(own.get()));
+        return own.isPresent() && target.versions(target.exactRef(own.get()).key())
+                .contains(target.exactRef(own.get()));
     }
 
     /**

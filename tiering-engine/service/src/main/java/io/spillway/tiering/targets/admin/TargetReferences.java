@@ -115,7 +115,8 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
 
     /** @throws TierException if the class would make protecting copies unreadable for hours */
     void requireFitClass(String target, String storageClass) throws TierException {
-        Optional<String> policy = policies.policiesUsing(target).stream().filter(name -> protects(name, target)).findFirst();
+        Optional<String> policy = policies.policiesUsing(target).stream().filter(name -> protects(name, target))
+                .findFirst();
         if (policy.isPresent() && ObjectStat.isArchive(storageClass)) {
             throw new TierException("policy " + policy.get() + " protects its buckets to target " + target
                     + ", so its class cannot be an archive; add another target for " + storageClass);
@@ -146,7 +147,8 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
     long countArriving(String target) throws ObjectStoreException {
         long count = 0;
         for (var buckets = transitions.containersWithOpenIntents(Optional.empty(), PAGE_SIZE); !buckets
-                .isEmpty(); buckets = transitions.containersWithOpenIntents(Optional.of(buckets.getLast()), PAGE_SIZE)) {
+                .isEmpty(); buckets = transitions.containersWithOpenIntents(Optional.of(buckets.getLast()),
+                        PAGE_SIZE)) {
             for (ContainerRef bucket : buckets) {
                 for (var page = transitions.cohorts(bucket, 0, PAGE_SIZE); !page.isEmpty(); page = transitions
                         .cohorts(bucket, page.getLast().number(), PAGE_SIZE)) {
@@ -178,7 +180,8 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
     private static boolean concerns(Intent intent, String target) {
         return intent.movement() instanceof Movement.Tier tier && (includesTarget(tier.target(), target)
                 || intent.state() instanceof Committed there
-                        && there.former().filter(former -> includesTarget(former.remote().target(), target)).isPresent());
+                        && there.former().filter(former -> includesTarget(former.remote().target(), target))
+                                .isPresent());
     }
 
     /** Whether a place is this target, or a pair that it belongs to. */

@@ -29,8 +29,8 @@ import io.spillway.tiering.targets.TargetProviders;
 import io.spillway.tiering.targets.TargetRequest;
 
 /**
- * Targets for the second site, where each is read-only until a promotion takes it over. Credentials are a kind of their own, since they
- * need consent; the options that select a machine's own credentials count as such.
+ * Targets for the second site, where each is read-only until a promotion takes it over. Credentials are a kind of their
+ * own, since they need consent; the options that select a machine's own credentials count as such.
  */
 public final class TargetTables {
     private final TargetRecords records;
@@ -80,7 +80,8 @@ public final class TargetTables {
     private CloudStore store(TargetRecord target) throws TierException {
         if (!TargetProviders.isFolder(target) && login(target).isEmpty()) {
             throw new TierException(
-                    "it has no credentials there. Run at the primary: spillway site settings credentials share; or at the site"
+                    "it has no credentials there. Run at the primary: spillway site settings credentials share; or"
+                            + " at the site"
                             + " that lacks them: spillway target add " + NamespaceName.local(target.name()) + " --type "
                             + target.kind() + " --credentials FILE");
         }
@@ -207,7 +208,8 @@ public final class TargetTables {
         public Map<String, String> read(NamespaceName namespace) {
             Map<String, String> logins = new HashMap<>();
             targetsIn(namespace)
-                    .forEach(target -> login(target).ifPresent(login -> logins.put(target.name(), Cbor.encodeBase64(login))));
+                    .forEach(target -> login(target).ifPresent(login -> logins.put(target.name(),
+                            Cbor.encodeBase64(login))));
             return logins;
         }
 

@@ -1,16 +1,5 @@
 package io.spillway.cluster.directory.container.backup;
 
-import io.spillway.cluster.directory.container.ContainerFile;
-import io.spillway.cluster.directory.container.ContainerReads;
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.location.PackTable;
-import io.spillway.cluster.directory.container.version.UploadTable;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.container.version.WriteTable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +16,17 @@ import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerRows.WriteState;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.location.PackTable;
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.UploadTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
+import io.spillway.cluster.directory.container.version.WriteTable;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Reads a bucket's metadata backup for salvage. Thread-safe. */
@@ -51,7 +51,8 @@ public final class BackupContents implements AutoCloseable {
                 row.isCurrent() ? Long.MAX_VALUE - 1 : row.value().stamp(), false);
         rows((key, id) -> VersionTable.listAfter(file, key, id, PAGE_SIZE)).map(live).forEach(found);
         rows((_, id) -> NoncurrentTable.listAfter(file, id, PAGE_SIZE)).map(live).forEach(found);
-        rows((_, id) -> ExpiredTable.listAfter(file, id, PAGE_SIZE)).map(row -> new ListedVersion(row.key(), row.version(), 0, true))
+        rows((_, id) -> ExpiredTable.listAfter(file, id, PAGE_SIZE)).map(row -> new ListedVersion(row.key(),
+                row.version(), 0, true))
                 .forEach(found);
     }
 
@@ -74,7 +75,10 @@ public final class BackupContents implements AutoCloseable {
         return open.locking();
     }
 
-    /** Whether the backup knows what became of a write: it is in a version, deleted or abandoned. Parts of open uploads are undecided. */
+    /**
+     * Whether the backup knows what became of a write: it is in a version, deleted or abandoned. Parts of open uploads
+     * are undecided.
+     */
     public synchronized boolean isWriteResolved(WriteId write, Optional<UploadId> upload) {
         WriteState state = WriteTable.state(file, write);
         return (state == WriteState.COMMITTED || state == WriteState.ABANDONED)

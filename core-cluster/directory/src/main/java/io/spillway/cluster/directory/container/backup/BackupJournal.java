@@ -1,22 +1,24 @@
 package io.spillway.cluster.directory.container.backup;
 
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
-import io.spillway.cluster.directory.container.Transaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * Lists the keys of changed rows, for incremental backups. Triggers append to it on every member, so any leader can continue a chain.
+ * Lists the keys of changed rows, for incremental backups. Triggers append to it on every member, so any leader can
+ * continue a chain.
  *
- * <p>A backup's <i>mark</i> is the file's log time in it, which never goes back and survives a move to another group. Each entry has the
- * log time before its transaction, so all that a backup lacks has at least its mark. Entries are removed only from the front: the journal
- * covers a mark while its first entry is older. A migration that adds tables has to drop the triggers and empty the journal.
+ * <p>A backup's <i>mark</i> is the file's log time in it, which never goes back and survives a move to another group.
+ * Each entry has the log time before its transaction, so all that a backup lacks has at least its mark. Entries are
+ * removed only from the front: the journal covers a mark while its first entry is older. A migration that adds tables
+ * has to drop the triggers and empty the journal.
  */
 public final class BackupJournal {
     public static final String SCHEMA = """
@@ -76,7 +78,10 @@ public final class BackupJournal {
         return new Outcome.Done();
     }
 
-    /** Removes entries that no chain needs, or that exceed the bound. Stops a full journal that no backup can continue from. */
+    /**
+     * Removes entries that no chain needs, or that exceed the bound. Stops a full journal that no backup can continue
+     * from.
+     */
     public static void trim(Transaction tx) {
         Database file = tx.file();
         long last = tx.header().level.isAtLeast(FormatLevel.V24) ? lastId(file) : 0;
@@ -95,9 +100,9 @@ public final class BackupJournal {
     }
 
     /**
-    * Stops the journal when the last move of a run has rewritten much of the bucket. An increment would then be nearly as
-    * large as a full backup, and the entries would take a quarter of the file until the chain ends.
-    */
+     * Stops the journal when the last move of a run has rewritten much of the bucket. An increment would then be nearly
+     * as large as a full backup, and the entries would take a quarter of the file until the chain ends.
+     */
     public static void stopIfOutgrown(Transaction tx) {
         if (tx.header().level.isAtLeast(FormatLevel.V26) && tx.header().openIntents == 0
                 && ProtectionRow.of(tx).target() == null && isRunning(tx.file())) {

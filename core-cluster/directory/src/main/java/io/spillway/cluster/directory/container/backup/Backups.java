@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.container.backup;
 
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
-import io.spillway.cluster.directory.container.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +11,10 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.UpkeepCommand.RecordBackup;
 import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.location.GarbageTable;
 
 /**
  * Tracks the newest backup in each target, in the container's header. The caller that replaces a backup deletes the old
@@ -88,12 +88,13 @@ public final class Backups {
     }
 
     /**
-     * Cancels the garbage notes of {@link #scheduleDeletion} for a reopened container, because they would delete its next backups
-     * too.
+     * Cancels the garbage notes of {@link #scheduleDeletion} for a reopened container, because they would delete its
+     * next backups too.
      */
     public static void cancelDeletion(Transaction tx) {
-        for (List<GarbageNote> page = GarbageTable.listAfter(tx.file(), 0, PAGE_SIZE); !page.isEmpty(); page = GarbageTable
-                .listAfter(tx.file(), page.getLast().id(), PAGE_SIZE)) {
+        for (List<GarbageNote> page = GarbageTable.listAfter(tx.file(), 0, PAGE_SIZE); !page
+                .isEmpty(); page = GarbageTable
+                        .listAfter(tx.file(), page.getLast().id(), PAGE_SIZE)) {
             page.stream().filter(note -> note instanceof GarbageNote.RemoteBytes bytes
                     && bytes.remote().key().contains("/backups/" + tx.header().ref + "/"))
                     .forEach(note -> GarbageTable.deleteNote(tx, note.id()));

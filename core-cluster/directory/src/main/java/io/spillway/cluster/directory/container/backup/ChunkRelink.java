@@ -1,10 +1,5 @@
 package io.spillway.cluster.directory.container.backup;
 
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.Transaction;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -18,9 +13,17 @@ import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.directory.ContainerRows.Copies;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** Points a restored bucket's metachunks to the files that repair, balancing or a conversion have written since its backup. */
+/**
+ * Points a restored bucket's metachunks to the files that repair, balancing or a conversion have written since its
+ * backup.
+ */
 public final class ChunkRelink {
     private static final int PAGE_SIZE = 500;
 
@@ -47,8 +50,9 @@ public final class ChunkRelink {
             Transaction tx = new Transaction(file, header, header.time);
             Map<ChunkId, Long> garbage = garbage(file);
             Copies first = null;
-            for (List<Copies> page = MetachunkTable.listReplicas(file, "", -1, PAGE_SIZE); !page.isEmpty(); page = MetachunkTable
-                    .listReplicas(file, page.getLast().owner(), page.getLast().index(), PAGE_SIZE)) {
+            for (List<Copies> page = MetachunkTable.listReplicas(file, "", -1, PAGE_SIZE); !page
+                    .isEmpty(); page = MetachunkTable
+                            .listReplicas(file, page.getLast().owner(), page.getLast().index(), PAGE_SIZE)) {
                 for (Copies row : page) {
                     if (first == null || !first.owner().equals(row.owner()) || !first.write().equals(row.write())) {
                         first = row;
@@ -70,8 +74,9 @@ public final class ChunkRelink {
     /** A repair notes its new files as garbage until it commits, and the backup may have come between. */
     private static Map<ChunkId, Long> garbage(Database file) {
         Map<ChunkId, Long> notes = new HashMap<>();
-        for (List<GarbageNote> page = GarbageTable.listAfter(file, 0, PAGE_SIZE); !page.isEmpty(); page = GarbageTable.listAfter(file,
-                page.getLast().id(), PAGE_SIZE)) {
+        for (List<GarbageNote> page = GarbageTable.listAfter(file, 0, PAGE_SIZE); !page.isEmpty(); page = GarbageTable
+                .listAfter(file,
+                        page.getLast().id(), PAGE_SIZE)) {
             for (GarbageNote note : page) {
                 if (note instanceof GarbageNote.LocalChunks chunks) {
                     chunks.replicas().forEach(replica -> notes.put(replica.chunk(), note.id()));

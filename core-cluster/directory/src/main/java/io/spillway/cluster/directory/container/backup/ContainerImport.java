@@ -1,21 +1,5 @@
 package io.spillway.cluster.directory.container.backup;
 
-import io.spillway.cluster.directory.container.ContainerFile;
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.ContainerWork;
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.version.ObjectCommands;
-import io.spillway.cluster.directory.container.location.PackTable;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.UploadTable;
-import io.spillway.cluster.directory.container.version.VersionLock;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.container.version.WriteTable;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,12 +32,29 @@ import io.spillway.cluster.directory.ObjectCommand.CommitPart;
 import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.ContainerWork;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.location.PackTable;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.version.ObjectCommands;
+import io.spillway.cluster.directory.container.version.UploadTable;
+import io.spillway.cluster.directory.container.version.VersionLock;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
+import io.spillway.cluster.directory.container.version.WriteTable;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * Bulk-loads the metadata of an unversioned container into a new file, offline. Ids and times are kept, and the chunk files and remote
- * objects that it names stay where they are. Callers pass domain values and know nothing of the schema.
+ * Bulk-loads the metadata of an unversioned container into a new file, offline. Ids and times are kept, and the chunk
+ * files and remote objects that it names stay where they are. Callers pass domain values and know nothing of the
+ * schema.
  */
 public final class ContainerImport {
     private final Transaction tx;
@@ -162,7 +163,8 @@ public final class ContainerImport {
 
     private void addRemoteLocation(VersionRow version, Tiered copy) {
         MetachunkTable.setRemote(tx, version.rawId(),
-                PackTable.addReference(tx, copy.remote(), copy.evidence(), PackTable.Share.of(copy.places())), copy.places());
+                PackTable.addReference(tx, copy.remote(), copy.evidence(), PackTable.Share.of(copy.places())),
+                copy.places());
         TransitionState state = copy.releaseDue()
                 .<TransitionState>map(due -> new TransitionState.Committed(copy.remote(), copy.evidence(), due))
                 .orElse(new TransitionState.Released(copy.remote(), copy.evidence()));

@@ -1,28 +1,5 @@
 package io.spillway.cluster.directory.container.backup;
 
-import io.spillway.cluster.directory.container.site.ChangeTable;
-import io.spillway.cluster.directory.container.ContainerFile;
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.ContainerWork;
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.HandoffState;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.history.HistoryBatches;
-import io.spillway.cluster.directory.container.move.IntentCommands;
-import io.spillway.cluster.directory.container.setting.LifecycleTable;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.location.PackTable;
-import io.spillway.cluster.directory.container.move.Relocation;
-import io.spillway.cluster.directory.container.site.ReplicatedHistory;
-import io.spillway.cluster.directory.container.site.ReplicationProgressRow;
-import io.spillway.cluster.directory.container.policy.ReviewTable;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.UploadCommands;
-import io.spillway.cluster.directory.container.version.UploadTable;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.container.version.WriteTable;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -49,7 +26,30 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.ContainerWork;
+import io.spillway.cluster.directory.container.HandoffState;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.HistoryBatches;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.location.PackTable;
+import io.spillway.cluster.directory.container.move.IntentCommands;
+import io.spillway.cluster.directory.container.move.Relocation;
+import io.spillway.cluster.directory.container.policy.ReviewTable;
+import io.spillway.cluster.directory.container.setting.LifecycleTable;
+import io.spillway.cluster.directory.container.site.ChangeTable;
+import io.spillway.cluster.directory.container.site.ReplicatedHistory;
+import io.spillway.cluster.directory.container.site.ReplicationProgressRow;
+import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.UploadCommands;
+import io.spillway.cluster.directory.container.version.UploadTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
+import io.spillway.cluster.directory.container.version.VersionTable;
+import io.spillway.cluster.directory.container.version.WriteTable;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -73,7 +73,8 @@ public final class ContainerRestore {
      * @param replicating whether it was replicated to another site
      * @param kept whether its replication had been ended
      */
-    public record BackupSummary(ContainerRef ref, AccountName account, ContainerName name, boolean open, Instant earliest,
+    public record BackupSummary(ContainerRef ref, AccountName account, ContainerName name, boolean open,
+            Instant earliest,
             Instant latest, FormatLevel level, Section.Standing stream, boolean replicating, boolean kept,
             boolean hasLifecycle) {
         /** The site that created it, which its replicas name too. */
@@ -92,7 +93,8 @@ public final class ContainerRestore {
                 throw new UnusableBackupException("it is the file of container " + header.ref);
             }
             long earliest = file.one(
-                    "SELECT min(coalesce((SELECT min(created) FROM version),?1), coalesce((SELECT min(created) FROM former),?1))",
+                    "SELECT min(coalesce((SELECT min(created) FROM version),?1), coalesce((SELECT min(created) FROM"
+                            + " former),?1))",
                     row -> row.number(1), header.time)
                     .orElse(header.time);
             return new BackupSummary(header.ref, header.account, header.name, header.isInUse(),
@@ -106,7 +108,9 @@ public final class ContainerRestore {
         }
     }
 
-    /** Checksums take most of a large restore, and about half of the rows are metachunks, which a second thread reads. */
+    /**
+     * Checksums take most of a large restore, and about half of the rows are metachunks, which a second thread reads.
+     */
     private static void requireRows(Database file, Path copy) {
         try (ExecutorService second = Executors.newSingleThreadExecutor()) {
             CompletableFuture<Void> metachunks = CompletableFuture.runAsync(() -> {
@@ -147,7 +151,8 @@ public final class ContainerRestore {
      *
      * @param made when the backup was made
      */
-    public static RestoreResult prepareForNewLog(Path path, RemoteObject backup, Instant made, Fate fate, RestoreOptions options) {
+    public static RestoreResult prepareForNewLog(Path path, RemoteObject backup, Instant made, Fate fate,
+            RestoreOptions options) {
         try (Database file = Database.open(path, ContainerSchema.FORMAT)) {
             file.update("BEGIN IMMEDIATE");
             file.execute(ContainerSchema.BY_CREATED);
@@ -231,7 +236,8 @@ public final class ContainerRestore {
      */
     private static void revertLostRecalls(Transaction tx, Instant made, RestoreOptions options) {
         Optional<GarbageNote> after = Optional.empty();
-        List<GarbageNote> page = GarbageTable.listDueRemote(tx.file(), Long.MAX_VALUE, Long.MAX_VALUE, after, PAGE_SIZE);
+        List<GarbageNote> page = GarbageTable.listDueRemote(tx.file(), Long.MAX_VALUE, Long.MAX_VALUE, after,
+                PAGE_SIZE);
         while (!page.isEmpty()) {
             for (GarbageNote note : page) {
                 if (note instanceof GarbageNote.RemoteBytes bytes && note.due().isAfter(made)) {

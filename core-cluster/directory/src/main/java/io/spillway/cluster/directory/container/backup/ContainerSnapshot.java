@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.container.backup;
 
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +7,8 @@ import java.util.Set;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.LoggedFile;
 import io.spillway.cluster.directory.sqlite.OnlineCopy;
@@ -16,8 +16,12 @@ import io.spillway.cluster.directory.sqlite.Table;
 
 /** Selects the contents of a container's backup. Omitted inline objects have empty bodies. */
 public final class ContainerSnapshot implements OnlineCopy.Content {
-    /** A restored node has no callers that retry, and no followers. It rebuilds the reverse directory, and starts with a full backup. */
-    private static final Set<String> OMITTED_TABLES = Set.of("operation", "token", "change", "held", "holding", "journal");
+    /**
+     * A restored node has no callers that retry, and no followers. It rebuilds the reverse directory, and starts with a
+     * full backup.
+     */
+    private static final Set<String> OMITTED_TABLES = Set.of("operation", "token", "change", "held", "holding",
+            "journal");
     private final InlineObjects inline;
 
     private ContainerSnapshot(InlineObjects inline) {
@@ -43,7 +47,8 @@ public final class ContainerSnapshot implements OnlineCopy.Content {
     }
 
     static List<Table> tables(Database file, InlineObjects inline) {
-        return Table.allOf(file).stream().flatMap(table -> new ContainerSnapshot(inline).rowsOf(table).stream()).toList();
+        return Table.allOf(file).stream().flatMap(table -> new ContainerSnapshot(inline).rowsOf(table).stream())
+                .toList();
     }
 
     /** Writes and syncs a consistent snapshot without blocking writers or readers. */

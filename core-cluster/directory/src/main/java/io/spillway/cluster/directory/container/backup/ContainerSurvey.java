@@ -1,16 +1,5 @@
 package io.spillway.cluster.directory.container.backup;
 
-import io.spillway.cluster.directory.container.move.Cohorts;
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.history.HistoryBatches;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.location.PackTable;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -29,6 +18,17 @@ import io.spillway.cluster.api.transition.Cohort.Course;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.history.HistoryBatches;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.location.PackTable;
+import io.spillway.cluster.directory.container.move.Cohorts;
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Scans a restored container file for its volumes, targets and lost objects. It needs exclusive access to the file. */
@@ -54,7 +54,8 @@ public final class ContainerSurvey implements AutoCloseable {
             case TransitionState.Attempted attempted -> attempted.attempt().owner().term();
             case TransitionState.Fetching fetching -> fetching.owner().term();
             case TransitionState.Fetched fetched -> fetched.owner().term();
-            case TransitionState.Planned _,TransitionState.Committed _,TransitionState.Released _,TransitionState.Recalled _,TransitionState.Abandoned _ ->
+            case TransitionState.Planned _,TransitionState.Committed _,TransitionState.Released _,
+                    TransitionState.Recalled _,TransitionState.Abandoned _ ->
                 0;
         };
     }
@@ -69,8 +70,10 @@ public final class ContainerSurvey implements AutoCloseable {
     /** Volumes that pointers and garbage notes name. */
     public Set<VolumeId> volumes() {
         Set<VolumeId> volumes = new HashSet<>();
-        for (List<MetachunkTable.MetachunkRow> page = MetachunkTable.listWithChunkFiles(file, FIRST, -1, PAGE_SIZE); !page
-                .isEmpty(); page = MetachunkTable.listWithChunkFiles(file, page.getLast().owner(), page.getLast().index(), PAGE_SIZE)) {
+        for (List<MetachunkTable.MetachunkRow> page = MetachunkTable.listWithChunkFiles(file, FIRST, -1,
+                PAGE_SIZE); !page
+                        .isEmpty(); page = MetachunkTable.listWithChunkFiles(file, page.getLast().owner(),
+                                page.getLast().index(), PAGE_SIZE)) {
             page.forEach(metachunk -> add(volumes,
                     metachunk.replicas().stream().filter(ChunkReplica::isMade).toList()));
         }
@@ -110,7 +113,8 @@ public final class ContainerSurvey implements AutoCloseable {
                 }
                 case GarbageNote.RemoteBytes bytes ->
                     listener.target(bytes.remote().target(), bytes.remote().fingerprint(), 0);
-                case GarbageNote.DeadBytes dead -> listener.target(dead.remote().target(), dead.remote().fingerprint(), 0);
+                case GarbageNote.DeadBytes dead -> listener.target(dead.remote().target(), dead.remote().fingerprint(),
+                        0);
                 case GarbageNote.RemoteAttempt attempt -> listener.target(attempt.target(), attempt.fingerprint(), 0);
             }
         });
@@ -122,8 +126,9 @@ public final class ContainerSurvey implements AutoCloseable {
     }
 
     private void forEachGarbageNote(Consumer<GarbageNote> listener) {
-        for (List<GarbageNote> page = GarbageTable.listAfter(file, 0, PAGE_SIZE); !page.isEmpty(); page = GarbageTable.listAfter(file,
-                page.getLast().id(), PAGE_SIZE)) {
+        for (List<GarbageNote> page = GarbageTable.listAfter(file, 0, PAGE_SIZE); !page.isEmpty(); page = GarbageTable
+                .listAfter(file,
+                        page.getLast().id(), PAGE_SIZE)) {
             page.forEach(listener);
         }
     }
@@ -132,26 +137,31 @@ public final class ContainerSurvey implements AutoCloseable {
      * Reports every local-only version, including expired ones, whose data is missing from this file and the available
      * volumes.
      */
-    public void reportLostObjects(ContainerName container, AvailableVolumes volumes, LostObjectListener listener) throws IOException {
-        for (List<VersionRow> page = VersionTable.listAfter(file, FIRST, FIRST, PAGE_SIZE); !page.isEmpty(); page = VersionTable
-                .listAfter(file, page.getLast().keyBytes(), page.getLast().rawId(), PAGE_SIZE)) {
+    public void reportLostObjects(ContainerName container, AvailableVolumes volumes, LostObjectListener listener)
+            throws IOException {
+        for (List<VersionRow> page = VersionTable.listAfter(file, FIRST, FIRST, PAGE_SIZE); !page
+                .isEmpty(); page = VersionTable
+                        .listAfter(file, page.getLast().keyBytes(), page.getLast().rawId(), PAGE_SIZE)) {
             reportLostObjects(container, volumes, page, listener);
         }
-        for (List<VersionRow> page = NoncurrentTable.listAfter(file, FIRST, PAGE_SIZE); !page.isEmpty(); page = NoncurrentTable.listAfter(
-                file,
-                page.getLast().rawId(), PAGE_SIZE)) {
+        for (List<VersionRow> page = NoncurrentTable.listAfter(file, FIRST, PAGE_SIZE); !page
+                .isEmpty(); page = NoncurrentTable.listAfter(
+                        file,
+                        page.getLast().rawId(), PAGE_SIZE)) {
             reportLostObjects(container, volumes, page, listener);
         }
         long now = Header.load(file).time;
-        for (List<VersionRow> page = ExpiredTable.listAfter(file, FIRST, PAGE_SIZE); !page.isEmpty(); page = ExpiredTable
-                .listAfter(file, page.getLast().rawId(), PAGE_SIZE)) {
+        for (List<VersionRow> page = ExpiredTable.listAfter(file, FIRST, PAGE_SIZE); !page
+                .isEmpty(); page = ExpiredTable
+                        .listAfter(file, page.getLast().rawId(), PAGE_SIZE)) {
             // Of the history, only the versions from which this restore has fallen back are a loss that clients notice.
             reportLostObjects(container, volumes,
                     page.stream().filter(row -> !HistoryBatches.wasSetAsideBefore(file, row, now)).toList(), listener);
         }
     }
 
-    private void reportLostObjects(ContainerName container, AvailableVolumes volumes, List<VersionRow> page, LostObjectListener listener)
+    private void reportLostObjects(ContainerName container, AvailableVolumes volumes, List<VersionRow> page,
+            LostObjectListener listener)
             throws IOException {
         for (VersionRow version : page) {
             if (version.value().placement() == VersionRow.Placement.LOCAL

@@ -1,14 +1,5 @@
 package io.spillway.cluster.directory.container.backup;
 
-import io.spillway.cluster.directory.container.history.HistoryBatches;
-import io.spillway.cluster.directory.container.history.HistoryLog;
-import io.spillway.cluster.directory.container.history.KeyAsOf;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
-import io.spillway.cluster.directory.container.history.Rollbacks;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.history.UnprotectedTable;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,13 +9,22 @@ import io.spillway.cluster.api.history.ProtectionQueue.Standing;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.restore.RebuildResult;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.HistoryBatches;
+import io.spillway.cluster.directory.container.history.HistoryLog;
+import io.spillway.cluster.directory.container.history.KeyAsOf;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.history.Rollbacks;
+import io.spillway.cluster.directory.container.history.UnprotectedTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
 import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
+import io.spillway.cluster.directory.container.version.VersionTable;
 
 /**
- * Makes the most of a restored file that names writes whose data never reached the target. A key whose current version is lost returns to
- * its last readable one. A key that was deleted after such a write comes back, because the two may have been a move. A lost key without
- * an earlier version stays, so that it is listed as lost.
+ * Makes the most of a restored file that names writes whose data never reached the target. A key whose current version
+ * is lost returns to its last readable one. A key that was deleted after such a write comes back, because the two may
+ * have been a move. A lost key without an earlier version stays, so that it is listed as lost.
  */
 final class Fallback {
     /** How long a version is retained if its volumes are missing at a restore, in case they return. */
@@ -79,7 +79,8 @@ final class Fallback {
     /** Returns the time of the first write that is lost, apart from those before the protection. */
     private long markLost() {
         long first = Long.MAX_VALUE;
-        List<UnprotectedTable.Entry> page = UnprotectedTable.page(tx.file(), Standing.WAITING, 0, new byte[0], PAGE_SIZE);
+        List<UnprotectedTable.Entry> page = UnprotectedTable.page(tx.file(), Standing.WAITING, 0, new byte[0],
+                PAGE_SIZE);
         while (!page.isEmpty()) {
             for (UnprotectedTable.Entry entry : page) {
                 if (entry.row(tx.file()).filter(this::isLost).isPresent()) {

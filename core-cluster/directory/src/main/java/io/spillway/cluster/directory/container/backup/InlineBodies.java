@@ -1,16 +1,5 @@
 package io.spillway.cluster.directory.container.backup;
 
-import io.spillway.cluster.directory.container.policy.CandidatePage;
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.location.VerificationTable;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +11,17 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.location.VerificationTable;
+import io.spillway.cluster.directory.container.policy.CandidatePage;
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Controls which bytes of inline objects a backup holds. Nobody else may have a backup open while it is edited. */
@@ -48,9 +48,11 @@ public final class InlineBodies {
             }
             // Zeroing the freed parts of pages lets them compress.
             file.execute(
-                    "PRAGMA journal_mode=OFF; PRAGMA synchronous=OFF; PRAGMA secure_delete=FAST; PRAGMA cache_size=-8192");
+                    "PRAGMA journal_mode=OFF; PRAGMA synchronous=OFF; PRAGMA secure_delete=FAST; PRAGMA"
+                            + " cache_size=-8192");
             file.update("BEGIN");
-            for (List<MovedBody> page = listMoved(file, FIRST); !page.isEmpty(); page = listMoved(file, page.getLast().intent)) {
+            for (List<MovedBody> page = listMoved(file, FIRST); !page.isEmpty(); page = listMoved(file,
+                    page.getLast().intent)) {
                 omit(file, page, target);
             }
             file.execute("PRAGMA incremental_vacuum");
@@ -70,7 +72,8 @@ public final class InlineBodies {
             if (row.body() != null) {
                 tx.file().update("UPDATE body SET bytes=bytes WHERE id=?", row.body());
                 row.replace(tx, row);
-                VersionTable.findRowAnywhere(tx.file(), version.key(), version.version()).ifPresent(now -> now.update(tx));
+                VersionTable.findRowAnywhere(tx.file(), version.key(), version.version())
+                        .ifPresent(now -> now.update(tx));
             }
         }
     }
@@ -82,7 +85,8 @@ public final class InlineBodies {
         return file.all("""
                 SELECT i.id, m.pack, m.body FROM intent i CROSS JOIN metachunk m ON m.owner=i.version
                 WHERE i.open=1 AND i.id>? AND i.change_sequence>0 AND m.pack IS NOT NULL AND m.body IS NOT NULL
-                ORDER BY i.id LIMIT ?""", row -> new MovedBody(row.bytes(1), row.number(2), row.number(3)), after, PAGE_SIZE);
+                ORDER BY i.id LIMIT ?""", row -> new MovedBody(row.bytes(1), row.number(2), row.number(3)), after,
+                PAGE_SIZE);
     }
 
     private static void omit(Database file, List<MovedBody> page, String target) {
@@ -148,7 +152,8 @@ public final class InlineBodies {
     public static boolean areMissing(Path backup) {
         try (Database file = Database.open(backup, ContainerSchema.FORMAT)) {
             return file.one(
-                    "SELECT 1 FROM metachunk m JOIN body b ON b.id=m.body WHERE m.pack IS NULL AND length(b.bytes)=0 LIMIT 1",
+                    "SELECT 1 FROM metachunk m JOIN body b ON b.id=m.body WHERE m.pack IS NULL AND"
+                            + " length(b.bytes)=0 LIMIT 1",
                     _ -> true).isPresent();
         }
     }
@@ -160,7 +165,8 @@ public final class InlineBodies {
             file.execute(
                     """
                             UPDATE main.body AS own SET bytes=b.bytes
-                              FROM main.metachunk m JOIN other.metachunk o USING (owner, idx, blocks) JOIN other.body b ON b.id=o.body
+                              FROM main.metachunk m JOIN other.metachunk o USING (owner, idx, blocks) JOIN other.body \
+                            b ON b.id=o.body
                              WHERE own.id=m.body AND length(own.bytes)=0""");
         }
     }

@@ -1,14 +1,5 @@
 package io.spillway.cluster.directory.container.history;
 
-import io.spillway.cluster.directory.container.policy.CandidatePage;
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.FileReads;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionRow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,6 +17,15 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.directory.ClockFault;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.FileReads;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.policy.CandidatePage;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
 
@@ -70,14 +70,18 @@ public abstract class FileHistoryReads implements HistoryReads {
         boolean logged = historyState(passed).covers(moment);
         byte[] low = Ids.utf8(prefix);
         List<byte[]> keys = KeyAsOf.keys(file, logged ? List.of("history") : tables(),
-                after.map(key -> Ids.successor(key.utf8())).orElse(low), Ids.prefixEnd(low).orElse(KeyRange.AFTER_ALL_KEYS),
+                after.map(key -> Ids.successor(key.utf8())).orElse(low),
+                Ids.prefixEnd(low).orElse(KeyRange.AFTER_ALL_KEYS),
                 History.MAX_KEYS);
         var time = new Transaction(file, Header.load(file), now, passed, now, Origin.APPLIANCE);
         List<Step> steps = new ArrayList<>();
         for (byte[] key : keys) {
             KeyAsOf state = KeyAsOf.of(file, Ids.key(key), moment.toEpochMilli(), logged);
             state.action(row -> row.value().lock().isInForce(time))
-                    .map(action -> logged ? action : VersionGaps.guardRemoval(time, state, action, moment.toEpochMilli()))
+                    .map(action -> logged
+                            ? action
+                            : VersionGaps.guardRemoval(time, state, action,
+                                    moment.toEpochMilli()))
                     .map(state::step).ifPresent(steps::add);
         }
         return new History.Steps(steps,
@@ -99,7 +103,9 @@ public abstract class FileHistoryReads implements HistoryReads {
         for (int looked = 0; looked < MAX_KEYS_PER_PAGE;) {
             byte[] low = last.isEmpty()
                     ? Ids.utf8(folder)
-                    : isSubfolder(folder, last) ? Ids.prefixEnd(Ids.utf8(last)).orElse(high) : Ids.successor(Ids.utf8(last));
+                    : isSubfolder(folder, last)
+                            ? Ids.prefixEnd(Ids.utf8(last)).orElse(high)
+                            : Ids.successor(Ids.utf8(last));
             List<byte[]> keys = KeyAsOf.keys(file, tables(), low, high, KEY_FETCH_SIZE);
             if (keys.isEmpty()) {
                 return new History.Listing(entries, Optional.empty());

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.container.history;
 
-import io.spillway.cluster.directory.container.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -12,6 +11,7 @@ import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.directory.ClockFault;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.SectionHistory.Minute;
+import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Counts overwrites and deletes by minute and access key, and remembers the wave of them that awaits an operator. */

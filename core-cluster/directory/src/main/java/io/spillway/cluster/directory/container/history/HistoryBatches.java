@@ -1,18 +1,5 @@
 package io.spillway.cluster.directory.container.history;
 
-import io.spillway.cluster.directory.container.backup.AvailableVolumes;
-import io.spillway.cluster.directory.container.policy.CandidatePage;
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.policy.ExpiryBrake;
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.site.ReplicatedHistory;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +15,20 @@ import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.SectionHistory;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.backup.AvailableVolumes;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.policy.CandidatePage;
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.policy.ExpiryBrake;
+import io.spillway.cluster.directory.container.site.ReplicatedHistory;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
@@ -41,7 +41,8 @@ public final class HistoryBatches {
     public static final String SCHEMA = """
             CREATE TABLE history_batch (
               id INTEGER PRIMARY KEY, opened INTEGER NOT NULL, last INTEGER NOT NULL, until INTEGER NOT NULL,
-              versions INTEGER NOT NULL, bytes INTEGER NOT NULL, released INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT""";
+              versions INTEGER NOT NULL, bytes INTEGER NOT NULL, released INTEGER NOT NULL, crc INTEGER NOT NULL) \
+            STRICT""";
     /** The longest that a batch outlives its retention while the writes that replaced it lack a protection copy. */
     static final long MAX_DELAY = Duration.ofDays(7).toMillis();
     /** One command deletes a batch of this size in some tens of milliseconds. */
@@ -125,8 +126,10 @@ public final class HistoryBatches {
         long until = tx.now() + Math.max(minRetentionMillis, ProtectionRow.of(tx).retentionAt(tx.safeTime()));
         Batch batch = tx.file().one("SELECT * FROM history_batch ORDER BY id DESC LIMIT 1", Batch::read)
                 .filter(open -> open.versions < MAX_VERSIONS && open.place == BatchLocation.LOCAL && open.until >= until
-                        && open.until <= until + BATCH_WINDOW_MILLIS && Math.abs(now - open.opened) <= BATCH_WINDOW_MILLIS)
-                .orElseGet(() -> new Batch(GarbageTable.noteExpired(tx, until + BATCH_WINDOW_MILLIS), now, now, until + BATCH_WINDOW_MILLIS,
+                        && open.until <= until + BATCH_WINDOW_MILLIS
+                        && Math.abs(now - open.opened) <= BATCH_WINDOW_MILLIS)
+                .orElseGet(() -> new Batch(GarbageTable.noteExpired(tx, until + BATCH_WINDOW_MILLIS), now, now,
+                        until + BATCH_WINDOW_MILLIS,
                         0, 0, BatchLocation.LOCAL));
         batch.plus(now, 1, version.size()).store(tx);
         version.delete(tx);
@@ -145,7 +148,9 @@ public final class HistoryBatches {
     public static boolean retainIfNeeded(Transaction tx, long id) {
         ProtectionRow protection = ProtectionRow.of(tx);
         long keep = protection.retentionAt(tx.safeTime());
-        Optional<Batch> found = find(tx, id).or(() -> keep > 0 ? adoptRuleBatch(tx, id, protection.since()) : Optional.empty());
+        Optional<Batch> found = find(tx, id).or(() -> keep > 0
+                ? adoptRuleBatch(tx, id, protection.since())
+                : Optional.empty());
         if (found.isEmpty()) {
             continuePurge(tx, 1);
             return false;
@@ -153,7 +158,8 @@ public final class HistoryBatches {
         Batch batch = found.get();
         boolean isAwaited = UnprotectedTable.oldestWaitingTime(tx.file()).filter(time -> time > 0 && time <= batch.last)
                 .isPresent();
-        boolean isNeeded = isAwaited && tx.header().state == Header.State.OPEN && tx.safeTime() < batch.until + MAX_DELAY;
+        boolean isNeeded = isAwaited && tx.header().state == Header.State.OPEN && tx.safeTime() < batch.until
+                + MAX_DELAY;
         long left = Math.max(batch.last + keep - tx.safeTime(), isNeeded ? RETRY_MILLIS : 0);
         if (left > 0) {
             batch.store(tx);
@@ -174,7 +180,8 @@ public final class HistoryBatches {
         Optional<Batch> adopted = tx.file().one(
                 """
                         SELECT e.time, e.until, count(v.size), coalesce(sum(v.size),0) FROM expiry e
-                        LEFT JOIN expired v ON v.batch=e.id AND v.marked<>1 WHERE e.id=? AND e.time>? AND NOT (e.%s) GROUP BY e.id"""
+                        LEFT JOIN expired v ON v.batch=e.id AND v.marked<>1 WHERE e.id=? AND e.time>? AND NOT (e.%s) \
+                        GROUP BY e.id"""
                         .formatted(ExpiryBrake.IS_DIVERGENT),
                 row -> new Batch(id, row.number(1), row.number(1), row.number(2), row.number(3), row.number(4),
                         BatchLocation.LOCAL),
@@ -206,7 +213,8 @@ public final class HistoryBatches {
 
     private static void continuePurge(Transaction tx, int batches) {
         if (HistoryNotes.exist(tx)
-                && PURGING.find(tx.file(), 0).filter(before -> expireBefore(tx, before, batches) < batches).isPresent()) {
+                && PURGING.find(tx.file(), 0).filter(before -> expireBefore(tx, before, batches) < batches)
+                        .isPresent()) {
             PURGING.removeFrom(tx, 0);
         }
     }

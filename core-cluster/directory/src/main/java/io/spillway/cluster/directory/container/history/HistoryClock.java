@@ -1,11 +1,11 @@
 package io.spillway.cluster.directory.container.history;
 
-import io.spillway.cluster.directory.container.Transaction;
 import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.directory.ClockFault;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
@@ -85,12 +85,14 @@ public final class HistoryClock {
         long wrongFrom = since > time ? since : wrongTo;
         Optional<HistoryLog.Event> event = HistoryLog.before(tx.file(), Long.MAX_VALUE);
         while (event.filter(each -> each.time() >= time
-                || (each.time() > time - CATCH_UP_FACTOR * shift && lagAt(tx, each.seq()) - lag >= shift / 2)).isPresent()) {
+                || (each.time() > time - CATCH_UP_FACTOR * shift && lagAt(tx, each.seq()) - lag >= shift / 2))
+                .isPresent()) {
             wrongFrom = Math.min(wrongFrom, event.get().time());
             event = HistoryLog.before(tx.file(), event.get().seq());
         }
         long lastSound = Math.max(event.map(HistoryLog.Event::time).orElse(0L), since > time ? since - shift : since);
-        var fault = new ClockFault(tx.nextStamp(), wrongFrom, wrongTo, shift, Math.min(lastSound + 1, time - 1), time - 1);
+        var fault = new ClockFault(tx.nextStamp(), wrongFrom, wrongTo, shift, Math.min(lastSound + 1, time - 1),
+                time - 1);
         correctTimes(tx, fault);
         saveFault(tx, fault);
     }
@@ -119,7 +121,8 @@ public final class HistoryClock {
                 .filter(last -> last.shift() == 0 && last.latest() >= earliest)
                 .orElse(new ClockFault(tx.nextStamp(), time, time, 0, earliest, time));
         if (open.latest() <= time) {
-            saveFault(tx, new ClockFault(open.position(), open.wrongFrom(), time, 0, open.earliest(), time + FAULT_EXTENSION_MILLIS));
+            saveFault(tx, new ClockFault(open.position(), open.wrongFrom(), time, 0, open.earliest(),
+                    time + FAULT_EXTENSION_MILLIS));
         }
     }
 

@@ -1,12 +1,5 @@
 package io.spillway.cluster.directory.container.history;
 
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.version.Renames;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +18,13 @@ import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
@@ -34,14 +34,16 @@ public final class HistoryLog {
     public static final List<String> SCHEMA = List.of(
             """
                     CREATE TABLE history (
-                      seq INTEGER PRIMARY KEY, time INTEGER NOT NULL, key BLOB NOT NULL, version BLOB NOT NULL, kind INTEGER NOT NULL,
+                      seq INTEGER PRIMARY KEY, time INTEGER NOT NULL, key BLOB NOT NULL, version BLOB NOT NULL, kind \
+                    INTEGER NOT NULL,
                       position INTEGER NOT NULL, before BLOB, crc INTEGER NOT NULL) STRICT""",
             """
                     CREATE INDEX history_key ON history (key)""", """
                     CREATE INDEX history_edit ON history (version) WHERE before IS NOT NULL""",
             """
                     CREATE TABLE history_activity (
-                      minute INTEGER NOT NULL, origin TEXT NOT NULL, first INTEGER NOT NULL, overwrites INTEGER NOT NULL,
+                      minute INTEGER NOT NULL, origin TEXT NOT NULL, first INTEGER NOT NULL, overwrites INTEGER NOT \
+                    NULL,
                       deletes INTEGER NOT NULL, PRIMARY KEY (minute, origin)) STRICT, WITHOUT ROWID""");
     /**
      * The origin of a rollback's changes. They are logged even while history is off, so that the rollback can be
@@ -68,7 +70,8 @@ public final class HistoryLog {
 
     /** @param position of the bucket's change; negated if a rollback made it, and below level 26 then 0 */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this package
-    public record Event(long seq, long time, byte[] key, byte[] version, Kind kind, long position, byte @Nullable [] before) {
+    public record Event(long seq, long time, byte[] key, byte[] version, Kind kind, long position,
+            byte @Nullable [] before) {
         static Event read(Row row) throws SQLException {
             row.startChecksum();
             var event = new Event(row.number(1), row.number(2), row.bytes(3), row.bytes(4),
@@ -167,7 +170,9 @@ public final class HistoryLog {
         }
     }
 
-    /** Encrypting an object gives it another id, but is no change of its content, and its plaintext must not be kept. */
+    /**
+     * Encrypting an object gives it another id, but is no change of its content, and its plaintext must not be kept.
+     */
     public static Outcome rewrite(Transaction tx, VersionRow old, VersionId next, Supplier<Outcome> commit) {
         ProtectionRow protection = ProtectionRow.of(tx);
         if (!protection.exists()) {
@@ -231,7 +236,8 @@ public final class HistoryLog {
                 return Optional.of(Ids.key(key));
             }
             Optional<Event> left = first.flatMap(added -> file.one(
-                    "SELECT * FROM history WHERE seq<?1 AND seq>?1-?2 AND version=?3 AND kind=1 AND time>?4 ORDER BY seq DESC LIMIT 1",
+                    "SELECT * FROM history WHERE seq<?1 AND seq>?1-?2 AND version=?3 AND kind=1 AND time>?4 ORDER BY"
+                            + " seq DESC LIMIT 1",
                     Event::read, added.seq, MAX_RENAME_EVENT_GAP, row.rawId(), time));
             if (left.isEmpty()) {
                 return Optional.empty();
@@ -313,7 +319,10 @@ public final class HistoryLog {
         return file.one("SELECT * FROM history WHERE seq>? ORDER BY seq LIMIT 1", Event::read, seq).map(Event::time);
     }
 
-    /** Removes events that are older than the history, unless a batch or the recovery point needs them. Returns how many. */
+    /**
+     * Removes events that are older than the history, unless a batch or the recovery point needs them. Returns how
+     * many.
+     */
     public static long trim(Transaction tx) {
         ProtectionRow protection = ProtectionRow.of(tx);
         if (!protection.exists()) {

@@ -1,13 +1,13 @@
 package io.spillway.cluster.directory.container.history;
 
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.Transaction;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 

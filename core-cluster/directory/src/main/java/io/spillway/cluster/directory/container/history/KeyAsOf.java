@@ -1,10 +1,5 @@
 package io.spillway.cluster.directory.container.history;
 
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -21,11 +16,16 @@ import io.spillway.cluster.api.history.History.Step;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * How a key differs from what it was at a moment. The first event of each version after that moment says whether the key had it. Where
- * the log does not reach back that far, the versions' own dates say so too.
+ * How a key differs from what it was at a moment. The first event of each version after that moment says whether the
+ * key had it. Where the log does not reach back that far, the versions' own dates say so too.
  *
  * @param extra versions that the key has, and did not have then
  * @param missing versions that it had, and that are set aside or renamed now; oldest first
@@ -35,7 +35,8 @@ import io.spillway.cluster.directory.sqlite.Database;
  * @param copied whether the current version is another one with the same content and metadata
  * @param position of the last change by a client
  */
-public record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> missing, boolean gone, Optional<VersionRow> then,
+public record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> missing, boolean gone,
+        Optional<VersionRow> then,
         Optional<VersionRow> current, Optional<HistoryLog.Editable> edit, boolean copied, long position) {
     private static final int PAGE_SIZE = 16;
 
@@ -79,7 +80,10 @@ public record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> mi
                     stays = Optional.of(row);
                 }
             }
-            page = stays.isPresent() ? List.of() : NoncurrentTable.older(file, utf8, page.getLast().value().stamp(), PAGE_SIZE);
+            page = stays.isPresent()
+                    ? List.of()
+                    : NoncurrentTable.older(file, utf8, page.getLast().value().stamp(),
+                            PAGE_SIZE);
         }
         Comparator<VersionRow> byStamp = Comparator.comparingLong(row -> row.value().stamp());
         missing.sort(byStamp);

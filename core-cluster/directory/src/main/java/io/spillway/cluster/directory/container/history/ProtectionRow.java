@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.container.history;
 
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -13,6 +11,8 @@ import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.directory.ClockFault;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import org.jspecify.annotations.Nullable;
 
@@ -179,7 +179,8 @@ public record ProtectionRow(@Nullable String target, long keep, long formerKeep,
             long safe = Math.min(complete, oldest.map(time -> time - 1).orElse(Long.MAX_VALUE));
             recoveryPoint = Optional.of(safe == Long.MAX_VALUE ? Instant.MAX : Instant.ofEpochMilli(safe));
         }
-        return new ProtectionQueue.Progress(seed != null, oldest.map(Instant::ofEpochMilli), HistoryLog.lastSequence(file),
+        return new ProtectionQueue.Progress(seed != null, oldest.map(Instant::ofEpochMilli),
+                HistoryLog.lastSequence(file),
                 recoveryPoint);
     }
 }

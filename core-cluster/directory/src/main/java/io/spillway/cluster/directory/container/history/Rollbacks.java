@@ -1,15 +1,5 @@
 package io.spillway.cluster.directory.container.history;
 
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.policy.ExpiryBrake;
-import io.spillway.cluster.directory.container.move.IntentCommands;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.version.Renames;
-import io.spillway.cluster.directory.container.site.ReplicationCommands;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,9 +19,19 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.move.IntentCommands;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.policy.ExpiryBrake;
+import io.spillway.cluster.directory.container.site.ReplicationCommands;
+import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
-import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.ConstraintViolationException;
+import io.spillway.cluster.directory.sqlite.Database;
 
 /** Returns keys to what they were, by moving rows between the tables of versions. No bytes move. */
 public final class Rollbacks {
@@ -104,8 +104,9 @@ public final class Rollbacks {
             if (!row.value().lock().isInForce(tx)) {
                 HistoryBatches.setAside(tx, row, keep);
                 // The second site follows a renamed version to its other key by this origin.
-                (Renames.find(tx.file(), row.version()).isPresent() ? withRenameOrigin(tx) : tx).recordChange(Change.Kind.DELETE,
-                        row);
+                (Renames.find(tx.file(), row.version()).isPresent() ? withRenameOrigin(tx) : tx)
+                        .recordChange(Change.Kind.DELETE,
+                                row);
             }
         }
         state.missing().forEach(row -> restoreVersion(tx, state.key(), row, keep));
@@ -135,7 +136,8 @@ public final class Rollbacks {
         if (!row.value().named()) {
             VersionTable.findRow(tx.file(), key, VersionId.NULL).ifPresent(other -> {
                 if (other.value().lock().isInForce(tx)) {
-                    throw new ConstraintViolationException("a locked version holds the place of the null version", null);
+                    throw new ConstraintViolationException("a locked version holds the place of the null version",
+                            null);
                 }
                 HistoryBatches.setAside(tx, other, keep);
                 tx.recordChange(Change.Kind.DELETE, other);
@@ -143,7 +145,9 @@ public final class Rollbacks {
         }
         VersionRow back = row.touched(tx);
         if (row.table() instanceof RowTable.Expired(long batch, var _)) {
-            back = ExpiryBrake.isOfRule(tx.file(), batch) ? row.withExemption(tx, tx.date().plus(EXEMPTION_PERIOD)) : back;
+            back = ExpiryBrake.isOfRule(tx.file(), batch)
+                    ? row.withExemption(tx, tx.date().plus(EXEMPTION_PERIOD))
+                    : back;
             ExpiredTable.removeRestoredRow(tx, row);
             IntentTable.latest(tx.file(), row.version())
                     .filter(intent -> intent.state() instanceof TransitionState.Committed
@@ -167,8 +171,8 @@ public final class Rollbacks {
     }
 
     /**
-     * Gives versions that were renamed to a key their former names, which may lie outside the keys of the rollback. A name that has been
-     * taken since stays as it is.
+     * Gives versions that were renamed to a key their former names, which may lie outside the keys of the rollback. A
+     * name that has been taken since stays as it is.
      */
     private static List<Step> renameBack(Transaction tx, KeyAsOf state, long moment) {
         List<Step> steps = new ArrayList<>();

@@ -1,15 +1,15 @@
 package io.spillway.cluster.directory.container.history;
 
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionRow;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.history.History.Action;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
 
 /**
  * Remembers when keys may have had versions of which no trace is left. A rollback that goes by versions would otherwise

@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.container.location;
 
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.site.PeerProgressTable;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.WriteTable;
 import java.io.ByteArrayOutputStream;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -25,6 +21,10 @@ import io.spillway.cluster.directory.UpkeepCommand.DeferGarbage;
 import io.spillway.cluster.directory.UpkeepCommand.ExpectCopies;
 import io.spillway.cluster.directory.UpkeepCommand.SettleGarbage;
 import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.site.PeerProgressTable;
+import io.spillway.cluster.directory.container.version.WriteTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.cluster.directory.sqlite.RowWrite;
@@ -100,10 +100,12 @@ public final class GarbageTable {
     }
 
     /** Records several versions' share of a pack as garbage. */
-    public static void noteShare(Transaction tx, long pack, PackTable.Share leaving, Optional<GarbageNote.WayBack> wayBack,
+    public static void noteShare(Transaction tx, long pack, PackTable.Share leaving,
+            Optional<GarbageNote.WayBack> wayBack,
             long due) {
         RemoteObject remote = PackTable.retireShare(tx, pack, leaving);
-        insert(tx, new GarbageNote.RemoteBytes(allocateId(tx), Instant.ofEpochMilli(due), remote, Optional.empty(), wayBack),
+        insert(tx, new GarbageNote.RemoteBytes(allocateId(tx), Instant.ofEpochMilli(due), remote, Optional.empty(),
+                wayBack),
                 null, pack);
     }
 
@@ -278,8 +280,10 @@ public final class GarbageTable {
      * Lists the due notes of remote data, which have no write. The peer site may reference that data, so each note
      * waits until the peer has applied its change.
      */
-    public static List<GarbageNote> listDueRemote(Database file, long now, long passed, Optional<GarbageNote> after, int limit) {
-        return listDue(file, "AND write IS NULL AND position<" + PeerProgressTable.collectableBefore(file, passed), now, passed, after, limit);
+    public static List<GarbageNote> listDueRemote(Database file, long now, long passed, Optional<GarbageNote> after,
+            int limit) {
+        return listDue(file, "AND write IS NULL AND position<" + PeerProgressTable.collectableBefore(file, passed), now,
+                passed, after, limit);
     }
 
     /** Deletes a note without deleting the data that it names. */
@@ -307,7 +311,8 @@ public final class GarbageTable {
                 .orElseThrow(() -> new IllegalStateException("note " + note.id() + " keeps no share of a pack"));
     }
 
-    public static List<GarbageNote> listDue(Database file, long now, long passed, Optional<GarbageNote> after, int limit) {
+    public static List<GarbageNote> listDue(Database file, long now, long passed, Optional<GarbageNote> after,
+            int limit) {
         return listDue(file, "", now, passed, after, limit);
     }
 

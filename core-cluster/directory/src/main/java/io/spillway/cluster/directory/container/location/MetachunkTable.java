@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.container.location;
 
-import io.spillway.cluster.directory.container.backup.Backups;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.Transaction;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -29,6 +26,9 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.UpkeepCommand.TakeCopies;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.backup.Backups;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
@@ -69,7 +69,8 @@ public final class MetachunkTable {
      * @param policy the storage policy that the chunk files have to follow; null for the one by which they were written
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this package
-    public record MetachunkRow(byte[] owner, int index, long position, long length, byte[] write, byte @Nullable [] local,
+    public record MetachunkRow(byte[] owner, int index, long position, long length, byte[] write,
+            byte @Nullable [] local,
             @Nullable PackLocation remote, byte[] blocks, @Nullable Long body, @Nullable String policy) {
         static MetachunkRow read(Row row) throws SQLException {
             row.startChecksum();
@@ -248,7 +249,8 @@ public final class MetachunkTable {
     }
 
     static List<MetachunkRow> listAfter(Database file, byte[] owner, int index, int limit) {
-        return file.all(SELECT + "WHERE (m.owner, m.idx)>(?,?) ORDER BY m.owner, m.idx LIMIT ?", MetachunkRow::read, owner,
+        return file.all(SELECT + "WHERE (m.owner, m.idx)>(?,?) ORDER BY m.owner, m.idx LIMIT ?", MetachunkRow::read,
+                owner,
                 index, limit);
     }
 
@@ -383,7 +385,8 @@ public final class MetachunkTable {
     /** Assigns the pack of replicated metachunks that were inserted with only their positions. */
     public static void assignPack(Transaction tx, byte[] owner, long pack) {
         rows(tx.file(), owner).stream().filter(row -> row.remote != null && row.remote.pack == UNASSIGNED_PACK)
-                .forEach(row -> row.withLocations(null, new PackLocation(pack, row.remote.entry), null).replace(tx, row));
+                .forEach(row -> row.withLocations(null, new PackLocation(pack, row.remote.entry), null).replace(tx,
+                        row));
     }
 
     public static void clearRemote(Transaction tx, byte[] owner) {
@@ -479,13 +482,15 @@ public final class MetachunkTable {
     }
 
     /** Points a row at recalled bytes. The caller notes any chunk files that the row had as garbage. */
-    public static void setRecalledLocation(Transaction tx, MetachunkRow row, Location.Near near, byte[] write, boolean keepsRemote) {
+    public static void setRecalledLocation(Transaction tx, MetachunkRow row, Location.Near near, byte[] write,
+            boolean keepsRemote) {
         deleteBody(tx, row);
         PackLocation remote = keepsRemote ? row.remote : null;
         switch (near) {
             case Location.Local(var replicas) -> new MetachunkRow(row.owner, row.index, row.position, row.length, write,
                     encode(replicas), remote, row.blocks, null, null).replace(tx, row);
-            case Location.Inline(var bytes) -> new MetachunkRow(row.owner, row.index, row.position, row.length, new byte[0],
+            case Location.Inline(var bytes) -> new MetachunkRow(row.owner, row.index, row.position, row.length,
+                    new byte[0],
                     null, remote, row.blocks, insertBody(tx, bytes), null).replace(tx, row);
         }
     }

@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.container.location;
 
-import io.spillway.cluster.directory.container.move.IntentCodec;
-import io.spillway.cluster.directory.container.move.TotalTables;
-import io.spillway.cluster.directory.container.Transaction;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +11,9 @@ import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.move.IntentCodec;
+import io.spillway.cluster.directory.container.move.TotalTables;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
@@ -55,7 +55,8 @@ public final class PackTable {
      * @param notes references by garbage notes, and by versions whose move to another target may be reverted
      * @param compactionNote the garbage note that schedules compaction; null without dead bytes
      */
-    public record PackRow(long id, RemoteObject object, Share live, long filled, long notes, @Nullable Long compactionNote) {
+    public record PackRow(long id, RemoteObject object, Share live, long filled, long notes,
+            @Nullable Long compactionNote) {
         public long versions() {
             return live.versions;
         }
@@ -120,7 +121,9 @@ public final class PackTable {
      */
     public static void insert(Transaction tx, long id, RemoteObject object, Evidence first, Share live, long filled,
             Optional<Instant> dead) {
-        Long compactionNote = dead.isPresent() ? Long.valueOf(GarbageTable.noteDeadBytes(tx, object, dead.get())) : null;
+        Long compactionNote = dead.isPresent()
+                ? Long.valueOf(GarbageTable.noteDeadBytes(tx, object, dead.get()))
+                : null;
         new PackRow(id, object, live, Math.max(filled, live.bytes), 0, compactionNote).store(tx);
         VerificationTable.insert(tx, id, first);
     }
@@ -152,7 +155,9 @@ public final class PackTable {
             GarbageTable.deleteNote(tx, pack.compactionNote);
         }
         Share live = pack.live.plus(more);
-        new PackRow(pack.id, pack.object, live, Math.max(filled, live.bytes), pack.notes, whole ? null : pack.compactionNote)
+        new PackRow(pack.id, pack.object, live, Math.max(filled, live.bytes), pack.notes, whole
+                ? null
+                : pack.compactionNote)
                 .store(tx);
     }
 
@@ -220,7 +225,8 @@ public final class PackTable {
      */
     private static void revive(Transaction tx, PackRow pack) {
         boolean isOverdue = pack.compactionNote != null && !GarbageTable.exists(tx.file(), pack.compactionNote);
-        (isOverdue ? pack.withCompactionNote(GarbageTable.noteDeadBytes(tx, pack.object, tx.instant())) : pack).store(tx);
+        (isOverdue ? pack.withCompactionNote(GarbageTable.noteDeadBytes(tx, pack.object, tx.instant())) : pack)
+                .store(tx);
     }
 
     /** Drops a garbage note's reference. If other references remain, the pack is compacted by {@code due}. */
@@ -236,13 +242,15 @@ public final class PackTable {
     /** Schedules another compaction if a version has returned to the pack since the last one began. */
     static void finishCompaction(Transaction tx, RemoteObject object) {
         find(tx.file(), object).filter(pack -> pack.versions() > 0).ifPresent(pack -> pack
-                .withCompactionNote(GarbageTable.noteDeadBytes(tx, object, tx.instant().plus(Duration.ofDays(1)))).store(tx));
+                .withCompactionNote(GarbageTable.noteDeadBytes(tx, object, tx.instant().plus(Duration.ofDays(1))))
+                .store(tx));
     }
 
     /** Returns the pack's compaction state; see {@link Garbage#packUtilisation}. */
     public static Optional<Garbage.Worn> findCompactionCandidate(Database file, RemoteObject object) {
         return find(file, object).filter(pack -> pack.versions() > 0 && pack.notes == 0 && pack.filled > 0)
-                .flatMap(pack -> Optional.ofNullable(pack.compactionNote).flatMap(note -> GarbageTable.findDeadBytes(file, note))
+                .flatMap(pack -> Optional.ofNullable(pack.compactionNote)
+                        .flatMap(note -> GarbageTable.findDeadBytes(file, note))
                         .map(note -> new Garbage.Worn(note, (double) pack.live.bytes / pack.filled,
                                 VerificationTable.find(file, pack.id).orElseThrow().first().at())));
     }

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.container.location;
 
-import io.spillway.cluster.directory.container.policy.CandidatePage;
-import io.spillway.cluster.directory.container.Ids;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,11 +12,16 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.policy.CandidatePage;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the versions that are read from some packs. No index leads from a pack to them, so it begins with the newest versions. */
+/**
+ * Finds the versions that are read from some packs. No index leads from a pack to them, so it begins with the newest
+ * versions.
+ */
 public final class PackedWalk implements RemoteCalls.Cursor {
     /** The row limit per table keeps each read short. */
     private static final int ROWS_PER_STEP = 1000;
@@ -71,6 +74,7 @@ public final class PackedWalk implements RemoteCalls.Cursor {
         return table.equals("version")
                 ? file.all(select + "(v.created, v.key, v.version)<(?,?,?) ORDER BY v.created DESC, v.key DESC,"
                         + " v.version DESC LIMIT ?", reader, last.created(), last.key(), last.version(), ROWS_PER_STEP)
-                : file.all(select + "v.version<? ORDER BY v.version DESC LIMIT ?", reader, last.version(), ROWS_PER_STEP);
+                : file.all(select + "v.version<? ORDER BY v.version DESC LIMIT ?", reader, last.version(),
+                        ROWS_PER_STEP);
     }
 }

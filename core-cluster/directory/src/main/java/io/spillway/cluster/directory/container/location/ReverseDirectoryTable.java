@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.container.location;
 
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.Transaction;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -26,17 +24,21 @@ import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.Holding;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.cluster.directory.sqlite.RowWrite;
 
 /**
- * The container's reverse directory: its metachunks by volume. It is derived from their rows and written in the same transaction. Adding
- * and removing are idempotent, so the fill of an older or restored file needs no coordination with writes.
+ * The container's reverse directory: its metachunks by volume. It is derived from their rows and written in the same
+ * transaction. Adding and removing are idempotent, so the fill of an older or restored file needs no coordination with
+ * writes.
  */
 public final class ReverseDirectoryTable {
     /** Marks the index as incomplete; {@code %s} is the schema. */
-    public static final String NEEDS_FILL = "REPLACE INTO %s.fill SELECT 'held', x'' WHERE EXISTS (SELECT 1 FROM main.metachunk)";
+    public static final String NEEDS_FILL =
+            "REPLACE INTO %s.fill SELECT 'held', x'' WHERE EXISTS (SELECT 1 FROM main.metachunk)";
     /** One command indexes this many metachunks, which blocks writers for a few milliseconds. */
     private static final int BACKFILL_BATCH_SIZE = 250;
     /** A key has two UUIDs and six one-byte numbers, followed by the policy's name. */
@@ -191,7 +193,9 @@ public final class ReverseDirectoryTable {
         }
     }
 
-    /** Merges the metachunks of several holdings, in order and each once. A short page is not the last; an empty one is. */
+    /**
+     * Merges the metachunks of several holdings, in order and each once. A short page is not the last; an empty one is.
+     */
     public static List<Copies> page(Database file, List<Holding> holdings, String owner, int index, int limit) {
         int each = Math.max(16, limit / Math.max(1, holdings.size()));
         NavigableSet<Position> found = new TreeSet<>();

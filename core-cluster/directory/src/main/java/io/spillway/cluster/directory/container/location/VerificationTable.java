@@ -1,11 +1,5 @@
 package io.spillway.cluster.directory.container.location;
 
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +17,12 @@ import io.spillway.cluster.api.transition.RemoteObjects.Version;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.TieringCommand.NoteProofs;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +86,8 @@ public final class VerificationTable {
     }
 
     public static List<Held> listSuspect(Database file, long id, int limit) {
-        return file.all(SELECT + "WHERE f.doubt IS NOT NULL AND f.pack>? ORDER BY f.pack LIMIT ?", VerificationTable::read, id,
+        return file.all(SELECT + "WHERE f.doubt IS NOT NULL AND f.pack>? ORDER BY f.pack LIMIT ?",
+                VerificationTable::read, id,
                 limit);
     }
 
@@ -96,7 +97,8 @@ public final class VerificationTable {
 
     /** Finds the single remote object that holds a version. */
     public static Optional<Held> findByVersion(Database file, byte[] version) {
-        return file.one(SELECT + "WHERE p.id=(SELECT pack FROM metachunk WHERE owner=? AND idx=0)", VerificationTable::read,
+        return file.one(SELECT + "WHERE p.id=(SELECT pack FROM metachunk WHERE owner=? AND idx=0)",
+                VerificationTable::read,
                 version);
     }
 
@@ -118,10 +120,11 @@ public final class VerificationTable {
         Optional<byte[]> end = file.one("""
                 SELECT key FROM version WHERE key>?1 UNION ALL SELECT key FROM former WHERE key>?1
                 ORDER BY key LIMIT 1 OFFSET ?2""", row -> row.bytes(1), after, VERSIONS_PER_READ - 1);
-        List<Version> found = new ArrayList<>(listSuspect(file, VersionTable.COLUMNS + ", m.pack FROM version v", row -> {
-            VersionRow version = VersionRow.read(row);
-            return new InPack(version, row.number(10));
-        }, after, end));
+        List<Version> found = new ArrayList<>(listSuspect(file, VersionTable.COLUMNS + ", m.pack FROM version v",
+                row -> {
+                    VersionRow version = VersionRow.read(row);
+                    return new InPack(version, row.number(10));
+                }, after, end));
         found.addAll(listSuspect(file, NoncurrentTable.COLUMNS + ", m.pack FROM former v", row -> {
             VersionRow version = NoncurrentTable.read(row);
             return new InPack(version, row.number(12));

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.container.move;
 
-import io.spillway.cluster.directory.container.Ids;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -24,6 +23,7 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.Ids;
 
 /**
  * Encodes intents and cohorts without field names, because there may be a row for every tiered object. Rare values,
@@ -72,7 +72,8 @@ public final class IntentCodec {
 
     public static Course decodeCourse(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-            return new Course(new ContainerRef(HEX.formatHex(in.readNBytes(DIGEST_BYTES))), readCause(in), readMovement(in),
+            return new Course(new ContainerRef(HEX.formatHex(in.readNBytes(DIGEST_BYTES))), readCause(in),
+                    readMovement(in),
                     readState(in));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot decode a cohort", e);
@@ -98,7 +99,8 @@ public final class IntentCodec {
     }
 
     private static void writeMovement(DataOutputStream out, Movement movement) throws IOException {
-        if (movement instanceof Movement.Tier(String target, String fingerprint, String storageClass, Duration kept, Optional<String> from)) {
+        if (movement instanceof Movement.Tier(String target, String fingerprint, String storageClass, Duration kept,
+                Optional<String> from)) {
             out.writeByte(TIER);
             out.writeUTF(target);
             out.writeUTF(fingerprint);
@@ -121,7 +123,8 @@ public final class IntentCodec {
     private static void writeState(DataOutputStream out, TransitionState state) throws IOException {
         switch (state) {
             case TransitionState.Planned _ -> out.writeByte(PLANNED);
-            case TransitionState.Committed(RemoteObject remote, Evidence evidence, Instant releaseDue, var former) when former
+            case TransitionState.Committed(RemoteObject remote, Evidence evidence, Instant releaseDue,
+                    var former) when former
                     .isEmpty() -> {
                 out.writeByte(COMMITTED);
                 writeRemote(out, remote);
@@ -133,7 +136,9 @@ public final class IntentCodec {
                 writeRemote(out, remote);
                 writeEvidence(out, evidence);
             }
-            case TransitionState.Committed _,TransitionState.Uploading _,TransitionState.Uploaded _,TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _,TransitionState.Recalled _,TransitionState.Abandoned _ ->
+            case TransitionState.Committed _,TransitionState.Uploading _,TransitionState.Uploaded _,
+                    TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _,
+                    TransitionState.Recalled _,TransitionState.Abandoned _ ->
                 writeCbor(out, Cbor.encode(state, TransitionState.class));
         }
     }

@@ -1,18 +1,5 @@
 package io.spillway.cluster.directory.container.move;
 
-import io.spillway.cluster.directory.container.backup.AvailableVolumes;
-import io.spillway.cluster.directory.container.backup.BackupJournal;
-import io.spillway.cluster.directory.container.version.BatchRows;
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.backup.InlineBodies;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.location.PackCommit;
-import io.spillway.cluster.directory.container.location.PackTable;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.location.VerificationTable;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.container.version.WriteTable;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -61,8 +48,21 @@ import io.spillway.cluster.directory.TieringCommand.PlanIntents;
 import io.spillway.cluster.directory.TieringCommand.ReleaseIntents;
 import io.spillway.cluster.directory.TieringCommand.Repack;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.backup.AvailableVolumes;
+import io.spillway.cluster.directory.container.backup.BackupJournal;
+import io.spillway.cluster.directory.container.backup.InlineBodies;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.location.PackCommit;
+import io.spillway.cluster.directory.container.location.PackTable;
 import io.spillway.cluster.directory.container.location.PackTable.Share;
+import io.spillway.cluster.directory.container.location.VerificationTable;
+import io.spillway.cluster.directory.container.version.BatchRows;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
+import io.spillway.cluster.directory.container.version.VersionTable;
+import io.spillway.cluster.directory.container.version.WriteTable;
 
 /** Plans and advances intents. {@link Relocation} applies each step's effect on the version. */
 public final class IntentCommands {
@@ -136,7 +136,8 @@ public final class IntentCommands {
      * backups reference them.
      */
     public static Outcome repack(Transaction tx, Repack command) {
-        Optional<GarbageNote> expected = GarbageTable.findUncommittedPack(tx, command.expected(), command.remote().key());
+        Optional<GarbageNote> expected = GarbageTable.findUncommittedPack(tx, command.expected(),
+                command.remote().key());
         if (expected.isEmpty()) {
             return new Outcome.Moved(0);
         }
@@ -197,7 +198,8 @@ public final class IntentCommands {
                         .filter(found -> MetachunkTable.pack(tx.file(), found.rawId()) == command.pack())
                         .ifPresent(version -> {
                             boolean only = version.value().placement() == Placement.REMOTE;
-                            VersionTable.setPlacement(tx, version, version.value().placement(), command.remote().target(),
+                            VersionTable.setPlacement(tx, version, version.value().placement(),
+                                    command.remote().target(),
                                     only ? command.storageClass() : null);
                             intents.repack(version.rawId(), command.remote(), command.storageClass(),
                                     command.evidence());
@@ -229,7 +231,8 @@ public final class IntentCommands {
                     Intent intent = stored.get().intent();
                     VersionRow version = rows.takeVersion(intent.generation()).orElseThrow();
                     var tier = (Movement.Tier) intent.movement();
-                    Relocation.releaseLocal(withOriginOf(tx, intent), version, rows.takeMetachunks(version), tier.target(),
+                    Relocation.releaseLocal(withOriginOf(tx, intent), version, rows.takeMetachunks(version),
+                            tier.target(),
                             tier.storageClass(), released);
                     intents.store(stored.get(), withState(intent, committed.release(command.again())));
                     committed.former().ifPresent(former -> left.merge(former.pack(), 1L, Long::sum));
@@ -248,7 +251,8 @@ public final class IntentCommands {
      * Returns whether a new intent can be planned. A protection copy abandons a rule's unstarted move, whose window may
      * be closed; the next run plans it again.
      */
-    private static boolean tryClaimVersion(Transaction tx, IntentTable.Writer intents, VersionRow version, Movement movement) {
+    private static boolean tryClaimVersion(Transaction tx, IntentTable.Writer intents, VersionRow version,
+            Movement movement) {
         if (!IntentTable.hasOpen(tx.file(), version.version())) {
             return true;
         }
@@ -349,7 +353,8 @@ public final class IntentCommands {
         if (stored.isEmpty()) {
             return new Advance.Superseded("the object version is gone, and its intent with it");
         }
-        if (!stored.get().equals(expectedIntent) || !isValidTransition(expectedIntent.state(), next, expectedIntent.movement())) {
+        if (!stored.get().equals(expectedIntent) || !isValidTransition(expectedIntent.state(), next,
+                expectedIntent.movement())) {
             return new Advance.Conflict(stored.get());
         }
         Optional<VersionRow> version = findGeneration(tx, expectedIntent.generation());
@@ -406,7 +411,8 @@ public final class IntentCommands {
                 }
                 Relocation.releaseLocal(tx, version.orElseThrow(), (Movement.Tier) intent.movement());
                 ((Committed) intent.state()).former().ifPresent(
-                        former -> GarbageTable.notePreviousLocation(tx, former.pack(), 1, tx.timeAfter(graces.remote())));
+                        former -> GarbageTable.notePreviousLocation(tx, former.pack(), 1,
+                                tx.timeAfter(graces.remote())));
             }
             case Recalled _ -> {
                 Fetched fetched = (Fetched) intent.state();

@@ -1,10 +1,5 @@
 package io.spillway.cluster.directory.container.move;
 
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -30,6 +25,11 @@ import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.cluster.directory.sqlite.RowWrite;
@@ -297,8 +297,8 @@ public final class IntentTable {
     }
 
     /**
-     * Gives the intents of a renamed version its key. A transfer in flight keeps the old one until it ends: the key is part of the
-     * pack that it sends, and a resumed upload must send the same bytes.
+     * Gives the intents of a renamed version its key. A transfer in flight keeps the old one until it ends: the key is
+     * part of the pack that it sends, and a resumed upload must send the same bytes.
      */
     public static void rekey(Transaction tx, VersionRow version) {
         for (IntentRow stored : rows(tx.file(), new Cohorts(tx.file()), "WHERE version=?", version.rawId())) {
@@ -344,7 +344,8 @@ public final class IntentTable {
             for (IntentRow stored : writer.of(version)) {
                 if (stored.intent.state() instanceof TransitionState.Committed there) {
                     there.former().ifPresent(
-                            former -> GarbageTable.notePreviousLocation(tx, former.pack(), 1, tx.timeAfter(graces.remote())));
+                            former -> GarbageTable.notePreviousLocation(tx, former.pack(), 1,
+                                    tx.timeAfter(graces.remote())));
                     writer.delete(stored);
                 } else if (!stored.isOpen()) {
                     writer.delete(stored);

@@ -1,12 +1,5 @@
 package io.spillway.cluster.directory.container.move;
 
-import io.spillway.cluster.directory.container.version.BatchRows;
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.WriteTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +21,13 @@ import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.TieringCommand.CommitRecalls;
 import io.spillway.cluster.directory.TieringCommand.RecalledVersion;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.version.BatchRows;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.WriteTable;
 
 /** Applies {@link CommitRecalls}: points a batch of versions at their recalled bytes, each on its own conditions. */
 public final class RecallCommit {
@@ -80,7 +80,8 @@ public final class RecallCommit {
         Optional<VersionRow> version = rows.takeVersion(intent.generation());
         if (version.isEmpty()) {
             intents.store(stored.get(),
-                    IntentCommands.withState(intent, new TransitionState.Abandoned("the object was overwritten or deleted")));
+                    IntentCommands.withState(intent,
+                            new TransitionState.Abandoned("the object was overwritten or deleted")));
             return false;
         }
         List<MetachunkTable.MetachunkRow> metachunks = rows.takeMetachunks(version.get());

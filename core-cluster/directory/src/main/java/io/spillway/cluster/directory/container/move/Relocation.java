@@ -1,15 +1,5 @@
 package io.spillway.cluster.directory.container.move;
 
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.location.PackTable;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.history.UnprotectedTable;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.container.version.WriteTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,8 +20,18 @@ import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.history.UnprotectedTable;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.location.PackTable;
 import io.spillway.cluster.directory.container.location.PackTable.Share;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
+import io.spillway.cluster.directory.container.version.VersionTable;
+import io.spillway.cluster.directory.container.version.WriteTable;
 
 /** Updates a version's locations for each step of a transition, and writes the matching garbage note and change. */
 public final class Relocation {
@@ -66,7 +66,8 @@ public final class Relocation {
      *
      * @param places the metachunks' positions in the pack, in order
      */
-    static Tiered commitToTarget(Transaction tx, VersionRow version, List<MetachunkTable.MetachunkRow> metachunks, long pack,
+    static Tiered commitToTarget(Transaction tx, VersionRow version, List<MetachunkTable.MetachunkRow> metachunks,
+            long pack,
             List<PackEntry> places,
             Movement.Tier tier) {
         Optional<Former> former = version.value().placement() == Placement.REMOTE
@@ -86,7 +87,9 @@ public final class Relocation {
         long pack = MetachunkTable.pack(tx.file(), version.rawId());
         String storageClass = version.value().storageClass();
         List<PackEntry> places = packEntries(tx, version);
-        return new Former(pack, PackTable.retireShare(tx, pack, Share.of(places)), storageClass == null ? "" : storageClass,
+        return new Former(pack, PackTable.retireShare(tx, pack, Share.of(places)), storageClass == null
+                ? ""
+                : storageClass,
                 places);
     }
 
@@ -97,7 +100,8 @@ public final class Relocation {
         PackTable.restoreShare(tx, former.pack(), Share.of(former.places()));
         MetachunkTable.setRemote(tx, version.rawId(), former.pack(), former.places());
         // One of two mirrors may have moved to another target since.
-        VersionTable.setPlacement(tx, version, Placement.REMOTE, PackTable.get(tx.file(), former.pack()).object().target(),
+        VersionTable.setPlacement(tx, version, Placement.REMOTE, PackTable.get(tx.file(), former.pack()).object()
+                .target(),
                 former.storageClass());
         tx.recordChange(Change.Kind.TIERED, version);
     }
@@ -123,7 +127,8 @@ public final class Relocation {
     }
 
     /** Releases the local bytes of one of several versions, whose chunk files share garbage notes. */
-    static void releaseLocal(Transaction tx, VersionRow version, List<MetachunkTable.MetachunkRow> metachunks, String target,
+    static void releaseLocal(Transaction tx, VersionRow version, List<MetachunkTable.MetachunkRow> metachunks,
+            String target,
             String storageClass, GarbageTable.ChunkBatch released) {
         MetachunkTable.releaseLocal(tx, metachunks, released);
         VersionTable.setPlacement(tx, version, Placement.REMOTE, target, storageClass);
@@ -139,7 +144,10 @@ public final class Relocation {
                 : List.of(fetched.replicas());
     }
 
-    /** Points every metachunk at its chunks, which this write has brought. The remote object becomes garbage, unless it protects the version. */
+    /**
+     * Points every metachunk at its chunks, which this write has brought. The remote object becomes garbage, unless it
+     * protects the version.
+     */
     static void commitRecall(Transaction tx, VersionRow version, WriteId writeId, List<List<ChunkReplica>> chunks,
             Graces graces) {
         byte[] id = version.rawId();
@@ -234,7 +242,8 @@ public final class Relocation {
             case TransitionState.Fetching fetching -> abortWrite(tx, fetching.writeId(), List.of());
             case Fetched fetched -> abortWrite(tx, fetched.writeId(), fetched.replicas());
             // Deleting a version deletes its committed intent and records its remote object as garbage.
-            case TransitionState.Planned _,Committed _,TransitionState.Released _,TransitionState.Recalled _,TransitionState.Abandoned _ -> {
+            case TransitionState.Planned _,Committed _,TransitionState.Released _,TransitionState.Recalled _,
+                    TransitionState.Abandoned _ -> {
                 // These states leave no garbage.
             }
         }

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.container.move;
 
-import io.spillway.cluster.directory.container.location.PackTable;
-import io.spillway.cluster.directory.container.Transaction;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +10,8 @@ import io.spillway.cluster.api.transition.TierTotals.Moves;
 import io.spillway.cluster.api.transition.TierTotals.Packs;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.location.PackTable;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**

@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.container.policy;
 
-import io.spillway.cluster.directory.container.version.FileTimeTable;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,6 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.version.FileTimeTable;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Predicate.PredicateVisitor;
@@ -43,7 +43,10 @@ final class CandidateCondition implements PredicateVisitor<String> {
     /** An SQL condition and its bind values, in order. */
     record Text(String sql, List<Object> values) {}
 
-    /** @param fileTimes whether their index is complete; without it, a comparison with a file's age lets every version through */
+    /**
+     * @param fileTimes whether their index is complete; without it, a comparison with a file's age lets every version
+     *     through
+     */
     static Text of(Predicate candidates, Instant now, boolean fileTimes) {
         var condition = new CandidateCondition(now, fileTimes);
         String sql = candidates.accept(condition);

@@ -1,11 +1,5 @@
 package io.spillway.cluster.directory.container.policy;
 
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,6 +18,12 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
@@ -47,7 +47,8 @@ public final class CandidatePage {
     private CandidatePage() {}
 
     /** May include an object whose metadata merely quotes the header of a manifest. */
-    public static List<Candidate> manifests(Database file, String prefix, Optional<ObjectKey> after, Optional<Instant> since) {
+    public static List<Candidate> manifests(Database file, String prefix, Optional<ObjectKey> after,
+            Optional<Instant> since) {
         byte[] low = Ids.utf8(prefix);
         List<Object> values = new ArrayList<>(List.of(after.map(key -> Ids.successor(key.utf8())).orElse(low),
                 Ids.prefixEnd(low).orElse(KeyRange.AFTER_ALL_KEYS), MANIFEST, MANIFEST_PAGE));
@@ -80,7 +81,8 @@ public final class CandidatePage {
 
     /** Selects candidates with a FROM clause that names the index and aliases versions as {@code v}. */
     static List<Candidate> select(Database file, String from, String condition, List<Object> values) {
-        return file.allUncached(ReadTable.missingTablePrefix(file) + COLUMNS + from + INTENT + condition, row -> read(file, row),
+        return file.allUncached(ReadTable.missingTablePrefix(file) + COLUMNS + from + INTENT + condition,
+                row -> read(file, row),
                 values);
     }
 

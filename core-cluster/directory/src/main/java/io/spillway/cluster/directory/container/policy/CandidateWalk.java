@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.container.policy;
 
-import io.spillway.cluster.directory.container.KeyRange;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -12,6 +11,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
 import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.container.KeyRange;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Pushdown;

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.container.policy;
 
-import io.spillway.cluster.directory.container.version.FileTimeTable;
-import io.spillway.cluster.directory.container.KeyRange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -18,6 +16,8 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.IncrementalScan;
 import io.spillway.cluster.api.transition.Candidates.Review;
 import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.version.FileTimeTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.predicate.Predicate;
@@ -57,7 +57,8 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
 
         String from() {
             return this == FILE
-                    ? "FROM file_time f INDEXED BY file_time_order CROSS JOIN version v ON v.key=f.key AND v.version=f.version"
+                    ? "FROM file_time f INDEXED BY file_time_order CROSS JOIN version v ON v.key=f.key AND"
+                            + " v.version=f.version"
                     : "FROM version v INDEXED BY version_" + name().toLowerCase(Locale.ROOT);
         }
 
@@ -200,7 +201,8 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
     /** Returns the rest of a span after {@code skipped + 1} entries, or empty if it has fewer. */
     private static Optional<Stretch> remainderAfter(Database file, Stretch stretch, int skipped) {
         Time time = stretch.time;
-        return file.one("SELECT " + time.order() + " " + time.from() + time.whereAfter() + time.column() + "<=? ORDER BY "
+        return file.one("SELECT " + time.order() + " " + time.from() + time.whereAfter() + time.column()
+                + "<=? ORDER BY "
                 + time.order() + " LIMIT 1 OFFSET ?",
                 row -> new Stretch(stretch.time, new Span(row.number(1), stretch.span.to), row.bytes(2), stretch.found),
                 stretch.span.from, stretch.after, stretch.span.to, skipped);

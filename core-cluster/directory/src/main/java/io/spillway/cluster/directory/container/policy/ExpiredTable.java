@@ -1,18 +1,5 @@
 package io.spillway.cluster.directory.container.policy;
 
-import io.spillway.cluster.directory.container.site.ChangeTable;
-import io.spillway.cluster.directory.container.site.Exemptions;
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.history.HistoryBatches;
-import io.spillway.cluster.directory.container.history.HistoryLog;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.move.IntentCommands;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,8 +29,21 @@ import io.spillway.cluster.directory.TieringCommand.DropExpired;
 import io.spillway.cluster.directory.TieringCommand.ExpireVersions;
 import io.spillway.cluster.directory.TieringCommand.Expiring;
 import io.spillway.cluster.directory.TieringCommand.RemoveExpired;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.HistoryBatches;
+import io.spillway.cluster.directory.container.history.HistoryLog;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.move.IntentCommands;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.site.ChangeTable;
+import io.spillway.cluster.directory.container.site.Exemptions;
+import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
 import io.spillway.cluster.directory.container.version.VersionRow.RowTable.Kind;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
@@ -52,7 +52,8 @@ import io.spillway.cluster.directory.sqlite.Row;
  * and moves are unaffected. For an object hidden by a delete marker, the row represents the marker.
  */
 public final class ExpiredTable {
-    private static final String COLUMNS = "v.key, v.version, v.size, v.created, v.last_read, v.stays, v.touched, v.value,"
+    private static final String COLUMNS =
+            "v.key, v.version, v.size, v.created, v.last_read, v.stays, v.touched, v.value,"
             + " v.batch, v.marked, v.crc";
     private static final String SELECT_ROW = "SELECT " + COLUMNS + " FROM expired v ";
     /** The check that a version is still old enough to expire counts at most this many newer versions. */
@@ -72,7 +73,8 @@ public final class ExpiredTable {
 
     /** A version that was set aside. */
     public static Optional<VersionRow> find(Database file, ObjectKey key, VersionId version) {
-        return file.one(SELECT_ROW + "WHERE v.version=? AND v.key=? AND v.marked<>1", ExpiredTable::read, Ids.raw(version),
+        return file.one(SELECT_ROW + "WHERE v.version=? AND v.key=? AND v.marked<>1", ExpiredTable::read,
+                Ids.raw(version),
                 key.utf8());
     }
 
@@ -109,7 +111,8 @@ public final class ExpiredTable {
                 + " OR EXISTS (SELECT 1 FROM expired x WHERE x.key=v.key AND x.batch=v.batch AND x.marked<>1))"
                 + " ORDER BY v.key, v.version LIMIT ?", row -> {
                     VersionRow version = read(row);
-                    return new Expired(version.key(), version.version(), expiredTableOf(version).representsMarker(), version.size(),
+                    return new Expired(version.key(), version.version(), expiredTableOf(version).representsMarker(),
+                            version.size(),
                             Instant.ofEpochMilli(row.number(12)), Instant.ofEpochMilli(row.number(13)), row.text(14),
                             row.text(15));
                 }, low, high, after.map(last -> last.key().utf8()).orElse(low),
@@ -297,13 +300,17 @@ public final class ExpiredTable {
     public static Outcome restore(Transaction tx, BringBack command) {
         List<VersionRow> wanted = new ArrayList<>();
         for (VersionId version : command.versions()) {
-            tx.file().one(SELECT_ROW + "WHERE v.version=?", ExpiredTable::read, Ids.raw(version)).ifPresent(wanted::add);
+            tx.file().one(SELECT_ROW + "WHERE v.version=?", ExpiredTable::read, Ids.raw(version))
+                    .ifPresent(wanted::add);
         }
         wanted.sort(Comparator.comparing((VersionRow version) -> !expiredTableOf(version).representsMarker())
                 .thenComparing(Comparator.comparingLong((VersionRow each) -> each.value().stamp()).reversed()));
         List<VersionId> back = new ArrayList<>();
         for (VersionRow version : wanted) {
-            if (expiredTableOf(version).representsMarker() ? removeExpiryMarker(tx, version, command) : restore(tx, version, command)) {
+            if (expiredTableOf(version).representsMarker()
+                    ? removeExpiryMarker(tx, version, command)
+                    : restore(tx,
+                            version, command)) {
                 version.delete(tx);
                 uncountFromBrake(tx, version);
                 back.add(version.version());
@@ -316,7 +323,8 @@ public final class ExpiredTable {
     private static void uncountFromBrake(Transaction tx, VersionRow version) {
         if (expiredTableOf(version).kind() != Kind.REPLACED) {
             ExpiryBrake.subtractVersion(tx, expiredTableOf(version).batch(),
-                    expiredTableOf(version).representsMarker() || tx.header().versioning == Versioning.OFF, version.size());
+                    expiredTableOf(version).representsMarker() || tx.header().versioning == Versioning.OFF,
+                    version.size());
         }
     }
 
@@ -324,7 +332,8 @@ public final class ExpiredTable {
     private static boolean removeExpiryMarker(Transaction tx, VersionRow noted, BringBack command) {
         Optional<VersionRow> latest = VersionTable.findRow(tx.file(), noted.key(), null).isPresent()
                 ? Optional.empty()
-                : NoncurrentTable.latest(tx.file(), noted.key()).filter(found -> found.version().equals(noted.version()));
+                : NoncurrentTable.latest(tx.file(), noted.key()).filter(found -> found.version()
+                        .equals(noted.version()));
         latest.ifPresent(marker -> {
             marker.delete(tx);
             tx.recordChange(Change.Kind.DELETE, marker);
@@ -363,7 +372,8 @@ public final class ExpiredTable {
     /** The versions of a key that rules have expired after a time. */
     public static List<VersionId> expiredAfter(Database file, byte[] key, long time) {
         return file.all("SELECT v.version FROM expired v JOIN expiry e ON e.id=v.batch WHERE v.key=? AND v.marked<>1"
-                + " AND e.time>? AND NOT (e." + ExpiryBrake.IS_DIVERGENT + ")", row -> Ids.version(row.bytes(1)), key, time);
+                + " AND e.time>? AND NOT (e." + ExpiryBrake.IS_DIVERGENT + ")", row -> Ids.version(row.bytes(1)), key,
+                time);
     }
 
     /** Returns when a rule expired a version, if one did. */

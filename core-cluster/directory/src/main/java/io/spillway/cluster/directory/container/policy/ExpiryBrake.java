@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.container.policy;
 
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionRow;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +12,9 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.TieringCommand.AllowExpiry;
 import io.spillway.cluster.directory.TieringCommand.ExpireVersions;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +30,11 @@ public final class ExpiryBrake {
     /** The pseudo rule name of divergent versions. */
     private static final String DIVERGENT_RULE = "left behind";
     /** An SQL condition that matches the {@code expiry} rows of divergent versions. */
-    public static final String IS_DIVERGENT = "policy='" + Section.SITE + "' AND rule IN ('" + DIVERGENT_RULE + "','" + Section.EARLIER_DIVERGENCE_RULE
+    public static final String IS_DIVERGENT = "policy='" + Section.SITE + "' AND rule IN ('" + DIVERGENT_RULE + "','"
+            + Section.EARLIER_DIVERGENCE_RULE
             + "')";
-    private static final String SELECT_EXPIRY = "SELECT id, time, until, policy, rule, current, old, bytes, crc FROM expiry ";
+    private static final String SELECT_EXPIRY =
+            "SELECT id, time, until, policy, rule, current, old, bytes, crc FROM expiry ";
     private static final String SELECT_BRAKE = "SELECT policy, number, held, lifted, crc FROM brake ";
 
     private final ExpireVersions command;
@@ -97,7 +99,8 @@ public final class ExpiryBrake {
      */
     private static Sums recentExpiries(Transaction tx, Duration kept) {
         return tx.file().one("SELECT coalesce(sum(current),0), coalesce(sum(old),0), coalesce(sum(bytes),0)"
-                + " FROM expiry e JOIN garbage g ON g.id=e.id WHERE (e.time>? OR g.ends>?) AND NOT (e." + IS_DIVERGENT + ")",
+                + " FROM expiry e JOIN garbage g ON g.id=e.id WHERE (e.time>? OR g.ends>?) AND NOT (e." + IS_DIVERGENT
+                + ")",
                 row -> new Sums(row.number(1), row.number(2), row.number(3)),
                 tx.date().minus(Expiry.BRAKE_WINDOW).toEpochMilli(),
                 tx.safeTime() + kept.minus(Expiry.BRAKE_WINDOW).toMillis()).orElseThrow();
@@ -122,7 +125,8 @@ public final class ExpiryBrake {
     /** Marks all existing divergent versions as belonging to an earlier failover. */
     public static void markEarlierDivergence(Transaction tx) {
         tx.file().all(SELECT_EXPIRY + "WHERE " + IS_DIVERGENT, Batch::read)
-                .forEach(batch -> new Batch(batch.id, batch.time, batch.until, batch.policy, Section.EARLIER_DIVERGENCE_RULE,
+                .forEach(batch -> new Batch(batch.id, batch.time, batch.until, batch.policy,
+                        Section.EARLIER_DIVERGENCE_RULE,
                         batch.current, batch.old, batch.bytes).store(tx));
     }
 
@@ -145,7 +149,8 @@ public final class ExpiryBrake {
 
     /** Counts the divergent versions that failovers have set aside. */
     public static long countDivergent(Database file) {
-        return file.one("SELECT coalesce(sum(old),0) FROM expiry WHERE " + IS_DIVERGENT, row -> row.number(1)).orElse(0L);
+        return file.one("SELECT coalesce(sum(old),0) FROM expiry WHERE " + IS_DIVERGENT, row -> row.number(1))
+                .orElse(0L);
     }
 
     public static boolean isOfRule(Database file, long batch) {
@@ -175,7 +180,8 @@ public final class ExpiryBrake {
         }
 
         void store(Transaction tx) {
-            tx.file().updateChecked("REPLACE INTO brake VALUES (?,?,?,?,?)", heldPolicies.policy(), heldPolicies.version(),
+            tx.file().updateChecked("REPLACE INTO brake VALUES (?,?,?,?,?)", heldPolicies.policy(),
+                    heldPolicies.version(),
                     heldPolicies.since().toEpochMilli(), lifted);
         }
     }
@@ -185,8 +191,10 @@ public final class ExpiryBrake {
     }
 
     public static List<Held> heldPolicies(Database file) {
-        return file.all(SELECT_BRAKE + "ORDER BY policy", BrakeRow::read).stream().filter(row -> row.lifted == null).map(
-                BrakeRow::heldPolicies).toList();
+        return file.all(SELECT_BRAKE + "ORDER BY policy", BrakeRow::read).stream().filter(row -> row.lifted == null)
+                .map(
+                        BrakeRow::heldPolicies)
+                .toList();
     }
 
     public static Outcome release(Transaction tx, AllowExpiry command) {

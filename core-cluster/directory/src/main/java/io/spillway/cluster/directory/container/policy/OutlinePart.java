@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.container.policy;
 
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -19,6 +16,9 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Candidates.Outline;
 import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 

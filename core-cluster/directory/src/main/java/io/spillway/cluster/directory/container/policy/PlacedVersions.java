@@ -1,11 +1,5 @@
 package io.spillway.cluster.directory.container.policy;
 
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,6 +10,12 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.Candidates.Placed;
 import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.fact.Facts.Place;
 
@@ -78,8 +78,8 @@ public final class PlacedVersions implements RemoteCalls.Cursor {
     }
 
     /**
-     * When a version ceased to be current. An import may put an older version on top of a newer one, which has been noncurrent only
-     * since that arrived: by the imported date it would expire at once.
+     * When a version ceased to be current. An import may put an older version on top of a newer one, which has been
+     * noncurrent only since that arrived: by the imported date it would expire at once.
      */
     private static Instant replacedAt(VersionRow version, VersionRow successor) {
         return Instant.ofEpochMilli(successor.created() >= version.created()

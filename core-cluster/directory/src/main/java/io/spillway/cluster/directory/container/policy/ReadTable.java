@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.container.policy;
 
-import io.spillway.cluster.directory.container.site.Exemptions;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.time.Duration;
@@ -19,6 +15,10 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.TieringCommand;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.site.Exemptions;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.fact.Facts;
 
@@ -26,7 +26,8 @@ import io.spillway.policy.fact.Facts;
 public final class ReadTable {
     public static final String SCHEMA = """
             CREATE TABLE heat (
-              version BLOB PRIMARY KEY, times BLOB NOT NULL, ranged INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""";
+              version BLOB PRIMARY KEY, times BLOB NOT NULL, ranged INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT, \
+            WITHOUT ROWID""";
     /** A range request within this time of a read counts as part of that read. */
     private static final Duration SAME_READ_WINDOW = Duration.ofHours(1);
 
@@ -45,7 +46,10 @@ public final class ReadTable {
 
     private ReadTable() {}
 
-    /** SQL for whether a read of version {@code v}, the latest being 1, came after a {@link #encodeTime} that is bound to it. */
+    /**
+     * SQL for whether a read of version {@code v}, the latest being 1, came after a {@link #encodeTime} that is bound
+     * to it.
+     */
     static String isAfter(int rank) {
         return "EXISTS (SELECT 1 FROM heat WHERE version=v.version AND substr(times," + ((rank - 1) * Long.BYTES + 1)
                 + ",8)>?)";
@@ -72,7 +76,8 @@ public final class ReadTable {
 
     public static Outcome countReads(Transaction tx, TieringCommand.CountReads command) {
         for (TieringCommand.ReadCount read : command.reads()) {
-            VersionTable.findRow(tx.file(), read.key(), read.version()).ifPresent(version -> countReads(tx, version, read));
+            VersionTable.findRow(tx.file(), read.key(), read.version()).ifPresent(version -> countReads(tx, version,
+                    read));
         }
         return new Outcome.Done();
     }

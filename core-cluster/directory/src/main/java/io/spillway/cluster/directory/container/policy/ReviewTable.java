@@ -1,12 +1,12 @@
 package io.spillway.cluster.directory.container.policy;
 
-import io.spillway.cluster.directory.container.Transaction;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 
 import io.spillway.cluster.api.transition.Candidates.Review;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 

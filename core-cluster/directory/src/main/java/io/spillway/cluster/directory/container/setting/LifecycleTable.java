@@ -1,10 +1,10 @@
 package io.spillway.cluster.directory.container.setting;
 
-import io.spillway.cluster.directory.container.Transaction;
 import java.util.Optional;
 
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 

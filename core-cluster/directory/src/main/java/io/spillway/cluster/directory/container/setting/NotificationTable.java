@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.container.setting;
 
-import io.spillway.cluster.directory.container.site.ChangeTable;
-import io.spillway.cluster.directory.container.Transaction;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -9,6 +7,8 @@ import java.util.stream.Collectors;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.site.ChangeTable;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** The container's notification rules. Each destination that a rule names is a follower of the change log. */

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.container.setting;
 
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.Transaction;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -11,6 +9,8 @@ import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.StreamCommand;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** The container's settings documents, one of each kind. A file below level 24 has none. */

@@ -1,12 +1,12 @@
 package io.spillway.cluster.directory.container.setting;
 
-import io.spillway.cluster.directory.container.Transaction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** The container's tags. An object's tags are stored in its version's row. */

@@ -1,11 +1,5 @@
 package io.spillway.cluster.directory.container.site;
 
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.version.Listings;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
@@ -33,14 +27,20 @@ import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Epoch;
 import io.spillway.cluster.directory.StreamCommand.CarryOut;
 import io.spillway.cluster.directory.TieringCommand;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.version.Listings;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The change log, its followers, and the epochs of its positions. Positions are counted always. Rows are written only while
- * somebody follows, so that a container without followers pays nothing for them.
+ * The change log, its followers, and the epochs of its positions. Positions are counted always. Rows are written only
+ * while somebody follows, so that a container without followers pays nothing for them.
  */
 public final class ChangeTable {
     private static final RowWrite INSERT = RowWrite.into("INSERT", "change", 14);
@@ -69,7 +69,8 @@ public final class ChangeTable {
             ReplicationProgressRow.clearLate(tx, row.key(), row.publicId());
         }
         insert(tx, kind, row == null ? NONE : row.keyBytes(), row == null ? NONE : row.rawId(),
-                row == null ? UNVERSIONED_SLOT : slot(tx.header().versioning, row), former.map(VersionRow::rawId).orElse(NONE),
+                row == null ? UNVERSIONED_SLOT : slot(tx.header().versioning, row), former.map(VersionRow::rawId)
+                        .orElse(NONE),
                 row == null ? 0 : row.size(), row == null ? "" : row.value().etag());
     }
 
@@ -96,7 +97,8 @@ public final class ChangeTable {
 
     public static Outcome noteRestore(Transaction tx, TieringCommand.NoteRestore command) {
         VersionTable.findRow(tx.file(), command.key(), command.version())
-                .ifPresent(row -> tx.recordChange(command.completed() ? Change.Kind.RESTORED : Change.Kind.RESTORING, row));
+                .ifPresent(row -> tx.recordChange(command.completed() ? Change.Kind.RESTORED : Change.Kind.RESTORING,
+                        row));
         return new Outcome.Done();
     }
 
@@ -287,7 +289,8 @@ public final class ChangeTable {
 
     /** Returns whether a follower's replica is frozen, so that no change, such as a delete, may reach it. */
     public static boolean hasFrozenReplica(Database file, String name) {
-        return file.one(SELECT_FOLLOWER + "WHERE name=? AND dropped=" + FROZEN, ChangeTable::read, FROZEN_PREFIX + name).isPresent();
+        return file.one(SELECT_FOLLOWER + "WHERE name=? AND dropped=" + FROZEN, ChangeTable::read, FROZEN_PREFIX + name)
+                .isPresent();
     }
 
     public static void freezeReplica(Transaction tx, String name) {

@@ -1,15 +1,5 @@
 package io.spillway.cluster.directory.container.site;
 
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.setting.LifecycleTable;
-import io.spillway.cluster.directory.container.setting.NotificationTable;
-import io.spillway.cluster.directory.container.version.ObjectCommands;
-import io.spillway.cluster.directory.container.setting.SettingTable;
-import io.spillway.cluster.directory.container.setting.TagTable;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionLock;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.util.Map;
 import java.util.Optional;
 
@@ -27,6 +17,16 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.StreamCommand.ApplyDivergent;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.setting.LifecycleTable;
+import io.spillway.cluster.directory.container.setting.NotificationTable;
+import io.spillway.cluster.directory.container.setting.SettingTable;
+import io.spillway.cluster.directory.container.setting.TagTable;
+import io.spillway.cluster.directory.container.version.ObjectCommands;
+import io.spillway.cluster.directory.container.version.VersionLock;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 
 /** Applies a former primary's unreplicated metadata change at the primary, as a new change that is replicated. */
 public final class DivergentReplay {

@@ -1,15 +1,5 @@
 package io.spillway.cluster.directory.container.site;
 
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.version.Listings;
-import io.spillway.cluster.directory.container.version.Renames;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionLock;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -34,6 +24,16 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.StreamCommand;
 import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.version.Listings;
+import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.version.VersionLock;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
@@ -135,7 +135,8 @@ public final class DivergentTable {
         Slot slot = change.slot().orElseThrow();
         Optional<VersionRow> row = rowOf(tx, slot);
         boolean inEffect = switch (kind) {
-            case DELETE -> VersionTable.findRow(tx.file(), slot.key(), slot.publicId().orElse(VersionId.NULL)).isEmpty();
+            case DELETE -> VersionTable.findRow(tx.file(), slot.key(), slot.publicId().orElse(VersionId.NULL))
+                    .isEmpty();
             case MARKER -> row.isPresent() && VersionTable.findRow(tx.file(), slot.key(), null).isEmpty();
             case ACL, LOCK, TAGS, ATTRIBUTES, SETTINGS -> row.isPresent();
         };
@@ -160,7 +161,9 @@ public final class DivergentTable {
         return VersionTable.loadVersion(tx.file(), row).head();
     }
 
-    /** Sets a version aside that the primary deleted before it learnt of its lock or exemption. Returns whether it did. */
+    /**
+     * Sets a version aside that the primary deleted before it learnt of its lock or exemption. Returns whether it did.
+     */
     static boolean setAsideIfLocked(Transaction tx, VersionRow row) {
         List<DivergentChange> locks = exists(tx.file())
                 ? tx.file().all(SELECT + "WHERE unmerged=? ORDER BY id", DivergentTable::read, row.rawId())

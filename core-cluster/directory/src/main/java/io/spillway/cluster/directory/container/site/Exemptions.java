@@ -1,22 +1,22 @@
 package io.spillway.cluster.directory.container.site;
 
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.policy.ReadTable;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.time.Instant;
 import java.util.Objects;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.policy.ReadTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * Replicates what keeps rules away from a version: an operator's exemption, and its last read. Without them, a promoted site would expire
- * what was saved or is in daily use. From format level 25.
+ * Replicates what keeps rules away from a version: an operator's exemption, and its last read. Without them, a promoted
+ * site would expire what was saved or is in daily use. From format level 25.
  */
 public final class Exemptions {
     private Exemptions() {}

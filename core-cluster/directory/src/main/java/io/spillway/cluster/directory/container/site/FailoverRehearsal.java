@@ -1,10 +1,5 @@
 package io.spillway.cluster.directory.container.site;
 
-import io.spillway.cluster.directory.container.ContainerApplier;
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +16,11 @@ import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.StreamCommand.StartWriting;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.container.ContainerApplier;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 
@@ -59,7 +59,8 @@ public final class FailoverRehearsal {
 
     private static void require(Outcome outcome) {
         if (outcome instanceof Outcome.Refused(var refusal)) {
-            throw new DamagedFileException("a test write to a snapshot of its metadata was refused: " + refusal.reason());
+            throw new DamagedFileException("a test write to a snapshot of its metadata was refused: "
+                    + refusal.reason());
         }
     }
 }

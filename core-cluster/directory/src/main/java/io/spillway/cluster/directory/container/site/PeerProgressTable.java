@@ -1,10 +1,10 @@
 package io.spillway.cluster.directory.container.site;
 
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Transaction;
 import java.time.Duration;
 import java.util.List;
 
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.site.ChangeTable.Follower;
 import io.spillway.cluster.directory.sqlite.Database;
 
@@ -25,7 +25,8 @@ public final class PeerProgressTable {
      */
     static void recordProgress(Transaction tx, long position, Duration grace) {
         long ends = tx.safeTime() + Math.min(grace.toMillis(), Long.MAX_VALUE - tx.safeTime());
-        tx.file().updateChecked("REPLACE INTO carried VALUES (?,?,?,?)", ends / Math.max(1, grace.toMillis() / GRACE_INTERVALS),
+        tx.file().updateChecked("REPLACE INTO carried VALUES (?,?,?,?)", ends / Math.max(1,
+                grace.toMillis() / GRACE_INTERVALS),
                 Math.min(position, tx.header().lastChange), ends);
         tx.file().update("DELETE FROM carried WHERE ends<(SELECT max(ends) FROM carried WHERE ends<=?)", tx.safeTime());
     }

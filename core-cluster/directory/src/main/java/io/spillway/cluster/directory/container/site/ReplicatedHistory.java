@@ -1,12 +1,5 @@
 package io.spillway.cluster.directory.container.site;
 
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.history.HistoryActivity;
-import io.spillway.cluster.directory.container.history.HistoryClock;
-import io.spillway.cluster.directory.container.history.HistoryLog;
-import io.spillway.cluster.directory.container.history.HistoryNotes;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
-import io.spillway.cluster.directory.container.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,6 +11,13 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.SectionHistory;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.HistoryActivity;
+import io.spillway.cluster.directory.container.history.HistoryClock;
+import io.spillway.cluster.directory.container.history.HistoryLog;
+import io.spillway.cluster.directory.container.history.HistoryNotes;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**

@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.container.site;
 
-import io.spillway.cluster.directory.container.version.Renames;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,8 +8,15 @@ import java.util.function.Consumer;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Item;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
-/** Moves the versions that a secondary holds to the keys that they have at the primary, before a section's items are applied. */
+import io.spillway.cluster.directory.container.version.VersionTable;
+/**
+ * Moves the versions that a secondary holds to the keys that they have at the primary, before a section's items are
+ * applied.
+ */
 final class ReplicatedRenames {
     private ReplicatedRenames() {}
 

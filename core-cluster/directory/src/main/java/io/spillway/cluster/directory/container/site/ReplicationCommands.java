@@ -1,34 +1,5 @@
 package io.spillway.cluster.directory.container.site;
 
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.policy.ExpiryBrake;
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.history.HistoryBatches;
-import io.spillway.cluster.directory.container.history.HistoryLog;
-import io.spillway.cluster.directory.container.history.HistoryNotes;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.move.IntentCommands;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.setting.LifecycleTable;
-import io.spillway.cluster.directory.container.version.Listings;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.setting.NotificationTable;
-import io.spillway.cluster.directory.container.version.ObjectCommands;
-import io.spillway.cluster.directory.container.location.PackTable;
-import io.spillway.cluster.directory.container.move.Relocation;
-import io.spillway.cluster.directory.container.version.Renames;
-import io.spillway.cluster.directory.container.policy.ReviewTable;
-import io.spillway.cluster.directory.container.setting.SettingTable;
-import io.spillway.cluster.directory.container.setting.TagTable;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.history.VersionGaps;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.container.version.WriteTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -68,9 +39,38 @@ import io.spillway.cluster.directory.StreamCommand.StartWriting;
 import io.spillway.cluster.directory.StreamCommand.StopWriting;
 import io.spillway.cluster.directory.StreamCommand.TakeLate;
 import io.spillway.cluster.directory.StreamCommand.TakeSection;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.HistoryBatches;
+import io.spillway.cluster.directory.container.history.HistoryLog;
+import io.spillway.cluster.directory.container.history.HistoryNotes;
+import io.spillway.cluster.directory.container.history.VersionGaps;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.container.location.MetachunkTable.Extent;
+import io.spillway.cluster.directory.container.location.PackTable;
+import io.spillway.cluster.directory.container.move.IntentCommands;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.move.Relocation;
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.policy.ExpiryBrake;
+import io.spillway.cluster.directory.container.policy.ReviewTable;
+import io.spillway.cluster.directory.container.setting.LifecycleTable;
+import io.spillway.cluster.directory.container.setting.NotificationTable;
+import io.spillway.cluster.directory.container.setting.SettingTable;
+import io.spillway.cluster.directory.container.setting.TagTable;
+import io.spillway.cluster.directory.container.version.Listings;
+import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.ObjectCommands;
+import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
 import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
+import io.spillway.cluster.directory.container.version.VersionTable;
+import io.spillway.cluster.directory.container.version.WriteTable;
 
 /** Applies site replication to a container: sections, demotion, rewind and promotion. */
 public final class ReplicationCommands {
@@ -144,7 +144,8 @@ public final class ReplicationCommands {
     private void applyReplicated(Section section) {
         ChangeTable.replaceEpochs(tx.file(), section.epochs());
         section.settings().ifPresent(this::applySettings);
-        boolean lists = !stream.initialSyncDone() || section.stretch().filter(stretch -> stretch.after().isEmpty()).isPresent();
+        boolean lists = !stream.initialSyncDone() || section.stretch().filter(stretch -> stretch.after().isEmpty())
+                .isPresent();
         history = ReplicatedHistory.applySection(tx, section, lists) ? section.history() : Optional.empty();
         ReplicatedRenames.apply(tx, section, this::evict, changed::add);
         section.renamed().orElse(List.of()).forEach(renamed -> noteStamp(renamed.stamp()));
@@ -168,7 +169,8 @@ public final class ReplicationCommands {
                 : section.stretch().isPresent() ? section.stretch().get().last().orElse(null) : stream.seeded();
         tx.header().lastChange = section.to();
         tx.header().counted = Math.min(tx.header().counted, section.to() - 1);
-        new ReplicationProgressRow(Math.max(stream.highestStamp(), section.to()), whole, seeded, ReplicationProgressRow.countLate(tx.file()),
+        new ReplicationProgressRow(Math.max(stream.highestStamp(), section.to()), whole, seeded,
+                ReplicationProgressRow.countLate(tx.file()),
                 Math.max(stream.complete(), section.complete().toEpochMilli())).store(tx);
     }
 
@@ -216,7 +218,8 @@ public final class ReplicationCommands {
     }
 
     private void noteStamp(long stamp) {
-        stream = new ReplicationProgressRow(Math.max(stream.highestStamp(), stamp), stream.initialSyncDone(), stream.seeded(), stream.late(),
+        stream = new ReplicationProgressRow(Math.max(stream.highestStamp(), stamp), stream.initialSyncDone(),
+                stream.seeded(), stream.late(),
                 stream.complete());
     }
 
@@ -303,7 +306,8 @@ public final class ReplicationCommands {
         if (row.value().placement() != Placement.LOCAL) {
             // After a recall at the other site, a restore without the volumes can still read the pack.
             Optional<GarbageNote.WayBack> wayBack = version.pointer().isEmpty() && HistoryNotes.exist(tx)
-                    ? Optional.of(Relocation.previousLocation(tx, row, VersionTable.loadVersion(tx.file(), row).storageClass()))
+                    ? Optional.of(Relocation.previousLocation(tx, row, VersionTable.loadVersion(tx.file(),
+                            row).storageClass()))
                     : Optional.empty();
             GarbageTable.noteShare(tx, row.rawId(), wayBack, tx.timeAfter(graces.remote()));
         }
@@ -412,7 +416,8 @@ public final class ReplicationCommands {
     private boolean isLocked(VersionRow row) {
         boolean locked = row.value().lock().hasComplianceRetention(tx);
         if (locked) {
-            ReplicationProgressRow.markLate(tx, row.key(), row.publicId(), "the other site has removed it, and here it is locked");
+            ReplicationProgressRow.markLate(tx, row.key(), row.publicId(),
+                    "the other site has removed it, and here it is locked");
         }
         return locked;
     }
@@ -531,7 +536,8 @@ public final class ReplicationCommands {
                 ChangeTable.allEpochs(tx.file()).stream().filter(epoch -> epoch.first() <= Math.max(to, 1)).toList());
         ChangeTable.truncateAfter(tx, to);
         PeerProgressTable.clear(tx);
-        new ReplicationProgressRow(to, true, null, ReplicationProgressRow.countLate(tx.file()), ReplicationProgressRow.load(tx.file()).complete())
+        new ReplicationProgressRow(to, true, null, ReplicationProgressRow.countLate(tx.file()),
+                ReplicationProgressRow.load(tx.file()).complete())
                 .store(tx);
         return new Outcome.Stands(ReplicationProgressRow.progress(tx.file(), header));
     }
@@ -568,7 +574,8 @@ public final class ReplicationCommands {
         header.state = Header.State.OPEN;
         ReplicatedHistory.promote(tx);
         if (ContainerSchema.FORMAT.levelOf(tx.file()).isAtLeast(FormatLevel.V24)) {
-            // What the other site has imported is older than this site's last policy run, so the next run has to be a full one.
+            // What the other site has imported is older than this site's last policy run, so the next run has to be a
+            // full one.
             ReviewTable.clear(tx.file());
         }
         ChangeTable.nextEpoch(tx.file(), new Epoch(Math.max(command.epoch(), epochs.getLast().number() + 1),

@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.container.site;
 
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.Transaction;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -12,18 +9,22 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.directory.Section.LateSlot;
 import io.spillway.cluster.directory.Section.Standing;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The replication progress of a site replica, and its slots that await data.
  *
- * @param highestStamp the highest stamp received; it may be ahead of the position, because slots are sent in their latest
- *     state
+ * @param highestStamp the highest stamp received; it may be ahead of the position, because slots are sent in their
+ *     latest state
  * @param seeded the last slot of an initial sync in progress; otherwise null
  * @param complete the time, in milliseconds, up to which no change is missing
  */
-public record ReplicationProgressRow(long highestStamp, boolean initialSyncDone, @Nullable Mark seeded, long late, long complete) {
+public record ReplicationProgressRow(long highestStamp, boolean initialSyncDone, @Nullable Mark seeded, long late,
+        long complete) {
     /** The state before anything has been replicated. */
     static final ReplicationProgressRow NEW = new ReplicationProgressRow(0, false, null, 0, 0);
     private static final String SELECT_LATE = "SELECT key, slot, reason, since, crc FROM late ";
@@ -35,7 +36,9 @@ public record ReplicationProgressRow(long highestStamp, boolean initialSyncDone,
             boolean initialSyncDone = row.number(2) == 1;
             byte[] key = row.bytesOrNull(3);
             long stamp = row.number(4);
-            ReplicationProgressRow stream = new ReplicationProgressRow(highestStamp, initialSyncDone, key == null ? null : new Mark(Ids.key(key), stamp),
+            ReplicationProgressRow stream = new ReplicationProgressRow(highestStamp, initialSyncDone, key == null
+                    ? null
+                    : new Mark(Ids.key(key), stamp),
                     row.number(5), row.number(6));
             row.verifyChecksum("stream", 7);
             return stream;
@@ -54,7 +57,8 @@ public record ReplicationProgressRow(long highestStamp, boolean initialSyncDone,
     }
 
     static void markLate(Transaction tx, ObjectKey key, VersionId slot, String reason) {
-        long since = tx.file().one(SELECT_LATE + "WHERE key=? AND slot=?", row -> row.number(4), key.utf8(), Ids.raw(slot))
+        long since = tx.file().one(SELECT_LATE + "WHERE key=? AND slot=?", row -> row.number(4), key.utf8(),
+                Ids.raw(slot))
                 .orElse(tx.now());
         tx.file().updateChecked("REPLACE INTO late VALUES (?,?,?,?,?)", key.utf8(), Ids.raw(slot), reason, since);
     }

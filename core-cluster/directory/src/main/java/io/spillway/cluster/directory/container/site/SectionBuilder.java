@@ -1,20 +1,5 @@
 package io.spillway.cluster.directory.container.site;
 
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.move.IntentCommands;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.setting.LifecycleTable;
-import io.spillway.cluster.directory.container.version.Listings;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.setting.NotificationTable;
-import io.spillway.cluster.directory.container.policy.ReadTable;
-import io.spillway.cluster.directory.container.version.Renames;
-import io.spillway.cluster.directory.container.setting.SettingTable;
-import io.spillway.cluster.directory.container.setting.TagTable;
-import io.spillway.cluster.directory.container.location.VerificationTable;
-import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -49,7 +34,22 @@ import io.spillway.cluster.directory.Section.Pointer;
 import io.spillway.cluster.directory.Section.Settings;
 import io.spillway.cluster.directory.Section.Stretch;
 import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.location.VerificationTable;
+import io.spillway.cluster.directory.container.move.IntentCommands;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.policy.ReadTable;
+import io.spillway.cluster.directory.container.setting.LifecycleTable;
+import io.spillway.cluster.directory.container.setting.NotificationTable;
+import io.spillway.cluster.directory.container.setting.SettingTable;
+import io.spillway.cluster.directory.container.setting.TagTable;
+import io.spillway.cluster.directory.container.version.Listings;
+import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Builds the next replication section for the peer site from one consistent state of the file. */
@@ -102,10 +102,12 @@ public final class SectionBuilder {
 
     /** Returns the next section, or empty if the follower is up to date or unknown. */
     public static Optional<Section> next(Database file, Ask request) {
-        // A log entry holds half as much again as the follower asks for. A long last item or the settings can exceed that.
+        // A log entry holds half as much again as the follower asks for. A long last item or the settings can exceed
+        // that.
         for (int maxBytes = request.most();; maxBytes /= 2) {
             Optional<Section> next = new SectionBuilder(file,
-                    new Ask(request.follower(), request.there(), request.again(), request.unsendable(), request.readable(), maxBytes,
+                    new Ask(request.follower(), request.there(), request.again(), request.unsendable(),
+                            request.readable(), maxBytes,
                             request.data(), request.mayOmit()))
                     .next();
             // A limit of 1 leaves one item, and 0 only the settings.
@@ -113,7 +115,8 @@ public final class SectionBuilder {
                     ? 0
                     : 1;
             if (maxBytes <= least || next.filter(
-                    section -> section.mayBeLong() && Cbor.encode(section, Section.class).length > request.most() * 3L / 2)
+                    section -> section.mayBeLong()
+                            && Cbor.encode(section, Section.class).length > request.most() * 3L / 2)
                     .isEmpty()) {
                 return next;
             }
@@ -172,7 +175,8 @@ public final class SectionBuilder {
             bytes += change.slot().isEmpty() ? 1 : 0;
             bytes += history.add(change);
             change.slot()
-                    .ifPresent(slot -> addChangedSlot(change.kind(), slot.key(), slot.publicId().orElse(VersionId.NULL)));
+                    .ifPresent(slot -> addChangedSlot(change.kind(), slot.key(),
+                            slot.publicId().orElse(VersionId.NULL)));
         }
         if (to == header.lastChange) {
             request.again().stream().takeWhile(_ -> !isFull()).forEach(late -> addSlot(late.key(), late.slot()));
@@ -236,7 +240,8 @@ public final class SectionBuilder {
     private Optional<Mark> addRows(Optional<Mark> after) {
         List<VersionRow> rows = after.isEmpty()
                 ? Listings.slots(file, new byte[0], KeyRange.AFTER_ALL_KEYS, MAX_ROWS)
-                : Listings.slots(file, after.get().key().utf8(), after.get().position(), KeyRange.AFTER_ALL_KEYS, MAX_ROWS);
+                : Listings.slots(file, after.get().key().utf8(), after.get().position(), KeyRange.AFTER_ALL_KEYS,
+                        MAX_ROWS);
         if (isFull() && !rows.isEmpty() && compare(START.key(), rows.getFirst().key()) < 0) {
             return Optional.of(START);
         }
@@ -300,7 +305,8 @@ public final class SectionBuilder {
      * large objects.
      */
     private boolean isFull() {
-        return bytes >= request.most() || transferCount >= PARALLEL_TRANSFERS && transferBytes >= Math.max(request.most(), request.data());
+        return bytes >= request.most() || transferCount >= PARALLEL_TRANSFERS
+                && transferBytes >= Math.max(request.most(), request.data());
     }
 
     /** Returns an upper bound on an item's encoded size. Plain objects are estimated without encoding. */

@@ -1,11 +1,5 @@
 package io.spillway.cluster.directory.container.site;
 
-import io.spillway.cluster.directory.container.version.ExtrasCodec;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.version.Listings;
-import io.spillway.cluster.directory.container.version.VersionRow;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.List;
@@ -17,6 +11,12 @@ import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.directory.Section.Check;
 import io.spillway.cluster.directory.Section.Stretch;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.version.ExtrasCodec;
+import io.spillway.cluster.directory.container.version.Listings;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
@@ -69,7 +69,8 @@ public final class SlotDigest {
     private static List<VersionRow> slots(Database file, Optional<Mark> after, int limit) {
         return after.isEmpty()
                 ? Listings.slots(file, new byte[0], KeyRange.AFTER_ALL_KEYS, limit)
-                : Listings.slots(file, after.get().key().utf8(), after.get().position(), KeyRange.AFTER_ALL_KEYS, limit);
+                : Listings.slots(file, after.get().key().utf8(), after.get().position(), KeyRange.AFTER_ALL_KEYS,
+                        limit);
     }
 
     private Check check(Database file, Stretch stretch) {

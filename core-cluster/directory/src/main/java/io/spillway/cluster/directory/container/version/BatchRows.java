@@ -1,10 +1,5 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.move.IntentCommands;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.Transaction;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -15,6 +10,11 @@ import java.util.Optional;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.move.IntentCommands;
+import io.spillway.cluster.directory.container.move.IntentTable;
 
 /**
  * Reads ahead, with a few statements, the rows that a command about many versions will change. Each row is handed out

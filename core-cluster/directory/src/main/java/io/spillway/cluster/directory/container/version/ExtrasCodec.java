@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.directory.container.Ids;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +14,7 @@ import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.version.VersionTable.Extras;
 
 /** Encodes a version's attributes. From level 26, those of an imported file take less than half the bytes of CBOR. */

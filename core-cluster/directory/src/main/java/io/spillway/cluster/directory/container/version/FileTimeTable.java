@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.Transaction;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -13,13 +9,17 @@ import java.util.Optional;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.FileTimes;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.RowWrite;
 
 /**
- * The index of {@link FileTimes}: a row for each current version whose metadata names another time than the one it was created with. It
- * only narrows the search for candidates, each of which is then judged by its metadata. So a file whose index is missing (below
- * level 24) or not filled yet gives the same results, by reading more.
+ * The index of {@link FileTimes}: a row for each current version whose metadata names another time than the one it was
+ * created with. It only narrows the search for candidates, each of which is then judged by its metadata. So a file
+ * whose index is missing (below level 24) or not filled yet gives the same results, by reading more.
  */
 public final class FileTimeTable {
     /** The file time of version {@code v} in SQL; only where {@link #isComplete}. */
@@ -65,7 +65,8 @@ public final class FileTimeTable {
     /** Indexes the next page of current versions. */
     public static Outcome backfill(Transaction tx) {
         backfillPosition(tx.file()).ifPresent(after -> {
-            List<VersionRow> page = VersionTable.listRows(tx.file(), Ids.successor(after), KeyRange.AFTER_ALL_KEYS, BACKFILL_BATCH_SIZE);
+            List<VersionRow> page = VersionTable.listRows(tx.file(), Ids.successor(after), KeyRange.AFTER_ALL_KEYS,
+                    BACKFILL_BATCH_SIZE);
             page.forEach(version -> insert(tx, version));
             if (page.size() < BACKFILL_BATCH_SIZE) {
                 tx.file().update("DELETE FROM fill WHERE name='file_time'");

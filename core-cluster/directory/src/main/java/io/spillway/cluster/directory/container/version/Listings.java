@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Ids;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,6 +25,8 @@ import io.spillway.cluster.api.object.ObjectReader.VersionListing;
 import io.spillway.cluster.directory.ContainerRows.UploadEntry;
 import io.spillway.cluster.directory.ContainerRows.VersionPage;
 import io.spillway.cluster.directory.ObjectVersion;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Pages of current versions, of all versions, and of open uploads. */
@@ -45,7 +45,8 @@ public final class Listings {
 
     public static FileOperations.DetailedListing details(Database file, ListRequest request) {
         Detailed objects = new Detailed(file, Header.load(file).name);
-        DelimitedScan<Details> scan = new DelimitedScan<>(objects, row -> row.stat().ref().key().utf8(), request.prefix(),
+        DelimitedScan<Details> scan = new DelimitedScan<>(objects, row -> row.stat().ref().key().utf8(),
+                request.prefix(),
                 request.delimiter());
         byte[] low = firstKey(scan, Ids.utf8(request.prefix()), Ids.utf8(request.after()));
         scan.collectPage((source, high, limit) -> source.from(low, high, limit), request.limit());
@@ -64,7 +65,8 @@ public final class Listings {
     }
 
     public static VersionListing allVersions(Database file, ContainerName container, VersionListRequest request) {
-        DelimitedScan<VersionRow> scan = new DelimitedScan<>(new AllVersions(file), VersionRow::keyBytes, request.prefix(),
+        DelimitedScan<VersionRow> scan = new DelimitedScan<>(new AllVersions(file), VersionRow::keyBytes,
+                request.prefix(),
                 request.delimiter());
         byte[] after = Ids.utf8(request.afterKey());
         byte[] low = firstKey(scan, Ids.utf8(request.prefix()), after);

@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.move.IntentCommands;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.location.VerificationTable;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,6 +16,10 @@ import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.location.VerificationTable;
+import io.spillway.cluster.directory.container.move.IntentCommands;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Scans a container for locked versions in short reads: first the current versions, then the noncurrent ones. */

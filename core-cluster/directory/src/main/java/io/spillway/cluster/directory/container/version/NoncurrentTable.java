@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.directory.container.history.HistoryBatches;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.Transaction;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +12,9 @@ import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Section.Item;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.HistoryBatches;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
 import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
 import io.spillway.cluster.directory.container.version.VersionRow.Value;
@@ -26,7 +26,8 @@ import io.spillway.cluster.directory.sqlite.Row;
  * alone, so these cost them nothing. Where a marker is the latest of its key, the key has no current version.
  */
 public final class NoncurrentTable {
-    public static final String COLUMNS = "v.key, v.version, v.size, v.created, v.last_read, v.stays, v.touched, v.value,"
+    public static final String COLUMNS =
+            "v.key, v.version, v.size, v.created, v.last_read, v.stays, v.touched, v.value,"
             + " v.stamp, v.named, v.crc";
     private static final String SELECT_ROW = "SELECT " + COLUMNS + " FROM former v ";
     private static final String SELECT_WITH_ATTRIBUTES = "SELECT " + COLUMNS
@@ -81,13 +82,15 @@ public final class NoncurrentTable {
 
     /** Lists a key's rows with a lower stamp, newest first. */
     public static List<VersionRow> older(Database file, byte[] key, long stamp, int limit) {
-        return file.all(SELECT_ROW + "WHERE v.key=? AND v.stamp<? ORDER BY v.stamp DESC LIMIT ?", NoncurrentTable::read, key,
+        return file.all(SELECT_ROW + "WHERE v.key=? AND v.stamp<? ORDER BY v.stamp DESC LIMIT ?", NoncurrentTable::read,
+                key,
                 stamp, limit);
     }
 
     /** Lists rows with keys from {@code low}, inclusive, to {@code high}, exclusive, by key and then newest first. */
     public static List<VersionRow> range(Database file, byte[] low, byte[] high, int limit) {
-        return file.all(SELECT_ROW + "WHERE v.key>=? AND v.key<? ORDER BY v.key, v.stamp DESC LIMIT ?", NoncurrentTable::read,
+        return file.all(SELECT_ROW + "WHERE v.key>=? AND v.key<? ORDER BY v.key, v.stamp DESC LIMIT ?",
+                NoncurrentTable::read,
                 low, high, limit);
     }
 
@@ -110,7 +113,8 @@ public final class NoncurrentTable {
      *
      * @param dispose disposes of the overwritten version
      */
-    public static void supersede(Transaction tx, ObjectKey key, Optional<VersionRow> current, Consumer<VersionRow> dispose) {
+    public static void supersede(Transaction tx, ObjectKey key, Optional<VersionRow> current,
+            Consumer<VersionRow> dispose) {
         Optional<VersionRow> replaced = switch (tx.header().versioning) {
             case OFF -> current;
             case ENABLED -> Optional.empty();
@@ -138,7 +142,8 @@ public final class NoncurrentTable {
 
     /** Makes a delete marker the latest of its key. */
     public static VersionRow addDeleteMarker(Transaction tx, ObjectKey key, VersionId marker) {
-        return insertMarker(tx, new Item.Marker(key, marker, tx.header().versioning == Versioning.ENABLED, tx.nextStamp(),
+        return insertMarker(tx, new Item.Marker(key, marker, tx.header().versioning == Versioning.ENABLED,
+                tx.nextStamp(),
                 tx.date(), tx.origin().by()));
     }
 

@@ -1,13 +1,5 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.directory.container.site.ChangeTable;
-import io.spillway.cluster.directory.container.history.HistoryBatches;
-import io.spillway.cluster.directory.container.history.HistoryLog;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
-import io.spillway.cluster.directory.container.Transaction;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,7 +28,15 @@ import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.HistoryBatches;
+import io.spillway.cluster.directory.container.history.HistoryLog;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.container.location.MetachunkTable.Extent;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.site.ChangeTable;
 
 /** Commits, deletes and changes of attributes. */
 public final class ObjectCommands {
@@ -104,7 +104,8 @@ public final class ObjectCommands {
     private static void putCurrent(Transaction tx, byte[] version, ObjectHead head, List<byte[]> blocks,
             Optional<VersionRow> former, Graces graces, Optional<Instant> lastRead) {
         NoncurrentTable.supersede(tx, head.key(), former, graces);
-        tx.recordChange(Change.Kind.PUT, VersionTable.insert(tx, version, head, digest(blocks), blocks.size(), lastRead),
+        tx.recordChange(Change.Kind.PUT, VersionTable.insert(tx, version, head, digest(blocks), blocks.size(),
+                lastRead),
                 former);
     }
 
@@ -149,7 +150,8 @@ public final class ObjectCommands {
         ObjectHead head = command.commit().head();
         ObjectHead plain = head.withKeyAndAttributes(head.key(), Envelope.replace(head.attributes(), Optional.empty()));
         Optional<VersionRow> found = current(tx, head.key()).filter(row -> row.version().equals(command.expected())
-                && !row.value().named() && (row.value().placement() == VersionRow.Placement.LOCAL || hasProtectionCopy(tx, row))
+                && !row.value().named() && (row.value().placement() == VersionRow.Placement.LOCAL
+                        || hasProtectionCopy(tx, row))
                 && VersionTable.loadVersion(tx.file(), row).head().equals(plain));
         if (found.isEmpty() || tx.header().versioning == Versioning.ENABLED) {
             return new Outcome.Refused(new Refusal.ConditionFailed());
@@ -160,7 +162,8 @@ public final class ObjectCommands {
         if (outcome instanceof Outcome.Written) {
             VersionRow made = current(tx, head.key()).orElseThrow();
             Long lastRead = old.lastRead() == null ? null : Math.max(old.lastRead(), made.created());
-            new VersionRow(made.keyBytes(), made.rawId(), made.size(), made.created(), lastRead, old.exemptUntil(), tx.now(),
+            new VersionRow(made.keyBytes(), made.rawId(), made.size(), made.created(), lastRead, old.exemptUntil(),
+                    tx.now(),
                     made.value(), made.table()).update(tx);
         }
         return outcome;

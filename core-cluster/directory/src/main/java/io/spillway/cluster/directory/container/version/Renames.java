@@ -1,10 +1,5 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.history.HistoryBatches;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.Transaction;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,11 +14,16 @@ import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.HistoryBatches;
+import io.spillway.cluster.directory.container.move.IntentTable;
 import io.spillway.cluster.directory.sqlite.Database;
 /**
- * Renames versions, and finds them afterwards. A version keeps its id, so its metachunks, attributes and open readers are not
- * affected. Pack indexes, garbage notes and moves in flight still name an earlier key; the table {@code renamed} leads them to the
- * present one. See ADR 0043.
+ * Renames versions, and finds them afterwards. A version keeps its id, so its metachunks, attributes and open readers
+ * are not affected. Pack indexes, garbage notes and moves in flight still name an earlier key; the table
+ * {@code renamed} leads them to the present one. See ADR 0043.
  */
 public final class Renames {
     /** A secondary holds one version under a key, nearly always the first that left it. */
@@ -52,7 +52,8 @@ public final class Renames {
     }
 
     private static boolean rename(Transaction tx, ObjectCommand.RenameObjects.Rename rename, Graces graces) {
-        Optional<VersionRow> source = ObjectCommands.current(tx, rename.from()).filter(row -> row.hasId(rename.version()));
+        Optional<VersionRow> source = ObjectCommands.current(tx, rename.from())
+                .filter(row -> row.hasId(rename.version()));
         Optional<VersionRow> replaced = VersionTable.findRow(tx.file(), rename.to(), null);
         VersionId found = replaced.map(VersionRow::version).orElse(VersionId.NULL);
         if (source.isEmpty() || !rename.replaces().orElse(found).equals(found)) {
@@ -133,8 +134,10 @@ public final class Renames {
     public static List<Section.Renamed> renamesFrom(Database file, ObjectKey key, long position) {
         return file
                 .all("""
-                        SELECT DISTINCT c.version FROM change c INDEXED BY change_renamed CROSS JOIN renamed r ON r.version=c.version
-                        WHERE c.kind='DELETE' AND c.way='COPY' AND c.key=? AND c.position>? ORDER BY c.position LIMIT ?""",
+                        SELECT DISTINCT c.version FROM change c INDEXED BY change_renamed CROSS JOIN renamed r ON \
+                        r.version=c.version
+                        WHERE c.kind='DELETE' AND c.way='COPY' AND c.key=? AND c.position>? ORDER BY c.position LIMIT \
+                        ?""",
                         row -> Ids.version(row.bytes(1)), key.utf8(), position, MAX_RENAMES_PER_KEY)
                 .stream().flatMap(version -> {
                     Keys keys = find(file, version).orElseThrow();

@@ -1,12 +1,12 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.directory.container.Transaction;
 import java.time.Duration;
 import java.util.Optional;
 
 import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.container.Transaction;
 /** The client tokens of successful renames. Without them, a retry could rename a newer object of the same key. */
 final class TokenTable {
     private static final Duration RETENTION = Duration.ofHours(1);

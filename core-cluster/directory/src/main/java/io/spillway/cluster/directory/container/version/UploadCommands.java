@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.Transaction;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +31,9 @@ import io.spillway.cluster.directory.ObjectCommand.CompleteUpload;
 import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.container.version.UploadTable.Part;
 
 /** Multipart uploads. A part is a write of its own; completion hands its metachunks over to the new version. */
@@ -103,7 +103,8 @@ public final class UploadCommands {
         if (!etag(chosen).equals(command.etag())) {
             return refusePartsChanged("a part was uploaded again");
         }
-        if (!ObjectCommands.isConditionMet(head.condition(), current) || !ObjectCommands.isConditionMet(command.condition(), current)) {
+        if (!ObjectCommands.isConditionMet(head.condition(), current)
+                || !ObjectCommands.isConditionMet(command.condition(), current)) {
             return new Outcome.Refused(ObjectCommands.conditionRefusal(current));
         }
         parts.values().stream().sorted().forEach(unused -> MetachunkTable.dropAll(tx, unused.write()));
@@ -135,8 +136,10 @@ public final class UploadCommands {
         }
         UploadHead head = upload.head();
         // Read here and not by the proposer: a part that is uploaded again keeps its ETag and changes its nonce.
-        ObjectAttributes sealed = Envelope.replace(Initiator.removeFrom(head.attributes()), Envelope.of(head.attributes())
-                .map(envelope -> envelope.withNonces(chosen.stream().map(Part::nonce).collect(Collectors.joining()))));
+        ObjectAttributes sealed = Envelope.replace(Initiator.removeFrom(head.attributes()),
+                Envelope.of(head.attributes())
+                        .map(envelope -> envelope
+                                .withNonces(chosen.stream().map(Part::nonce).collect(Collectors.joining()))));
         ObjectAttributes attributes = command.checksums().isEmpty() || !tx.header().level.isAtLeast(FormatLevel.V24)
                 ? sealed
                 : StoredPartChecksums.add(sealed,

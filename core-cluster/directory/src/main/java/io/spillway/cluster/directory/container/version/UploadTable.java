@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.Transaction;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
@@ -14,6 +12,8 @@ import io.spillway.cluster.directory.ContainerRows.UploadEntry;
 import io.spillway.cluster.directory.ContainerRows.UploadHead;
 import io.spillway.cluster.directory.ObjectCommand.CommitPart;
 import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.directory.container.Ids;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,16 +8,20 @@ import java.util.OptionalLong;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
+import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * Where a listing of versions resumes within one key, also after the version that marks the place was deleted. Versions are
- * ordered by their stamps. An id tells only when its write began, which gives the same order unless writes overlapped or
- * versions were imported. So a page ends with the plain id, as in S3, where that is enough, and otherwise with the stamp too.
+ * Where a listing of versions resumes within one key, also after the version that marks the place was deleted. Versions
+ * are ordered by their stamps. An id tells only when its write began, which gives the same order unless writes
+ * overlapped or versions were imported. So a page ends with the plain id, as in S3, where that is enough, and otherwise
+ * with the stamp too.
  */
 final class VersionCursor {
 
-    /** Checking that an id is enough reads every version of the key; with more of them, the stamp is given unchecked. */
+    /**
+     * Checking that an id is enough reads every version of the key; with more of them, the stamp is given unchecked.
+     */
     private static final int MAX_VERSIONS_CHECKED = 1_000;
 
     private VersionCursor() {}
@@ -50,7 +53,8 @@ final class VersionCursor {
     static OptionalLong position(Database file, VersionRow last) {
         long stamp = last.value().stamp();
         VersionId id = last.publicId();
-        List<VersionRow> others = new ArrayList<>(NoncurrentTable.older(file, last.keyBytes(), Long.MAX_VALUE, MAX_VERSIONS_CHECKED));
+        List<VersionRow> others = new ArrayList<>(NoncurrentTable.older(file, last.keyBytes(), Long.MAX_VALUE,
+                MAX_VERSIONS_CHECKED));
         VersionTable.findRow(file, last.key(), null).ifPresent(others::add);
         others.removeIf(row -> row.value().stamp() == stamp);
         // A write to a suspended bucket gives the id null to another version, in another position.

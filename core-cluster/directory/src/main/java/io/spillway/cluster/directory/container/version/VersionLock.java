@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.history.VersionGaps;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -21,6 +19,8 @@ import io.spillway.cluster.directory.ObjectCommand.LockObject;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.TieringCommand;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.VersionGaps;
 
 /**
  * A version's stored Object Lock, and the rules for setting and enforcing it. A retention ends only when log time
@@ -78,7 +78,8 @@ public record VersionLock(ObjectLock terms, long ends) {
         return new Refusal.Locked("it is retained until " + retention.until() + " (" + retention.mode() + ")"
                 + (retention.until().toEpochMilli() > tx.clock()
                         ? ""
-                        : "; the date has come, but less time has passed: the appliance was off, or its clock was set"));
+                        : "; the date has come, but less time has passed: the appliance was off, or its"
+                                + " clock was set"));
     }
 
     /** Returns the retention if it is in force and not bypassed. */

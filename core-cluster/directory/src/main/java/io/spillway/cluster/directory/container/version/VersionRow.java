@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.Transaction;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -21,6 +19,8 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param touched when a fact that policies use last changed; null if none has, and the version has no tags or lock
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this package
-public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created, @Nullable Long lastRead, @Nullable Long exemptUntil,
+public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created, @Nullable Long lastRead,
+        @Nullable Long exemptUntil,
         @Nullable Long touched, Value value, RowTable table) {
     private static final String COLUMNS = "key version size created last_read stays touched value ";
     private static final String MUTABLE = "last_read stays touched value crc";
@@ -114,7 +115,8 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
         if (table instanceof RowTable.Current) {
             row.verifyChecksum("version", 9);
         }
-        return new VersionRow(key, version, size, created, lastRead, exemptUntil, touched, Value.read(value, tags), table);
+        return new VersionRow(key, version, size, created, lastRead, exemptUntil, touched, Value.read(value, tags),
+                table);
     }
 
     /** Returns this row with another value, marked as touched for policies. */
@@ -140,7 +142,8 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
      * policy.
      */
     VersionRow withStoragePolicy(StoragePolicyName policy) {
-        return new VersionRow(keyBytes, rawId, size, created, lastRead, exemptUntil, touched, value.withStoragePolicy(policy), table);
+        return new VersionRow(keyBytes, rawId, size, created, lastRead, exemptUntil, touched,
+                value.withStoragePolicy(policy), table);
     }
 
     /** Returns this row with another size, so that a marker's row can report the size of the object that it hides. */
@@ -150,7 +153,8 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
 
     /** Returns this row under a new key, marked as touched because policies select by key. */
     public VersionRow renamed(Transaction tx, ObjectKey key, long stamp) {
-        return new VersionRow(key.utf8(), rawId, size, created, lastRead, exemptUntil, tx.now(), value.withStamp(stamp), table);
+        return new VersionRow(key.utf8(), rawId, size, created, lastRead, exemptUntil, tx.now(), value.withStamp(stamp),
+                table);
     }
 
     /** Returns this row assigned to another table. */
@@ -187,11 +191,14 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
     private void store(Transaction tx, RowWrite statement) {
         byte[] bytes = value.bytes();
         switch (table) {
-            case RowTable.Current _ -> tx.file().writeChecked(statement, keyBytes, rawId, size, created, lastRead, exemptUntil,
+            case RowTable.Current _ -> tx.file().writeChecked(statement, keyBytes, rawId, size, created, lastRead,
+                    exemptUntil,
                     touched, bytes);
-            case RowTable.Former _ -> tx.file().writeChecked(statement, keyBytes, rawId, size, created, lastRead, exemptUntil,
+            case RowTable.Former _ -> tx.file().writeChecked(statement, keyBytes, rawId, size, created, lastRead,
+                    exemptUntil,
                     touched, bytes, value.stamp, value.named ? 1 : 0);
-            case RowTable.Expired(long batch, RowTable.Kind kind) -> tx.file().writeChecked(statement, keyBytes, rawId, size,
+            case RowTable.Expired(long batch, RowTable.Kind kind) -> tx.file().writeChecked(statement, keyBytes, rawId,
+                    size,
                     created, lastRead, exemptUntil, touched, bytes, batch, kind.ordinal());
         }
     }
@@ -313,7 +320,9 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
                 textBytes += Short.BYTES + text.length;
             }
             boolean locked = !lock.terms().equals(ObjectLock.NONE);
-            ByteBuffer value = ByteBuffer.allocate(PLACEMENT_OFFSET + 1 + DIGEST_BYTES + (locked ? VersionLock.BYTES : 0)
+            ByteBuffer value = ByteBuffer.allocate(PLACEMENT_OFFSET + 1 + DIGEST_BYTES + (locked
+                    ? VersionLock.BYTES
+                    : 0)
                     + textBytes);
             value.putLong(modifiedMillis).putLong(stamp).putInt(metachunks).putInt(attributes)
                     .put((byte) ((named ? NAMED_FLAG : 0) | (locked ? LOCKED_FLAG : 0)))

@@ -1,17 +1,5 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.directory.container.site.Exemptions;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.history.HistoryLog;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.policy.ReadTable;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.history.UnprotectedTable;
-import io.spillway.cluster.directory.container.history.VersionGaps;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,6 +39,18 @@ import io.spillway.cluster.directory.TieringCommand.Judged;
 import io.spillway.cluster.directory.TieringCommand.NoteReads;
 import io.spillway.cluster.directory.TieringCommand.ReadNote;
 import io.spillway.cluster.directory.TieringCommand.Stay;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.HistoryLog;
+import io.spillway.cluster.directory.container.history.UnprotectedTable;
+import io.spillway.cluster.directory.container.history.VersionGaps;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.policy.ReadTable;
+import io.spillway.cluster.directory.container.site.Exemptions;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
 import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
 import io.spillway.cluster.directory.container.version.VersionRow.Value;
@@ -65,7 +65,8 @@ import org.jspecify.annotations.Nullable;
  * versions in {@link ExpiredTable}.
  */
 public final class VersionTable {
-    public static final String COLUMNS = "v.key, v.version, v.size, v.created, v.last_read, v.stays, v.touched, v.value, v.crc";
+    public static final String COLUMNS =
+            "v.key, v.version, v.size, v.created, v.last_read, v.stays, v.touched, v.value, v.crc";
     private static final String SELECT_ROW = "SELECT " + COLUMNS + " FROM version v ";
     private static final String SELECT_WITH_ATTRIBUTES = "SELECT " + COLUMNS
             + ", a.value FROM version v LEFT JOIN attributes a ON a.version=v.version ";
@@ -110,7 +111,8 @@ public final class VersionTable {
     }
 
     static ObjectVersion of(VersionRow versionRow, Extras extras) {
-        ObjectHead head = new ObjectHead(versionRow.key(), versionRow.size(), versionRow.value().etag(), extras.attributes,
+        ObjectHead head = new ObjectHead(versionRow.key(), versionRow.size(), versionRow.value().etag(),
+                extras.attributes,
                 versionRow.value().tags(),
                 extras.checksums, new StoragePolicyName(versionRow.value().policy()), extras.partSizes,
                 versionRow.value().lock().terms());
@@ -124,7 +126,8 @@ public final class VersionTable {
 
     /** Returns a random sample of current versions by creation time, or all of them if there are few. */
     public static List<ObjectVersion> sample(Database file, int count, RandomGenerator random) {
-        List<ObjectVersion> all = file.all(SELECT_WITH_ATTRIBUTES + "ORDER BY v.created, v.key, v.version LIMIT " + (count + 1),
+        List<ObjectVersion> all = file.all(SELECT_WITH_ATTRIBUTES + "ORDER BY v.created, v.key, v.version LIMIT "
+                + (count + 1),
                 VersionTable::read);
         if (all.size() <= count) {
             return all;
@@ -134,14 +137,16 @@ public final class VersionTable {
                 .orElse(-1L);
         Map<VersionId, ObjectVersion> sample = new LinkedHashMap<>();
         for (int i = 0; i < count && first <= last; i++) {
-            file.one(SELECT_WITH_ATTRIBUTES + "WHERE v.created>=? ORDER BY v.created, v.key, v.version LIMIT 1", VersionTable::read,
+            file.one(SELECT_WITH_ATTRIBUTES + "WHERE v.created>=? ORDER BY v.created, v.key, v.version LIMIT 1",
+                    VersionTable::read,
                     random.nextLong(first, last + 1)).ifPresent(found -> sample.put(found.version(), found));
         }
         return List.copyOf(sample.values());
     }
 
     public static Optional<ObjectVersion> current(Database file, ObjectKey key) {
-        return verifyIfAbsent(file, key, file.one(SELECT_WITH_ATTRIBUTES + "WHERE v.key=?", VersionTable::read, key.utf8()));
+        return verifyIfAbsent(file, key, file.one(SELECT_WITH_ATTRIBUTES + "WHERE v.key=?", VersionTable::read,
+                key.utf8()));
     }
 
     public static Optional<ObjectVersion> exact(Database file, ObjectKey key, VersionId version) {
@@ -179,7 +184,8 @@ public final class VersionTable {
         byte[] soundUntil = {};
         for (byte[] key : keys.stream().map(ObjectKey::utf8).sorted(Arrays::compareUnsigned).toList()) {
             if (Arrays.compareUnsigned(key, soundUntil) >= 0) {
-                file.one(SELECT_ROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read, key);
+                file.one(SELECT_ROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read,
+                        key);
                 soundUntil = verifyNextRow(file, key).map(VersionRow::keyBytes).orElse(KeyRange.AFTER_ALL_KEYS);
             }
         }
@@ -250,7 +256,8 @@ public final class VersionTable {
 
     /** Lists current rows after the given key and version, in key order. */
     public static List<VersionRow> listAfter(Database file, byte[] key, byte[] version, int limit) {
-        return file.all(SELECT_ROW + "WHERE (v.key, v.version)>(?,?) ORDER BY v.key, v.version LIMIT ?", VersionRow::read,
+        return file.all(SELECT_ROW + "WHERE (v.key, v.version)>(?,?) ORDER BY v.key, v.version LIMIT ?",
+                VersionRow::read,
                 key,
                 version, limit);
     }
@@ -334,7 +341,8 @@ public final class VersionTable {
     public static ObjectVersion loadVersion(Database file, VersionRow row) {
         return row.value().attributes() == 0
                 ? of(row, Extras.NONE)
-                : file.one("SELECT value FROM attributes WHERE version=?", value -> loadVersion(row, value, 1), row.rawId())
+                : file.one("SELECT value FROM attributes WHERE version=?", value -> loadVersion(row, value, 1),
+                        row.rawId())
                         .orElseThrow(() -> new DamagedRowException(
                                 file.file() + " is damaged: the attributes of a version are missing"));
     }
@@ -375,7 +383,8 @@ public final class VersionTable {
         tx.file().update("DELETE FROM attributes WHERE version=?", row.rawId());
         int checksum = storeExtras(tx, row.rawId(),
                 new Extras(attributes, version.head().checksums(), version.head().partSizes()));
-        row.withValue(tx, row.value().withTags(tags.orElse(row.value().tags())).modified(tx.date().toEpochMilli(), checksum))
+        row.withValue(tx, row.value().withTags(tags.orElse(row.value().tags())).modified(tx.date().toEpochMilli(),
+                checksum))
                 .update(tx);
         reindex(tx, row, attributes);
     }

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.adapter;
 
-import io.spillway.cluster.directory.engine.replica.DirectoryDiskSpace;
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -25,11 +23,13 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.UpkeepCommand.RecordBackup;
-import io.spillway.cluster.directory.container.backup.BackupIncrement;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.container.backup.BackupIncrement;
 import io.spillway.cluster.directory.container.backup.ContainerRestore;
 import io.spillway.cluster.directory.container.backup.InlineBodies;
+import io.spillway.cluster.directory.engine.replica.DirectoryDiskSpace;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.namespace.NamespaceExtract;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
@@ -61,7 +61,8 @@ public final class DirectoryBackups implements ContainerBackups, NamespaceBackup
     }
 
     @Override
-    public BackupFile copyTo(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline, String target)
+    public BackupFile copyTo(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline,
+            String target)
             throws ObjectStoreException, IOException {
         // A journal that has stopped starts again with this backup, which then has to be full.
         Optional<Long> mark = since.isPresent() && router.withFile(container, BackupIncrement::isTracked)
@@ -147,11 +148,13 @@ public final class DirectoryBackups implements ContainerBackups, NamespaceBackup
 
     private static ObjectStoreException insufficientSpace(long needed, long room, Path file) {
         return new ObjectStoreException.InsufficientStorage(
-                ("the metadata backup needs %,d bytes of temporary space, but only %,d are available on the disk of %s; free some space there")
+                ("the metadata backup needs %,d bytes of temporary space, but only %,d are available on the disk of"
+                        + " %s; free some space there")
                         .formatted(needed, room, file.getParent()));
     }
 
-    private BackupFile finishAndVerify(ContainerRef container, Path copy, Kind kind, InlineObjects inline, Optional<String> target)
+    private BackupFile finishAndVerify(ContainerRef container, Path copy, Kind kind, InlineObjects inline,
+            Optional<String> target)
             throws ObjectStoreException, IOException {
         boolean compact = kind != Kind.FULL && router.level().isAtLeast(FormatLevel.V26);
         try {

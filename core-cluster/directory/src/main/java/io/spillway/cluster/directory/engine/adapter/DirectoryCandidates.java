@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.adapter;
 
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
-import io.spillway.cluster.directory.engine.routing.MergedWork;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,10 +25,12 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.TieringCommand.NoteReview;
 import io.spillway.cluster.directory.UpkeepCommand.IndexFileTimes;
+import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.policy.CandidateWalk;
 import io.spillway.cluster.directory.container.policy.ChangedWalk;
-import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.policy.PlacedVersions;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
+import io.spillway.cluster.directory.engine.routing.MergedWork;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.fact.Facts.Place;
 import io.spillway.policy.fact.Folder;
@@ -159,7 +159,8 @@ public final class DirectoryCandidates implements Candidates {
             public Optional<List<Candidate>> next(int limit) throws ObjectStoreException {
                 if (walk == null) {
                     boolean indexed = byFileAge && router.read(container, ContainerReads::hasFileTimeIndex);
-                    // The first policy that needs the index has it filled, a page for each step. A refusal only costs time.
+                    // The first policy that needs the index has it filled, a page for each step. A refusal only costs
+                    // time.
                     if (byFileAge && !indexed
                             && router.propose(new IndexFileTimes(container)) instanceof Outcome.Done) {
                         return Optional.of(List.of());
@@ -221,7 +222,8 @@ public final class DirectoryCandidates implements Candidates {
 
     @Override
     public List<ContainerEntry> deletedContainers() {
-        return Stream.iterate(router.namespace().unsettled(Optional.empty(), CONTAINER_PAGE_SIZE), page -> !page.isEmpty(),
+        return Stream.iterate(router.namespace().unsettled(Optional.empty(), CONTAINER_PAGE_SIZE),
+                page -> !page.isEmpty(),
                 page -> router.namespace().unsettled(Optional.of(page.getLast().ref()), CONTAINER_PAGE_SIZE))
                 .flatMap(List::stream).filter(entry -> entry.state() == ContainerEntries.ContainerEntry.State.DRAINING)
                 .sorted(Comparator.comparing(ContainerEntries.ContainerEntry::created).reversed())

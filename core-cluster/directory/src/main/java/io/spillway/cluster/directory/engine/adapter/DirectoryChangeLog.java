@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.adapter;
 
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,6 +18,7 @@ import io.spillway.cluster.directory.StreamCommand.Follow;
 import io.spillway.cluster.directory.StreamCommand.StopFollowing;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.ContainerReads.Backlog;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -115,7 +115,8 @@ public final class DirectoryChangeLog implements ChangeLog {
         while (retainedChanges(waiting) > most) {
             FollowerBacklog slow = waiting.removeFirst();
             apply(new DropFollower(slow.container, slow.backlog.follower(), slow.backlog.position()));
-            LOG.warn("{} has not read {} changes of bucket {} and was unsubscribed from it: at most {} changes are retained",
+            LOG.warn("{} has not read {} changes of bucket {} and was unsubscribed from it: at most {} changes"
+                    + " are retained",
                     slow.backlog.follower(), slow.backlog.changes(), slow.container, most);
         }
     }

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.adapter;
 
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +20,7 @@ import io.spillway.cluster.directory.TieringCommand.DropExpired;
 import io.spillway.cluster.directory.TieringCommand.ExpireVersions;
 import io.spillway.cluster.directory.TieringCommand.Expiring;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 
 /** Implements expiry by rule on the container files. */
 public final class DirectoryExpiry implements Expiry {
@@ -39,7 +39,8 @@ public final class DirectoryExpiry implements Expiry {
         for (int from = 0; from < versions.size(); from += BATCH_SIZE) {
             List<Expiring> batch = versions.subList(from, Math.min(versions.size(), from + BATCH_SIZE)).stream()
                     .map(due -> new Expiring(due, new VersionId(router.newOperation().value()))).toList();
-            var outcome = (Outcome.Expired) router.propose(new ExpireVersions(container, rule, UNDELETE_PERIOD, batch)).applied();
+            var outcome = (Outcome.Expired) router.propose(new ExpireVersions(container, rule, UNDELETE_PERIOD, batch))
+                    .applied();
             result = result.plus(new Result(outcome.expired(), outcome.waiting()));
         }
         return result;

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.adapter;
 
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,9 +12,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.container.policy.FolderScan;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.policy.fact.Folder;
 
-/** Drives {@link FolderScan}. Each commit of a move asks for its folder again, so the sums of large folders are cached briefly. */
+/**
+ * Drives {@link FolderScan}. Each commit of a move asks for its folder again, so the sums of large folders are cached
+ * briefly.
+ */
 final class DirectoryFolders {
     /** A smaller folder is added up faster than a commit syncs. */
     private static final int MIN_OBJECTS_TO_CACHE = 1_000;

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.adapter;
 
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,6 +18,7 @@ import io.spillway.cluster.directory.TieringCommand.GiveUpShares;
 import io.spillway.cluster.directory.TieringCommand.RemoveExpired;
 import io.spillway.cluster.directory.UpkeepCommand.DeferGarbage;
 import io.spillway.cluster.directory.UpkeepCommand.SettleGarbage;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 
 /** Garbage notes of the container files. */
 public final class DirectoryGarbage implements Garbage {

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.adapter;
 
-import io.spillway.cluster.directory.engine.ContainerCreation;
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -23,6 +21,8 @@ import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.engine.ContainerCreation;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 
 /** Implements bucket history and the protection queue on the container files. */
 public final class DirectoryHistory implements History, ProtectionQueue {
@@ -86,7 +86,9 @@ public final class DirectoryHistory implements History, ProtectionQueue {
 
     @Override
     public Changed changedBy(ContainerRef bucket, String job, long position) throws ObjectStoreException {
-        return supportsHistoryNotes() ? router.read(bucket, reads -> reads.changedByRollback(job, position)) : Changed.NONE;
+        return supportsHistoryNotes()
+                ? router.read(bucket, reads -> reads.changedByRollback(job, position))
+                : Changed.NONE;
     }
 
     @Override
@@ -97,7 +99,8 @@ public final class DirectoryHistory implements History, ProtectionQueue {
     }
 
     @Override
-    public Optional<UncertainPeriod> findUncertainPeriod(ContainerRef bucket, Instant moment) throws ObjectStoreException {
+    public Optional<UncertainPeriod> findUncertainPeriod(ContainerRef bucket, Instant moment)
+            throws ObjectStoreException {
         List<ClockFault> faults = supportsHistoryNotes() ? router.read(bucket, ContainerReads::clockFaults) : List.of();
         return faults.stream().filter(fault -> fault.obscures(moment.toEpochMilli())).findFirst()
                 .map(fault -> new UncertainPeriod(Instant.ofEpochMilli(fault.earliest() - 1),
@@ -153,13 +156,15 @@ public final class DirectoryHistory implements History, ProtectionQueue {
     }
 
     @Override
-    public List<Queued> listQueued(ContainerRef bucket, Standing standing, Instant from, Optional<VersionId> after, int limit)
+    public List<Queued> listQueued(ContainerRef bucket, Standing standing, Instant from, Optional<VersionId> after,
+            int limit)
             throws ObjectStoreException {
         return router.read(bucket, reads -> reads.unprotected(standing, from, after, limit));
     }
 
     @Override
-    public void setStanding(ContainerRef bucket, List<VersionId> versions, Standing standing) throws ObjectStoreException {
+    public void setStanding(ContainerRef bucket, List<VersionId> versions, Standing standing)
+            throws ObjectStoreException {
         if (!versions.isEmpty()) {
             apply(new HistoryCommand.MarkUnprotected(bucket, versions, standing));
         }

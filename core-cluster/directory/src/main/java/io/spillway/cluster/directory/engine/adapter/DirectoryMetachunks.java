@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.adapter;
 
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +11,7 @@ import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Metachunks;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 
 /** Reads the metachunks of versions for the tiering engine. */
 public final class DirectoryMetachunks implements Metachunks {

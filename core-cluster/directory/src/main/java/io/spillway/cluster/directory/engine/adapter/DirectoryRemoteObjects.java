@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.adapter;
 
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -19,9 +18,10 @@ import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.TieringCommand.NoteProofs;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.container.location.PackedWalk;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
 import io.spillway.cluster.directory.container.version.LockedWalk;
-import io.spillway.cluster.directory.container.location.PackedWalk;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 
 /** Stores remote objects and their verification results in the container files. */
 public final class DirectoryRemoteObjects implements RemoteObjects {
@@ -40,7 +40,8 @@ public final class DirectoryRemoteObjects implements RemoteObjects {
     }
 
     @Override
-    public List<Held> listFailedVerification(ContainerRef container, long after, int limit) throws ObjectStoreException {
+    public List<Held> listFailedVerification(ContainerRef container, long after, int limit)
+            throws ObjectStoreException {
         return router.read(container, reads -> reads.doubtful(after, limit));
     }
 

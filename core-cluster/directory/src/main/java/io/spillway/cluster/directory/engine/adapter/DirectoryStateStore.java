@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.adapter;
 
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.util.Map;
 import java.util.Optional;
 
@@ -9,6 +8,7 @@ import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.NamespaceCommand.KeepSetting;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 
 /** Stores state rows in the namespace's settings table. */
 public final class DirectoryStateStore implements StateStore {

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.adapter;
 
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -51,6 +49,8 @@ import io.spillway.cluster.directory.StreamCommand.TakeSection;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.site.FailoverRehearsal;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 
@@ -168,7 +168,8 @@ public final class DirectoryStream {
     }
 
     /** Applies a section if it continues from the container's position, and returns the resulting state. */
-    public Standing applySection(ContainerRef container, Section section, List<Arrived> arrived) throws ObjectStoreException {
+    public Standing applySection(ContainerRef container, Section section, List<Arrived> arrived)
+            throws ObjectStoreException {
         return proposeForState(new TakeSection(container, section, arrived, router.settings().graces()));
     }
 
@@ -341,7 +342,9 @@ public final class DirectoryStream {
                 write = nextWriteId(write);
                 state = reads.write(write);
             }
-            return new IncomingWrite(write, state == WriteState.OPEN, state == WriteState.OPEN ? reads.staged(write) : 0);
+            return new IncomingWrite(write, state == WriteState.OPEN, state == WriteState.OPEN
+                    ? reads.staged(write)
+                    : 0);
         });
     }
 

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.adapter;
 
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -53,6 +52,7 @@ import io.spillway.cluster.directory.TieringCommand.Stay;
 import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 
 /** The journal of transitions over the intent rows of the container files. */
 public final class DirectoryTransitions implements Transitions {
@@ -78,7 +78,8 @@ public final class DirectoryTransitions implements Transitions {
             Map<IntentId, Generation> versions) throws ObjectStoreException {
         List<Intent> planned = new ArrayList<>();
         List<Plan> plans = versions.entrySet().stream().map(each -> new Plan(each.getKey(), each.getValue())).toList();
-        for (List<Plan> part : Batches.byWeight(plans, plan -> estimatePlanBytes(plan.generation()), MAX_COMMAND_BYTES)) {
+        for (List<Plan> part : Batches.byWeight(plans, plan -> estimatePlanBytes(plan.generation()),
+                MAX_COMMAND_BYTES)) {
             planned.addAll(plan(new PlanIntents(container, cause, movement, part)));
         }
         return planned;
@@ -116,7 +117,8 @@ public final class DirectoryTransitions implements Transitions {
 
     @Override
     public Set<IntentId> commit(SharedPack pack) throws ObjectStoreException {
-        return Set.copyOf(proposeForIntents(new CommitPack(pack.intents().getFirst().container(), pack.reservationId(), pack.remote(),
+        return Set.copyOf(proposeForIntents(new CommitPack(pack.intents().getFirst().container(), pack.reservationId(),
+                pack.remote(),
                 pack.evidence(), pack.releaseDue(), pack.entries(), pack.filled(), pack.deadUntil(),
                 pack.intents().stream().map(Intent::id).toList(), pack.places())).intents());
     }
@@ -158,7 +160,8 @@ public final class DirectoryTransitions implements Transitions {
     private boolean moveCopy(MovedMirror copy, List<InPlace> batch, Optional<RemoteObject> left)
             throws ObjectStoreException {
         Outcome outcome = router.propose(new MoveCopy(copy.container(), copy.pack(), copy.reservationId(),
-                copy.copy().remoteKey(), copy.former(), copy.remote(), copy.storageClass(), copy.evidence(), batch, left,
+                copy.copy().remoteKey(), copy.former(), copy.remote(), copy.storageClass(), copy.evidence(), batch,
+                left,
                 router.settings().graces()));
         return ((Outcome.Moved) outcome.applied()).versions() > 0;
     }
@@ -166,11 +169,16 @@ public final class DirectoryTransitions implements Transitions {
     @Override
     public Set<IntentId> commitRecalls(List<LocalCopy> copies) throws ObjectStoreException {
         Set<IntentId> recalled = new HashSet<>();
-        for (List<LocalCopy> part : Batches.byWeight(copies, DirectoryTransitions::estimateCopyBytes, MAX_COMMAND_BYTES)) {
-            recalled.addAll(proposeForIntents(new TieringCommand.CommitRecalls(part.getFirst().intent().container(), part.stream()
-                    .map(copy -> new TieringCommand.RecalledVersion(copy.intent().id(), new WriteId(copy.writeId()),
-                            new Metachunk(0, 0, copy.length(), new BlockCrcs(copy.blockChecksums()), copy.location())))
-                    .toList(), router.settings().graces())).intents());
+        for (List<LocalCopy> part : Batches.byWeight(copies, DirectoryTransitions::estimateCopyBytes,
+                MAX_COMMAND_BYTES)) {
+            recalled.addAll(proposeForIntents(new TieringCommand.CommitRecalls(part.getFirst().intent().container(),
+                    part.stream()
+                            .map(copy -> new TieringCommand.RecalledVersion(copy.intent().id(),
+                                    new WriteId(copy.writeId()),
+                                    new Metachunk(0, 0, copy.length(), new BlockCrcs(copy.blockChecksums()),
+                                            copy.location())))
+                            .toList(),
+                    router.settings().graces())).intents());
         }
         return recalled;
     }
@@ -275,7 +283,8 @@ public final class DirectoryTransitions implements Transitions {
     }
 
     @Override
-    public List<Intent> listIntents(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {
+    public List<Intent> listIntents(ContainerRef container, Optional<IntentId> after, int limit)
+            throws ObjectStoreException {
         return router.read(container, reads -> reads.intents(after, limit));
     }
 

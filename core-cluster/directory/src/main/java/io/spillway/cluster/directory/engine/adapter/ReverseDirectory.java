@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.adapter;
 
-import io.spillway.cluster.directory.engine.port.ChunkDirectory;
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +12,8 @@ import io.spillway.cluster.directory.Holding;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.engine.port.ChunkDirectory;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 
 /** Finds chunks by their volume (OpenIO's rdir), in time that does not depend on what other volumes hold. */
 public final class ReverseDirectory {
@@ -31,7 +31,10 @@ public final class ReverseDirectory {
         return router.read(container, ContainerReads::holdings);
     }
 
-    /** The next metachunks of these holdings, in the order of {@link ChunkDirectory#copies}. Only an empty page is the last. */
+    /**
+     * The next metachunks of these holdings, in the order of {@link ChunkDirectory#copies}. Only an empty page is the
+     * last.
+     */
     public List<Copies> page(ContainerRef container, List<Holding> holdings, String owner, int index, int limit)
             throws ObjectStoreException {
         return holdings.isEmpty()
@@ -39,7 +42,10 @@ public final class ReverseDirectory {
                 : router.read(container, reads -> reads.held(holdings, owner, index, limit));
     }
 
-    /** The next metachunks with a file on one of the volumes. A container without an index returns its other metachunks too. */
+    /**
+     * The next metachunks with a file on one of the volumes. A container without an index returns its other metachunks
+     * too.
+     */
     public List<Copies> pageOnVolumes(Set<VolumeId> volumes, ContainerRef container, String owner, int index, int limit)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.holdings()

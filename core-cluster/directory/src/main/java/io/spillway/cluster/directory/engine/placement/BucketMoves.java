@@ -1,10 +1,5 @@
 package io.spillway.cluster.directory.engine.placement;
 
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
-import io.spillway.cluster.directory.engine.adapter.DirectoryStateStore;
-import io.spillway.cluster.directory.engine.routing.RemoteGroup;
-import io.spillway.cluster.directory.engine.routing.RootView;
-import io.spillway.cluster.directory.engine.routing.RoutedProposal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -28,6 +23,11 @@ import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStateStore;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
+import io.spillway.cluster.directory.engine.routing.RemoteGroup;
+import io.spillway.cluster.directory.engine.routing.RootView;
+import io.spillway.cluster.directory.engine.routing.RoutedProposal;
 import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.BucketLoad;
 import io.spillway.cluster.directory.topology.GroupMap;
@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves buckets between groups, one at a time, on the root's leader. One conditional write of the {@link BucketHome} decides each move. A leader
- * that finds an undecided move aborts it and begins again; it completes a decided one.
+ * Moves buckets between groups, one at a time, on the root's leader. One conditional write of the {@link BucketHome}
+ * decides each move. A leader that finds an undecided move aborts it and begins again; it completes a decided one.
  */
 public final class BucketMoves {
     private static final Logger LOG = LoggerFactory.getLogger(BucketMoves.class);
@@ -145,7 +145,8 @@ public final class BucketMoves {
                 return;
             }
             try {
-                if (failed == null || !isSettled(request.bucket) || System.nanoTime() - failed.at > RETRY_DELAY.toNanos()) {
+                if (failed == null || !isSettled(request.bucket)
+                        || System.nanoTime() - failed.at > RETRY_DELAY.toNanos()) {
                     processRequest(request);
                     failures.remove(request.bucket);
                 }
@@ -313,7 +314,10 @@ public final class BucketMoves {
         observer.accept(step.step().name());
     }
 
-    /** A destination that the move never reached has nothing to evict, and a bucket that was given up as lost has nothing to resume. */
+    /**
+     * A destination that the move never reached has nothing to evict, and a bucket that was given up as lost has
+     * nothing to resume.
+     */
     private static boolean isNeedless(Step step, Refusal refusal) {
         return refusal instanceof Refusal.Damaged
                 ? step == Step.RESUME || step == Step.EVICT

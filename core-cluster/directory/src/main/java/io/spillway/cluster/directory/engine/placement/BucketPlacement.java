@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.placement;
 
-import io.spillway.cluster.directory.engine.routing.RootView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.engine.routing.RootView;
 import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.BucketLoad;
 

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.placement;
 
-import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.directory.engine.routing.RootView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -13,6 +11,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.engine.routing.RootView;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupMap.Group;
 import io.spillway.cluster.directory.topology.GroupMap.Replica;
@@ -21,7 +21,10 @@ import io.spillway.cluster.directory.topology.GroupSurvey;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs on the root's leader: surveys the replicas, stores the {@link GroupPlanner}'s next step, and has the groups take it. */
+/**
+ * Runs on the root's leader: surveys the replicas, stores the {@link GroupPlanner}'s next step, and has the groups take
+ * it.
+ */
 public final class GroupBalancer {
     private static final Logger LOG = LoggerFactory.getLogger(GroupBalancer.class);
     /** Longer than Ratis waits for a new member. */

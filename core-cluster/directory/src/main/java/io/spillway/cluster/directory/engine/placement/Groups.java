@@ -1,15 +1,5 @@
 package io.spillway.cluster.directory.engine.placement;
 
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
-import io.spillway.cluster.directory.engine.adapter.DirectoryStateStore;
-import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.routing.LeaderCalls;
-import io.spillway.cluster.directory.engine.routing.NodeCalls;
-import io.spillway.cluster.directory.engine.replica.ReadBarrier;
-import io.spillway.cluster.directory.engine.routing.RemoteGroup;
-import io.spillway.cluster.directory.engine.routing.RootView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +25,16 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStateStore;
+import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.replica.ReadBarrier;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
+import io.spillway.cluster.directory.engine.routing.LeaderCalls;
+import io.spillway.cluster.directory.engine.routing.NodeCalls;
+import io.spillway.cluster.directory.engine.routing.RemoteGroup;
+import io.spillway.cluster.directory.engine.routing.RootView;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import io.spillway.cluster.directory.topology.BucketHome;
@@ -47,7 +47,10 @@ import io.spillway.cluster.directory.topology.GroupPlanner;
 import io.spillway.cluster.directory.topology.GroupSurvey;
 import io.spillway.cluster.link.RefusedCall;
 
-/** The cluster's nodes and Raft groups, as membership and operators see and change them. Only the root's leader can make changes. */
+/**
+ * The cluster's nodes and Raft groups, as membership and operators see and change them. Only the root's leader can make
+ * changes.
+ */
 public final class Groups {
     private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(2);
 
@@ -64,8 +67,8 @@ public final class Groups {
     }
 
     /**
-     * Whether a group map is stored. Without one, every node is a member of the root, and may run the release of format 23, which answers
-     * neither surveys nor calls for background work.
+     * Whether a group map is stored. Without one, every node is a member of the root, and may run the release of format
+     * 23, which answers neither surveys nor calls for background work.
      */
     private boolean hasGroupMap() {
         return root.map().exists();
@@ -126,7 +129,10 @@ public final class Groups {
         return hasGroupMap() ? Optional.of(leaderOf(group)) : Optional.empty();
     }
 
-    /** Waits until background work here sees all acknowledged settings. Without a group map, it runs where they are changed. */
+    /**
+     * Waits until background work here sees all acknowledged settings. Without a group map, it runs where they are
+     * changed.
+     */
     public void awaitRoot() throws ObjectStoreException.Unavailable {
         if (hasGroupMap()) {
             root.awaitCurrent(ReadBarrier.Scope.EVERYTHING);
@@ -218,7 +224,10 @@ public final class Groups {
                 .map(Group::id).filter(id -> !root.remote(id).isDown()).toList();
     }
 
-    /** Lists a node in the group map, or changes its role. Returns false if it must join the root instead, as one of the first three. */
+    /**
+     * Lists a node in the group map, or changes its role. Returns false if it must join the root instead, as one of the
+     * first three.
+     */
     public synchronized boolean admit(Node node, String replaced) throws IOException {
         GroupMap stored = root.map();
         GroupMap next = map().without(GroupMap.nodeOf(replaced)).with(node);
@@ -286,8 +295,8 @@ public final class Groups {
     }
 
     /**
-     * Continues a group from its last member, or empty if it has none. Writes that only the lost members had are gone. Those members' nodes
-     * must have been removed, which revokes their certificates.
+     * Continues a group from its last member, or empty if it has none. Writes that only the lost members had are gone.
+     * Those members' nodes must have been removed, which revokes their certificates.
      */
     public synchronized void recover(int id) throws IOException {
         GroupMap map = root.map();

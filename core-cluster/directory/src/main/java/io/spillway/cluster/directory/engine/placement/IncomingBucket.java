@@ -1,12 +1,5 @@
 package io.spillway.cluster.directory.engine.placement;
 
-import io.spillway.cluster.directory.engine.recovery.CopySources;
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.recovery.FileTransfer;
-import io.spillway.cluster.directory.engine.replica.GroupFiles;
-import io.spillway.cluster.directory.engine.routing.LeaderCalls;
-import io.spillway.cluster.directory.engine.routing.RemoteGroup;
-import io.spillway.cluster.directory.engine.routing.RootFeed;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -28,6 +21,13 @@ import io.spillway.cluster.directory.FileCommand.Handoff;
 import io.spillway.cluster.directory.FileCommand.Handoff.Step;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.HandoffState;
+import io.spillway.cluster.directory.engine.recovery.CopySources;
+import io.spillway.cluster.directory.engine.recovery.FileTransfer;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.replica.GroupFiles;
+import io.spillway.cluster.directory.engine.routing.LeaderCalls;
+import io.spillway.cluster.directory.engine.routing.RemoteGroup;
+import io.spillway.cluster.directory.engine.routing.RootFeed;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -35,8 +35,8 @@ import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 import io.spillway.cluster.link.RefusedCall;
 
 /**
- * A bucket's file on its way into this replica's group. It is copied while clients write, and follows the source's log up to the entry that
- * freezes it. All members stop at that entry, so they adopt equal rows.
+ * A bucket's file on its way into this replica's group. It is copied while clients write, and follows the source's log
+ * up to the entry that freezes it. All members stop at that entry, so they adopt equal rows.
  */
 public final class IncomingBucket {
     private static final Duration STAGE_TIMEOUT = Duration.ofSeconds(1);
@@ -109,9 +109,11 @@ public final class IncomingBucket {
             }
             return complete;
         } catch (IOException e) {
-            throw new UncheckedIOException(e instanceof InterruptedIOException && !destination.diskSpace().hasSpaceForInline()
-                    ? "its metadata disk is nearly full; free some space, or name another group"
-                    : e.getMessage(), e);
+            throw new UncheckedIOException(e instanceof InterruptedIOException && !destination.diskSpace()
+                    .hasSpaceForInline()
+                            ? "its metadata disk is nearly full; free some space, or name another group"
+                            : e.getMessage(),
+                    e);
         }
     }
 

@@ -1,14 +1,5 @@
 package io.spillway.cluster.directory.engine.placement;
 
-import io.spillway.cluster.directory.engine.recovery.CopySources;
-import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
-import io.spillway.cluster.directory.engine.replica.GroupFolders;
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.routing.GroupService;
-import io.spillway.cluster.directory.engine.routing.LeaderCalls;
-import io.spillway.cluster.directory.engine.port.MemberDirectory;
-import io.spillway.cluster.directory.engine.recovery.OtherMembers;
-import io.spillway.cluster.directory.engine.routing.RootView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +7,15 @@ import java.util.Optional;
 
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.port.MemberDirectory;
+import io.spillway.cluster.directory.engine.recovery.CopySources;
+import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
+import io.spillway.cluster.directory.engine.recovery.OtherMembers;
+import io.spillway.cluster.directory.engine.replica.GroupFolders;
+import io.spillway.cluster.directory.engine.routing.GroupService;
+import io.spillway.cluster.directory.engine.routing.LeaderCalls;
+import io.spillway.cluster.directory.engine.routing.RootView;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupMap.Node;
 import io.spillway.cluster.link.NodeAddress;
@@ -68,7 +68,8 @@ public final class NodeAdmission {
     }
 
     /**
-     * Copies the directory of a group to a node that is to join it, before it is opened there. After that, {@link MemberDirectory#join}.
+     * Copies the directory of a group to a node that is to join it, before it is opened there. After that,
+     * {@link MemberDirectory#join}.
      *
      * @param members where the members of the group are
      */
@@ -79,7 +80,10 @@ public final class NodeAdmission {
         }
     }
 
-    /** Prepares a new node's folder: the first three nodes {@link #copy} the root, and later ones are only listed in the group map. */
+    /**
+     * Prepares a new node's folder: the first three nodes {@link #copy} the root, and later ones are only listed in the
+     * group map.
+     */
     public static void prepareJoin(Path folder, GroupMember joining, List<NodeAddress> nodes, String replaced)
             throws IOException {
         if (!request(new GroupFolders(folder), joining, nodes, replaced)) {

@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.engine.port;
 
-import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
-import io.spillway.cluster.directory.engine.placement.Groups;
-import io.spillway.cluster.directory.engine.adapter.ReverseDirectory;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +19,9 @@ import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.SharedState;
 import io.spillway.cluster.directory.VersionRows;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
+import io.spillway.cluster.directory.engine.adapter.ReverseDirectory;
+import io.spillway.cluster.directory.engine.placement.Groups;
 
 /** The directory for repair, scrubbing and other jobs that walk stored data. */
 public interface ChunkDirectory extends SharedState, ContainerEntries, VersionRows {

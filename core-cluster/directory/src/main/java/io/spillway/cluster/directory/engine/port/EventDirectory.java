@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.port;
 
-import io.spillway.cluster.directory.engine.placement.Groups;
 import java.util.List;
 
 import io.spillway.cluster.api.change.ChangeLog;
@@ -8,6 +7,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries;
+import io.spillway.cluster.directory.engine.placement.Groups;
 
 /** The directory for bucket notifications. */
 public interface EventDirectory extends ContainerEntries {

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.port;
 
-import io.spillway.cluster.directory.engine.placement.Groups;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.directory.VersionRows;
 import io.spillway.cluster.directory.container.ContainerFiles;
+import io.spillway.cluster.directory.engine.placement.Groups;
 
 /** The directory for status and alarms: reports damage and blocked writes. */
 public interface HealthDirectory extends RegistryDirectory, VersionRows {

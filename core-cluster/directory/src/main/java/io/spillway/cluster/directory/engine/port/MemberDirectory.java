@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.port;
 
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.placement.Groups;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -10,6 +8,8 @@ import java.util.function.Predicate;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.directory.SharedState;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.link.NodeAddress;
 

@@ -1,11 +1,11 @@
 package io.spillway.cluster.directory.engine.port;
 
-import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.VersionRows;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 
 /** The directory for site replication: what has changed, and the versions to send. */
 public interface SiteDirectory extends RegistryDirectory, VersionRows {

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.port;
 
-import io.spillway.cluster.directory.engine.placement.Groups;
 import java.util.List;
 import java.util.Map;
 
@@ -13,6 +12,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries;
 import io.spillway.cluster.directory.Proposer;
+import io.spillway.cluster.directory.engine.placement.Groups;
 
 /** The directory for quotas: what accounts and buckets hold, and may hold. */
 public interface UsageDirectory extends Proposer, ContainerEntries {
@@ -23,7 +23,8 @@ public interface UsageDirectory extends Proposer, ContainerEntries {
     Map<Limit, Long> usageByLimit(AccountName account);
 
     /**
-     * Counts what containers hold, where it has changed since the last count. One thread at a time, so that the latest count is the last.
+     * Counts what containers hold, where it has changed since the last count. One thread at a time, so that the latest
+     * count is the last.
      *
      * @return {@code limit} if more may follow, otherwise how many containers were counted
      */
@@ -47,8 +48,8 @@ public interface UsageDirectory extends Proposer, ContainerEntries {
     Groups groups();
 
     /**
-     * A view whose lists of buckets and of work contain only the buckets of groups that this node leads. Without a group map they contain
-     * all, so callers also check {@link Groups#ledTerms}.
+     * A view whose lists of buckets and of work contain only the buckets of groups that this node leads. Without a
+     * group map they contain all, so callers also check {@link Groups#ledTerms}.
      */
     UsageDirectory led();
 }

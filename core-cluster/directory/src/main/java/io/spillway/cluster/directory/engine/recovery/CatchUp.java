@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.engine.recovery;
 
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.port.MemberDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +12,9 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.port.MemberDirectory;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.link.NodeAddress;
@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a member up to date when it starts, joins or falls behind the log. A copy holds the group's monitor, so it cannot overlap the
- * group's opening or founding.
+ * Brings a member up to date when it starts, joins or falls behind the log. A copy holds the group's monitor, so it
+ * cannot overlap the group's opening or founding.
  */
 public final class CatchUp {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
@@ -79,7 +79,8 @@ public final class CatchUp {
                     throw new IOException(OtherMembers.REMOVED_MESSAGE, e);
                 }
                 LOG.info(
-                        "waiting for a quorum of the nodes ({}). If most are permanently lost, stop this node and run: spillway cluster recover",
+                        "waiting for a quorum of the nodes ({}). If most are permanently lost, stop this node and"
+                                + " run: spillway cluster recover",
                         Optional.ofNullable(e.getCause()).map(Throwable::getCause).map(Throwable::toString)
                                 .orElse("no answer yet"));
             }

@@ -113,13 +113,15 @@ public final class DirectoryCopy {
                 staging.resolve(FileTransfer.RESTORED));
         if (leaderLog().durable > base) {
             throw new IOException(
-                    "the leader has not kept the Raft log since the copy began; if this repeats, give it more disk space or heap");
+                    "the leader has not kept the Raft log since the copy began; if this repeats, give it more disk"
+                            + " space or heap");
         }
         return from.base;
     }
 
     private LeaderLog leaderLog() throws IOException {
-        try (NodeClient.StreamedResponse answer = sources.askLeader(DirectoryService.POSITION + "?name=" + sources.holder())) {
+        try (NodeClient.StreamedResponse answer = sources.askLeader(DirectoryService.POSITION + "?name="
+                + sources.holder())) {
             ByteBuffer numbers = ByteBuffer.wrap(answer.body().readAllBytes());
             return new LeaderLog(new LogPosition(numbers.getLong(), numbers.getLong()), numbers.getLong());
         }

@@ -1,11 +1,5 @@
 package io.spillway.cluster.directory.engine.recovery;
 
-import io.spillway.cluster.directory.engine.ContainerCreation;
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.replica.Flusher;
-import io.spillway.cluster.directory.engine.replica.GroupFiles;
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.placement.Groups;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +14,12 @@ import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.engine.ContainerCreation;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.placement.Groups;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.replica.Flusher;
+import io.spillway.cluster.directory.engine.replica.GroupFiles;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.topology.GroupMap;
@@ -75,7 +75,8 @@ public final class DirectoryService implements NodeCall.Service {
             }
             case INTACT -> {
                 requireApplied(call);
-                call.respond(200, FileRepairs.encodeLocalState(group, new ContainerRef(call.parameter("file").orElse(""))));
+                call.respond(200, FileRepairs.encodeLocalState(group, new ContainerRef(call.parameter("file")
+                        .orElse(""))));
             }
             case SNAPSHOT -> sendSnapshot(call);
             default -> serveAsLeader(call);
@@ -118,7 +119,8 @@ public final class DirectoryService implements NodeCall.Service {
         try {
             return CommandCodec.decodeOperation(body);
         } catch (RuntimeException e) {
-            throw new RefusedCall(RefusedCall.BAD_REQUEST, "this release cannot decode the operation: " + e.getMessage());
+            throw new RefusedCall(RefusedCall.BAD_REQUEST, "this release cannot decode the operation: "
+                    + e.getMessage());
         }
     }
 

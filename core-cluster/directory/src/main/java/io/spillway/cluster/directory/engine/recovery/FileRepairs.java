@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.engine.recovery;
 
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.replica.GroupApplier;
-import io.spillway.cluster.directory.engine.GroupMember;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -27,6 +24,9 @@ import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.ContainerWork;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.replica.GroupApplier;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.RefusedCall;
@@ -50,7 +50,9 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
     /** The containers under repair, one entry per damaged file. */
     private final Set<ContainerRef> underRepair = ConcurrentHashMap.newKeySet();
     private final Set<ContainerRef> foundByReads = ConcurrentHashMap.newKeySet();
-    /** Files whose bad row has cost a leader change. The next leader may have the same row, so it costs no second one. */
+    /**
+     * Files whose bad row has cost a leader change. The next leader may have the same row, so it costs no second one.
+     */
     private final Set<ContainerRef> badRows = ConcurrentHashMap.newKeySet();
     private long lastHandOverAt = System.nanoTime() - 2 * MIN_HANDOVER_INTERVAL_NANOS;
 
@@ -182,10 +184,13 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
 
     public boolean isLostEverywhere(ContainerRef ref, boolean force) {
         ContainerFiles files = group.files().containers();
-        if (files.isAbandoned(ref) || group.files().index().fileState(ref) != WorkIndex.FileState.MADE || files.isIntact(ref)) {
+        if (files.isAbandoned(ref) || group.files().index().fileState(ref) != WorkIndex.FileState.MADE
+                || files.isIntact(ref)) {
             return files.isAbandoned(ref);
         }
-        return switch (group.others().isEmpty() ? FileAvailability.values()[encodeLocalState(group, ref)[0]] : survey(ref)) {
+        return switch (group.others().isEmpty()
+                ? FileAvailability.values()[encodeLocalState(group, ref)[0]]
+                : survey(ref)) {
             case NONE, ABANDONED -> true;
             case DAMAGED, SAME_GAP -> force;
             case SOME, UNKNOWN -> false;
@@ -215,7 +220,9 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
                 if (theirs == FileAvailability.SOME || theirs == FileAvailability.ABANDONED) {
                     return theirs;
                 }
-                found = found == FileAvailability.UNKNOWN || Arrays.equals(own, answer) ? found : FileAvailability.DAMAGED;
+                found = found == FileAvailability.UNKNOWN || Arrays.equals(own, answer)
+                        ? found
+                        : FileAvailability.DAMAGED;
             } catch (IOException e) {
                 // A member at format 23 rejects the request, and may well have the file.
                 if (e instanceof RefusedCall && !group.level().isAtLeast(FormatLevel.V24)) {

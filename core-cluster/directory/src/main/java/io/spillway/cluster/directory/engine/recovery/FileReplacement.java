@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.engine.recovery;
 
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.replica.Flusher;
-import io.spillway.cluster.directory.engine.replica.GroupApplier;
-import io.spillway.cluster.directory.engine.GroupMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +12,10 @@ import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.replica.Flusher;
+import io.spillway.cluster.directory.engine.replica.GroupApplier;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.link.NodeClient;
@@ -28,7 +28,9 @@ final class FileReplacement {
     /** Entries that are applied in some tens of milliseconds. */
     private static final int SHORT_BACKLOG = 64;
 
-    /** If the backlog is still long then, the bucket is written faster than it catches up, and the applier must wait. */
+    /**
+     * If the backlog is still long then, the bucket is written faster than it catches up, and the applier must wait.
+     */
     private static final int MAX_CATCH_UP_ROUNDS = 10;
     private static final Duration HAND_OVER_EVERY = Duration.ofSeconds(5);
 
@@ -53,7 +55,8 @@ final class FileReplacement {
         reachedIndex = flusher.leaseLog(file.toString(), DirectoryService.UNTIL_RELEASED).index();
         try {
             fetch();
-            for (int round = 0; round < MAX_CATCH_UP_ROUNDS && log.appliedIndex() - reachedIndex > SHORT_BACKLOG; round++) {
+            for (int round = 0; round < MAX_CATCH_UP_ROUNDS
+                    && log.appliedIndex() - reachedIndex > SHORT_BACKLOG; round++) {
                 Database.sync(catchUp(log.appliedIndex()));
             }
             applier.repair(ref, this::catchUp);

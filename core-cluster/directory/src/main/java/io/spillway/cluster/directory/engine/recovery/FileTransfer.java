@@ -92,7 +92,8 @@ public final class FileTransfer {
     }
 
     /** Takes the snapshot on a platform thread, because SQLite would block the carrier of a virtual one. */
-    private static void takeSnapshot(Snapshot snapshot, Path copy, OutputStream out) throws IOException, ExecutionException {
+    private static void takeSnapshot(Snapshot snapshot, Path copy, OutputStream out) throws IOException,
+            ExecutionException {
         AtomicBoolean wanted = new AtomicBoolean(true);
         try (ExecutorService thread = Executors
                 .newThreadPerTaskExecutor(Thread.ofPlatform().name("directory-snapshot").daemon().factory())) {

@@ -1,15 +1,5 @@
 package io.spillway.cluster.directory.engine.recovery;
 
-import io.spillway.cluster.directory.engine.replica.DirectoryDiskSpace;
-import io.spillway.cluster.directory.engine.DirectorySettings;
-import io.spillway.cluster.directory.engine.replica.FileWorkers;
-import io.spillway.cluster.directory.engine.replica.GroupApplier;
-import io.spillway.cluster.directory.engine.replica.GroupFiles;
-import io.spillway.cluster.directory.engine.replica.GroupFolders;
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.replica.GroupTime;
-import io.spillway.cluster.directory.engine.routing.NodeCalls;
-import io.spillway.cluster.directory.engine.routing.RemoteGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -38,6 +28,16 @@ import io.spillway.cluster.directory.SealedTarget;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.engine.DirectorySettings;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.replica.DirectoryDiskSpace;
+import io.spillway.cluster.directory.engine.replica.FileWorkers;
+import io.spillway.cluster.directory.engine.replica.GroupApplier;
+import io.spillway.cluster.directory.engine.replica.GroupFiles;
+import io.spillway.cluster.directory.engine.replica.GroupFolders;
+import io.spillway.cluster.directory.engine.replica.GroupTime;
+import io.spillway.cluster.directory.engine.routing.NodeCalls;
+import io.spillway.cluster.directory.engine.routing.RemoteGroup;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.raft.LogEntries;
 import io.spillway.cluster.directory.raft.LogPosition;
@@ -114,7 +114,9 @@ public final class ForcedQuorum {
         return count;
     }
 
-    /** Applies every entry in the member's log, since any may have been acknowledged, and begins a new log after them. */
+    /**
+     * Applies every entry in the member's log, since any may have been acknowledged, and begins a new log after them.
+     */
     public void force(GroupMember self, RandomGenerator random) throws IOException {
         long term = LogEntries.durable(raft).term();
         LogPosition end;
@@ -136,7 +138,8 @@ public final class ForcedQuorum {
                     }
                 });
                 map = GroupMap.parse(newest.getOrDefault(GroupMap.SETTING, map.text()));
-                // The other nodes stay. Former members cannot reach the new name, and drop their replicas for the new generation.
+                // The other nodes stay. Former members cannot reach the new name, and drop their replicas for the new
+                // generation.
                 GroupMap.Group root = map.group(GroupMap.ROOT).recoveredBy(GroupMap.Replica.on(self.node()));
                 founder = self.named(root.wanted().getFirst().name());
                 new GroupFolders(settings.folder()).label(GroupMap.ROOT,
@@ -156,7 +159,10 @@ public final class ForcedQuorum {
         ReplicatedLog.bootstrap(raft, end, founder.membership());
     }
 
-    /** An old map would delete newer replicas, and point to files that have moved. Running nodes have cached the latest one. */
+    /**
+     * An old map would delete newer replicas, and point to files that have moved. Running nodes have cached the latest
+     * one.
+     */
     private static Map<String, String> newestGroupSettings(GroupMember self, GroupMap map, long applied,
             Map<String, String> own) {
         var fallback = new NodeCalls.GroupSettings(map.group(GroupMap.ROOT).generation(), applied, own);

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.recovery;
 
-import io.spillway.cluster.directory.engine.replica.GroupFiles;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.directory.engine.replica.GroupFiles;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;

@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.engine.recovery;
 
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.routing.GroupService;
-import io.spillway.cluster.directory.engine.routing.NodeCalls;
-import io.spillway.cluster.directory.engine.replica.ReadBarrier;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +13,10 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.replica.ReadBarrier;
+import io.spillway.cluster.directory.engine.routing.GroupService;
+import io.spillway.cluster.directory.engine.routing.NodeCalls;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.link.NodeAddress;
@@ -25,7 +25,9 @@ import io.spillway.cluster.link.RefusedCall;
 
 /** The client through which this member calls the other members of its group. */
 public final class OtherMembers implements AutoCloseable {
-    public static final String REMOVED_MESSAGE = "the other nodes have removed or replaced this one. To use this machine again, empty its data directory and join again; \"spillway node invite\" on another node shows how";
+    public static final String REMOVED_MESSAGE = "the other nodes have removed or replaced this one. To use this"
+            + " machine again, empty its data directory and join again; \"spillway node invite\" on another"
+            + " node shows how";
     /** Added to the time that the other node itself waits. */
     private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(2);
 
@@ -124,7 +126,8 @@ public final class OtherMembers implements AutoCloseable {
     }
 
     /** Sends a request to each member in turn until the leader accepts it. */
-    public NodeClient.StreamedResponse askLeader(List<NodeAddress> members, String path, Duration timeout) throws IOException {
+    public NodeClient.StreamedResponse askLeader(List<NodeAddress> members, String path, Duration timeout)
+            throws IOException {
         return askLeader(members, path, new byte[0], timeout);
     }
 

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.replica;
 
-import io.spillway.cluster.directory.engine.DirectorySettings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileStore;
@@ -21,6 +20,7 @@ import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.StreamCommand;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.UpkeepCommand;
+import io.spillway.cluster.directory.engine.DirectorySettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -102,7 +102,15 @@ public final class DirectoryDiskSpace {
      */
     private static boolean addsData(Command command) {
         return switch (command) {
-            case NamespaceCommand.ReserveName _,ObjectCommand.BeginWrite _,ObjectCommand.StageMetachunks _,ObjectCommand.CommitObject _,ObjectCommand.ReplaceAttributes _,ObjectCommand.TagObject _,ObjectCommand.SetObjectAcl _,ObjectCommand.RenameObjects _,ObjectCommand.MoveObject _,ObjectCommand.UpdateAttributes _,FileCommand.TagContainer _,FileCommand.SetVersioning _,FileCommand.SetLifecycle _,ObjectCommand.LockObject _,FileCommand.LockContainer _,ObjectCommand.BeginUpload _,ObjectCommand.CommitPart _,ObjectCommand.CompleteUpload _,TieringCommand.PlanIntents _,StreamCommand.TakeLate _,ObjectCommand.ImportObject _,ObjectCommand.EncryptObject _,ObjectCommand.ImportMarker _,FileCommand.SetDocument _,UpkeepCommand.IndexFileTimes _,UpkeepCommand.IndexChunks _ ->
+            case NamespaceCommand.ReserveName _,ObjectCommand.BeginWrite _,ObjectCommand.StageMetachunks _,
+                    ObjectCommand.CommitObject _,ObjectCommand.ReplaceAttributes _,ObjectCommand.TagObject _,
+                    ObjectCommand.SetObjectAcl _,ObjectCommand.RenameObjects _,ObjectCommand.MoveObject _,
+                    ObjectCommand.UpdateAttributes _,FileCommand.TagContainer _,FileCommand.SetVersioning _,
+                    FileCommand.SetLifecycle _,ObjectCommand.LockObject _,FileCommand.LockContainer _,
+                    ObjectCommand.BeginUpload _,ObjectCommand.CommitPart _,ObjectCommand.CompleteUpload _,
+                    TieringCommand.PlanIntents _,StreamCommand.TakeLate _,ObjectCommand.ImportObject _,
+                    ObjectCommand.EncryptObject _,ObjectCommand.ImportMarker _,FileCommand.SetDocument _,
+                    UpkeepCommand.IndexFileTimes _,UpkeepCommand.IndexChunks _ ->
                 true;
             case ObjectCommand.ImportObjects _,ObjectCommand.ImportPack _ -> true;
             case UpkeepCommand.FillTotals _ -> true;
@@ -118,7 +126,8 @@ public final class DirectoryDiskSpace {
     void requireForStart() throws IOException {
         if (!ensureSpaceForLog()) {
             throw new IOException("the disk of " + ballastFile.getParent() + " is full: " + usableBytes() / MIB
-                    + " MiB are left, and a start needs " + minLogBytes / MIB + " MiB; free some space, then start again");
+                    + " MiB are left, and a start needs " + minLogBytes / MIB
+                    + " MiB; free some space, then start again");
         }
     }
 

@@ -1,12 +1,5 @@
 package io.spillway.cluster.directory.engine.replica;
 
-import io.spillway.cluster.directory.engine.recovery.CatchUp;
-import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
-import io.spillway.cluster.directory.engine.DirectorySettings;
-import io.spillway.cluster.directory.engine.recovery.FileRepairs;
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.recovery.OtherMembers;
-import io.spillway.cluster.directory.engine.routing.RootView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +22,13 @@ import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.ContainerFiles;
+import io.spillway.cluster.directory.engine.DirectorySettings;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.recovery.CatchUp;
+import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
+import io.spillway.cluster.directory.engine.recovery.FileRepairs;
+import io.spillway.cluster.directory.engine.recovery.OtherMembers;
+import io.spillway.cluster.directory.engine.routing.RootView;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.raft.Membership;
@@ -60,7 +60,10 @@ public final class DirectoryGroup implements AutoCloseable {
     private static final long CHANGES_PER_GENERATION = 1L << 40;
 
     private final DirectorySettings settings;
-    /** Where a group other than the root takes the format level and the time from, so that neither jumps when a bucket moves. */
+    /**
+     * Where a group other than the root takes the format level and the time from, so that neither jumps when a bucket
+     * moves.
+     */
     private final Optional<RootView> root;
     private final Clock clock;
     private final LongSupplier ticks;
@@ -206,7 +209,10 @@ public final class DirectoryGroup implements AutoCloseable {
     }
 
     public long registryChanges() {
-        return others.isEmpty() ? 0 : 1 + catchUp.fileGeneration() * CHANGES_PER_GENERATION + running.applier.registryChanges();
+        return others.isEmpty()
+                ? 0
+                : 1 + catchUp.fileGeneration() * CHANGES_PER_GENERATION
+                        + running.applier.registryChanges();
     }
 
     /** Returns all members, or none on a single node. */
@@ -345,7 +351,8 @@ public final class DirectoryGroup implements AutoCloseable {
         boolean leads = leads();
         List<GroupMap.Replica> members = members().stream().map(GroupMember::replica).toList();
         return new GroupSurvey.Status(name(), term(), appliedIndex(), leads,
-                fit && !catchUp.isCopying() && applier().firstSkippedIndex() == Long.MAX_VALUE && log().acceptsProposals(),
+                fit && !catchUp.isCopying() && applier().firstSkippedIndex() == Long.MAX_VALUE
+                        && log().acceptsProposals(),
                 leads && log().hasStableMembers() ? members : List.of());
     }
 

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.replica;
 
-import io.spillway.cluster.directory.engine.DirectorySettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
+import io.spillway.cluster.directory.engine.DirectorySettings;
 import io.spillway.cluster.directory.sqlite.VolumeExhaustedException;
 
 /** Works on the files of several buckets at once. The calling thread is one of the workers. */
@@ -18,7 +18,9 @@ public record FileWorkers(int threads) {
     static final FileWorkers SERIAL = new FileWorkers(1);
     /** Beyond this, decoding an entry takes longer than applying it. */
     private static final int MAX_THREADS = 16;
-    /** Platform threads, since SQLite blocks in native code. Each group has two callers: its applier and its flusher. */
+    /**
+     * Platform threads, since SQLite blocks in native code. Each group has two callers: its applier and its flusher.
+     */
     private static final Executor POOL = Executors
             .newCachedThreadPool(Thread.ofPlatform().name("directory-worker").daemon().factory());
 

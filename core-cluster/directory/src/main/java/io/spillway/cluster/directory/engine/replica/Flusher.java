@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.replica;
 
-import io.spillway.cluster.directory.engine.DirectorySettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -14,6 +13,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.engine.DirectorySettings;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;

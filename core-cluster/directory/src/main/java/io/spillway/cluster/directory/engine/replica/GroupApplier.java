@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.engine.replica;
 
-import io.spillway.cluster.directory.engine.recovery.FileRepairs;
-import io.spillway.cluster.directory.engine.placement.IncomingBucket;
-import io.spillway.cluster.directory.engine.RecentUsage;
-import io.spillway.cluster.directory.engine.routing.RootFeed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +35,10 @@ import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerWork;
+import io.spillway.cluster.directory.engine.RecentUsage;
+import io.spillway.cluster.directory.engine.placement.IncomingBucket;
+import io.spillway.cluster.directory.engine.recovery.FileRepairs;
+import io.spillway.cluster.directory.engine.routing.RootFeed;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.raft.BatchApplier;
 import io.spillway.cluster.directory.raft.LogPosition;
@@ -82,7 +82,10 @@ public final class GroupApplier implements BatchApplier {
     private volatile long relocations;
     private volatile long degradedWrites;
 
-    /** @param resumable whether only a row is bad, and this member cannot have acknowledged an entry of the gap before a restart */
+    /**
+     * @param resumable whether only a row is bad, and this member cannot have acknowledged an entry of the gap before a
+     *     restart
+     */
     public record Gap(long from, boolean resumable) {}
 
     /** Handles damaged container files. */
@@ -95,7 +98,8 @@ public final class GroupApplier implements BatchApplier {
         boolean requestRepair(ContainerRef container);
     }
 
-    public GroupApplier(GroupFiles files, DirectoryDiskSpace diskSpace, DamageHandler damageHandler, FileWorkers workers) {
+    public GroupApplier(GroupFiles files, DirectoryDiskSpace diskSpace, DamageHandler damageHandler,
+            FileWorkers workers) {
         this.workers = workers;
         this.damageHandler = damageHandler;
         this.files = files;
@@ -112,7 +116,10 @@ public final class GroupApplier implements BatchApplier {
         return feed;
     }
 
-    /** Removes the file of a dropped container, unless the bucket has moved back here since. Returns false if a later flush must try again. */
+    /**
+     * Removes the file of a dropped container, unless the bucket has moved back here since. Returns false if a later
+     * flush must try again.
+     */
     boolean removeDropped(ContainerRef ref, long durable) throws IOException {
         applyLock.lock();
         try {
@@ -304,7 +311,10 @@ public final class GroupApplier implements BatchApplier {
         return degradedWrites;
     }
 
-    /** An index after which the applied entries only wrote objects, parts and usage notes; the maximum until the first entry is applied. */
+    /**
+     * An index after which the applied entries only wrote objects, parts and usage notes; the maximum until the first
+     * entry is applied.
+     */
     public long settingsIndex() {
         return settingsIndex;
     }
@@ -348,7 +358,10 @@ public final class GroupApplier implements BatchApplier {
     public static boolean changesRegistry(Operation operation) {
         return switch (operation.command()) {
             case NamespaceCommand.SwapSetting _ -> false;
-            case NamespaceCommand.CountUsage _,NamespaceCommand.RecordRun _,NamespaceCommand.NoteMissed _,NamespaceCommand.TimePolicy _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.ChangeIdentities _,NamespaceCommand.ChangeFunctions _,NamespaceCommand.Activate _,NamespaceCommand.ReserveName _ ->
+            case NamespaceCommand.CountUsage _,NamespaceCommand.RecordRun _,NamespaceCommand.NoteMissed _,
+                    NamespaceCommand.TimePolicy _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,
+                    NamespaceCommand.ChangeIdentities _,NamespaceCommand.ChangeFunctions _,NamespaceCommand.Activate _,
+                    NamespaceCommand.ReserveName _ ->
                 false;
             case NamespaceCommand _ -> true;
             case ContainerCommand _ -> false;
@@ -418,7 +431,10 @@ public final class GroupApplier implements BatchApplier {
         }
     }
 
-    /** Moves the file past its gap, durably, so that no replay applies a part of it. The entry's other commands are retried. */
+    /**
+     * Moves the file past its gap, durably, so that no replay applies a part of it. The entry's other commands are
+     * retried.
+     */
     private List<byte[]> resume(LogPosition position, ContainerRef ref, List<Operation> operations) {
         files.containers().endQuarantine(ref);
         ContainerFile.Applied _ = files.containers().use(ref, file -> {
@@ -452,7 +468,10 @@ public final class GroupApplier implements BatchApplier {
         };
     }
 
-    /** The index decides, since members remove a dropped file at different times. A replay leaves a file alone that the index knows. */
+    /**
+     * The index decides, since members remove a dropped file at different times. A replay leaves a file alone that the
+     * index knows.
+     */
     private void recreateFile(LogPosition position, HistoryCommand.RecreateFile command, long time) {
         ContainerRef ref = command.container();
         if (files.index().fileState(ref) != WorkIndex.FileState.MADE && !files.index().isAhead(ref, position.index())) {

@@ -12,14 +12,17 @@ import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 import io.spillway.cluster.link.RefusedCall;
 
-/** Reads the bucket files of this node's replica of a group, and tells a damaged file from one that has moved or gone. */
+/**
+ * Reads the bucket files of this node's replica of a group, and tells a damaged file from one that has moved or gone.
+ */
 public record GroupBuckets(DirectoryGroup group) {
     /**
      * Queries a bucket's file like {@link #withFile}, for a caller whose group map may be stale.
      *
      * @throws RefusedCall with GONE if this group does not serve the bucket now
      */
-    public <T> T useIfServed(ContainerRef ref, Function<ContainerFile, T> query) throws ObjectStoreException, RefusedCall {
+    public <T> T useIfServed(ContainerRef ref, Function<ContainerFile, T> query) throws ObjectStoreException,
+            RefusedCall {
         // Opening a file that belongs elsewhere would quarantine it.
         Optional<T> answer = group.files().containers().exists(ref)
                 || group.files().index().fileState(ref) == WorkIndex.FileState.MADE

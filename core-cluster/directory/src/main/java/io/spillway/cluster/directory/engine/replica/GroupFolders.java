@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.replica;
 
-import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,13 +13,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.link.NodeAddress;
 
 /**
- * Where a node keeps its replicas. The root's is the directory's own folder. The others are in a folder beside it, each with a file that names
- * the member and its generation.
+ * Where a node keeps its replicas. The root's is the directory's own folder. The others are in a folder beside it, each
+ * with a file that names the member and its generation.
  */
 public record GroupFolders(Path root) {
     private static final Pattern LABEL = Pattern.compile("(\\d+)[.]member");

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.replica;
 
-import io.spillway.cluster.directory.engine.recovery.DirectoryService;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,6 +18,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.engine.recovery.DirectoryService;
 import io.spillway.cluster.directory.raft.ProposalOutcomeUnknown;
 import io.spillway.cluster.directory.raft.ProposalRefused;
 
@@ -34,8 +34,12 @@ public record GroupProposals(DirectoryGroup group) {
         return propose(id, origin, command, timeout, OptionalLong.empty());
     }
 
-    /** @param requiredTerm the term in which this member has to lead; without it, any member may write the operation at any time */
-    public Outcome propose(OperationId id, Origin origin, Command command, Duration timeout, OptionalLong requiredTerm) {
+    /**
+     * @param requiredTerm the term in which this member has to lead; without it, any member may write the operation at
+     *     any time
+     */
+    public Outcome propose(OperationId id, Origin origin, Command command, Duration timeout,
+            OptionalLong requiredTerm) {
         Optional<Refusal.NoRoom> full = group.diskSpace().refusal(command);
         if (full.isPresent()) {
             return new Outcome.Refused(full.get());

@@ -136,10 +136,13 @@ public final class GroupTime {
         String message = certain - lastClock > now - certain
                 ? "the clock shows %s, but this node has already seen %s. Correct the clock and enable NTP. Until then"
                         .formatted(time(lastClock), time(certain))
-                        + " S3 clients with correct clocks are refused, and policies run at the wrong time. If the clock is correct and was ahead for a long time, this alarm clears by itself"
-                : "the clock was ahead once, and the metadata store's time still is, at %s. New objects get the right date,"
+                        + " S3 clients with correct clocks are refused, and policies run at the wrong time. If the"
+                        + " clock is correct and was ahead for a long time, this alarm clears by itself"
+                : ("the clock was ahead once, and the metadata store's time still is, at %s. New objects get the"
+                        + " right date,")
                         .formatted(time(now))
-                        + " but deleted bytes are freed up to twice as late, until the clock has caught up. If the clock"
+                        + " but deleted bytes are freed up to twice as late, until the clock has caught up."
+                        + " If the clock"
                         + " is wrong now, set it right";
         return Optional.of(new Damage(message, Instant.ofEpochMilli(behindSince), 1));
     }

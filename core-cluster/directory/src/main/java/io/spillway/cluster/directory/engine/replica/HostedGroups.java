@@ -1,14 +1,5 @@
 package io.spillway.cluster.directory.engine.replica;
 
-import io.spillway.cluster.directory.engine.recovery.CopySources;
-import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
-import io.spillway.cluster.directory.engine.DirectorySettings;
-import io.spillway.cluster.directory.engine.recovery.FileTransfer;
-import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.recovery.OtherMembers;
-import io.spillway.cluster.directory.engine.routing.RemoteGroup;
-import io.spillway.cluster.directory.engine.routing.RootView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +24,15 @@ import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.HandoffState;
+import io.spillway.cluster.directory.engine.DirectorySettings;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.recovery.CopySources;
+import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
+import io.spillway.cluster.directory.engine.recovery.FileTransfer;
+import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
+import io.spillway.cluster.directory.engine.recovery.OtherMembers;
+import io.spillway.cluster.directory.engine.routing.RemoteGroup;
+import io.spillway.cluster.directory.engine.routing.RootView;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
@@ -43,7 +43,10 @@ import io.spillway.cluster.link.NodeAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The replicas that run on this node. They follow the group map: a wanted replica is founded or copied, and one that is no longer listed is deleted. */
+/**
+ * The replicas that run on this node. They follow the group map: a wanted replica is founded or copied, and one that is
+ * no longer listed is deleted.
+ */
 public final class HostedGroups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroups.class);
     private static final Duration RECONCILE_INTERVAL = Duration.ofMillis(500);
@@ -78,7 +81,8 @@ public final class HostedGroups implements AutoCloseable {
         this.random = random;
         this.root = new RootView(folders, member.map(OtherMembers::new), clock, ticks);
         this.tasks = List.of(
-                PeriodicTask.diskBound("directory-root", RECONCILE_INTERVAL, () -> root.refresh(replica(GroupMap.ROOT))),
+                PeriodicTask.diskBound("directory-root", RECONCILE_INTERVAL,
+                        () -> root.refresh(replica(GroupMap.ROOT))),
                 PeriodicTask.diskBound("directory-groups", RECONCILE_INTERVAL, this::reconcile));
         try {
             openRoot();
@@ -193,7 +197,8 @@ public final class HostedGroups implements AutoCloseable {
                     || own.isEmpty() && stored.contains(group.id())) {
                 workers.compute(group.id(), (id, worker) -> worker != null && worker.isAlive()
                         ? worker
-                        : Thread.ofPlatform().name("directory-group-" + id).daemon().start(() -> reconcileGroup(id, self)));
+                        : Thread.ofPlatform().name("directory-group-" + id).daemon().start(() -> reconcileGroup(id,
+                                self)));
             } else if (!group.changing()) {
                 Optional.ofNullable(leases.remove(group.id())).ifPresent(CopySources::release);
             }

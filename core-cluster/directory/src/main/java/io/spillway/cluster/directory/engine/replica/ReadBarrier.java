@@ -14,8 +14,8 @@ import io.spillway.cluster.directory.raft.ProposalOutcomeUnknown;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.link.RefusedCall;
 /**
- * The fast path of a follower's linearizable read: one call for the leader's read index, which this node has usually applied already.
- * Ratis' own ReadIndex also costs a heartbeat. The caller uses that whenever this path proves nothing.
+ * The fast path of a follower's linearizable read: one call for the leader's read index, which this node has usually
+ * applied already. Ratis' own ReadIndex also costs a heartbeat. The caller uses that whenever this path proves nothing.
  */
 public final class ReadBarrier {
     /** Bounds the wait for a leader that may be frozen. */

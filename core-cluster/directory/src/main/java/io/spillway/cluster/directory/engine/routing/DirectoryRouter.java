@@ -1,12 +1,5 @@
 package io.spillway.cluster.directory.engine.routing;
 
-import io.spillway.cluster.directory.engine.recovery.CopySources;
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.DirectorySettings;
-import io.spillway.cluster.directory.engine.recovery.FileTransfer;
-import io.spillway.cluster.directory.engine.replica.GroupTime;
-import io.spillway.cluster.directory.engine.replica.HostedGroups;
-import io.spillway.cluster.directory.engine.replica.ReadBarrier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -38,6 +31,13 @@ import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
+import io.spillway.cluster.directory.engine.DirectorySettings;
+import io.spillway.cluster.directory.engine.recovery.CopySources;
+import io.spillway.cluster.directory.engine.recovery.FileTransfer;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.replica.GroupTime;
+import io.spillway.cluster.directory.engine.replica.HostedGroups;
+import io.spillway.cluster.directory.engine.replica.ReadBarrier;
 import io.spillway.cluster.directory.group.WorkQueries;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -46,8 +46,9 @@ import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.link.RefusedCall;
 
 /**
- * Sends each command and query to the group that holds its bucket, and retries through elections and moves. Members of the root read its buckets
- * locally, after a barrier. Every other read goes to the group's leader, and is linearizable by itself.
+ * Sends each command and query to the group that holds its bucket, and retries through elections and moves. Members of
+ * the root read its buckets locally, after a barrier. Every other read goes to the group's leader, and is linearizable
+ * by itself.
  */
 public final class DirectoryRouter {
     private static final Duration SCAN_TIMEOUT = Duration.ofMinutes(30);
@@ -66,7 +67,8 @@ public final class DirectoryRouter {
         ALL, LED
     }
 
-    public DirectoryRouter(HostedGroups hosted, DirectorySettings settings, Clock clock, RandomGenerator random, Scope scope) {
+    public DirectoryRouter(HostedGroups hosted, DirectorySettings settings, Clock clock, RandomGenerator random,
+            Scope scope) {
         this.hosted = hosted;
         this.root = hosted.root();
         this.settings = settings;
@@ -188,8 +190,11 @@ public final class DirectoryRouter {
         return command instanceof ContainerCommand change ? root.home(change.container()) : BucketHome.ROOT;
     }
 
-    /** Finds a bucket for a request. What the request reads afterwards includes everything that was acknowledged before. */
-    public Optional<ContainerEntry> resolveBucket(ContainerName name, ReadBarrier.Scope reads) throws ObjectStoreException {
+    /**
+     * Finds a bucket for a request. What the request reads afterwards includes everything that was acknowledged before.
+     */
+    public Optional<ContainerEntry> resolveBucket(ContainerName name, ReadBarrier.Scope reads)
+            throws ObjectStoreException {
         if (root.hasLease()) {
             Optional<ContainerEntry> cached = find(name).filter(entry -> !readsLocally(entry.ref()));
             try {

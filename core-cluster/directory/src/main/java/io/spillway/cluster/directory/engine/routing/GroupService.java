@@ -1,12 +1,5 @@
 package io.spillway.cluster.directory.engine.routing;
 
-import io.spillway.cluster.directory.engine.ContainerCreation;
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.recovery.DirectoryService;
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.placement.Groups;
-import io.spillway.cluster.directory.engine.replica.HostedGroups;
-import io.spillway.cluster.directory.engine.placement.IncomingBucket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -26,6 +19,13 @@ import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.engine.ContainerCreation;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.placement.Groups;
+import io.spillway.cluster.directory.engine.placement.IncomingBucket;
+import io.spillway.cluster.directory.engine.recovery.DirectoryService;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.replica.HostedGroups;
 import io.spillway.cluster.directory.group.WorkQueries;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.topology.GroupMap;
@@ -35,7 +35,10 @@ import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.link.RefusedCall;
 import org.jspecify.annotations.Nullable;
 
-/** Answers other nodes' calls about groups, and passes the calls between members on to the addressed replica's {@link DirectoryService}. */
+/**
+ * Answers other nodes' calls about groups, and passes the calls between members on to the addressed replica's
+ * {@link DirectoryService}.
+ */
 public final class GroupService implements NodeCall.Service, NodeCalls {
     public static final String NODE = DirectoryService.PATH + "node";
     public static final String LEADER = DirectoryService.PATH + "leader";

@@ -16,8 +16,8 @@ import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupMap.Group;
 
 /**
- * The work of several groups as one index. A group that does not answer counts with all its buckets: callers then meet its failure bucket by
- * bucket, and never conclude that it has nothing to do.
+ * The work of several groups as one index. A group that does not answer counts with all its buckets: callers then meet
+ * its failure bucket by bucket, and never conclude that it has nothing to do.
  */
 public final class MergedWork implements WorkQueries {
     private final DirectoryRouter router;

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.routing;
 
-import io.spillway.cluster.directory.engine.placement.IncomingBucket;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +7,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.container.ContainerFiles;
+import io.spillway.cluster.directory.engine.placement.IncomingBucket;
 import io.spillway.cluster.directory.topology.GroupSurvey;
 
 /** The calls that every node serves about its replicas. */

@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.engine.routing;
 
-import io.spillway.cluster.directory.engine.recovery.CopySources;
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.recovery.DirectoryService;
-import io.spillway.cluster.directory.engine.recovery.OtherMembers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +14,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.engine.recovery.CopySources;
+import io.spillway.cluster.directory.engine.recovery.DirectoryService;
+import io.spillway.cluster.directory.engine.recovery.OtherMembers;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.RefusedCall;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteGroup {
     /** Bounds the wait for a leader that may be frozen. An election takes less time. */
     public static final Duration TIMEOUT = Duration.ofSeconds(3);
-    /** Longer than an election. After it, calls fail at once, so that they do not occupy the slots of requests for other groups. */
+    /**
+     * Longer than an election. After it, calls fail at once, so that they do not occupy the slots of requests for other
+     * groups.
+     */
     public static final Duration DOWN_AFTER = Duration.ofSeconds(5);
     private static final Duration PROBE_EVERY = Duration.ofMillis(200);
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(1500);

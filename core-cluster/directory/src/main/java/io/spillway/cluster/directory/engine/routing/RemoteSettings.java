@@ -9,7 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
 
-/** The settings of buckets whose leader is another node. Each request checks them once, and they travel only when they may have changed. */
+/**
+ * The settings of buckets whose leader is another node. Each request checks them once, and they travel only when they
+ * may have changed.
+ */
 final class RemoteSettings {
     /** Long enough for the start of a request. */
     private static final long TTL_NANOS = Duration.ofSeconds(1).toNanos();

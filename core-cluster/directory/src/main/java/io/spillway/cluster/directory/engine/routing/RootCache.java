@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.engine.routing;
 
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.recovery.FileTransfer;
-import io.spillway.cluster.directory.engine.replica.GroupApplier;
-import io.spillway.cluster.directory.engine.replica.GroupTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -20,13 +16,20 @@ import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.engine.recovery.FileTransfer;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.replica.GroupApplier;
+import io.spillway.cluster.directory.engine.replica.GroupTime;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.raft.CoalescedRead;
 import io.spillway.cluster.directory.sqlite.Database;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The copy of {@code directory.db} on a node outside the root group. It is fetched at each start, and then follows the root's changes. */
+/**
+ * The copy of {@code directory.db} on a node outside the root group. It is fetched at each start, and then follows the
+ * root's changes.
+ */
 final class RootCache implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RootCache.class);
     private static final Duration LONG_POLL_TIMEOUT = Duration.ofSeconds(1);
@@ -40,8 +43,10 @@ final class RootCache implements AutoCloseable {
     private final Clock clock;
     private final GroupTime time;
     private final CoalescedRead<Boolean> barrier = new CoalescedRead<>(
-            () -> CompletableFuture.supplyAsync(() -> refresh(Duration.ZERO), Thread::startVirtualThread), LONG_POLL_TIMEOUT);
-    private final PeriodicTask follower = PeriodicTask.of("directory-cache", REFRESH_INTERVAL, () -> refresh(LONG_POLL_TIMEOUT));
+            () -> CompletableFuture.supplyAsync(() -> refresh(Duration.ZERO), Thread::startVirtualThread),
+            LONG_POLL_TIMEOUT);
+    private final PeriodicTask follower = PeriodicTask.of("directory-cache", REFRESH_INTERVAL,
+            () -> refresh(LONG_POLL_TIMEOUT));
     private volatile NamespaceFile file;
     private volatile RootFeed.Update last;
     private volatile long confirmedAt = System.nanoTime();

@@ -1,11 +1,5 @@
 package io.spillway.cluster.directory.engine.routing;
 
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.replica.GroupFolders;
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.replica.GroupTime;
-import io.spillway.cluster.directory.engine.recovery.OtherMembers;
-import io.spillway.cluster.directory.engine.replica.ReadBarrier;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -21,6 +15,12 @@ import java.util.function.LongSupplier;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.recovery.OtherMembers;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.replica.GroupFolders;
+import io.spillway.cluster.directory.engine.replica.GroupTime;
+import io.spillway.cluster.directory.engine.replica.ReadBarrier;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.GroupMap;
@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The root group as this node knows it: through its own replica while that is a working member, otherwise through a {@link RootCache}. */
+/**
+ * The root group as this node knows it: through its own replica while that is a working member, otherwise through a
+ * {@link RootCache}.
+ */
 public final class RootView implements AutoCloseable {
     /**
      * For this long after its last contact with the root group, a node serves known buckets with its cached keys and
@@ -59,7 +62,8 @@ public final class RootView implements AutoCloseable {
 
     private record Cached(RootCache cache) implements Source {}
 
-    public RootView(GroupFolders folders, Optional<OtherMembers> others, Clock clock, LongSupplier ticks) throws IOException {
+    public RootView(GroupFolders folders, Optional<OtherMembers> others, Clock clock, LongSupplier ticks)
+            throws IOException {
         this.folders = folders;
         this.others = others;
         this.clock = clock;
@@ -111,7 +115,8 @@ public final class RootView implements AutoCloseable {
                 LOG.info("Waiting for a quorum of the root group's members");
             }
             if (System.nanoTime() - deadline > 0 || !Waits.sleep(Duration.ofSeconds(1))) {
-                throw new IOException("this node has not reached the root group; start its members. If most are permanently lost, run on a surviving member: spillway cluster recover");
+                throw new IOException("this node has not reached the root group; start its members. If most are"
+                        + " permanently lost, run on a surviving member: spillway cluster recover");
             }
         }
     }

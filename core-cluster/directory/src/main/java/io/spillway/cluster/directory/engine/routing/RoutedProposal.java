@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.routing;
 
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.recovery.DirectoryService;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,10 +12,15 @@ import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.command.CommandCodec;
+import io.spillway.cluster.directory.engine.recovery.DirectoryService;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.GroupMap;
 
-/** One operation on its way to the right leader. Its id makes retries harmless, also in another group: outcomes move with the bucket's file. */
+/**
+ * One operation on its way to the right leader. Its id makes retries harmless, also in another group: outcomes move
+ * with the bucket's file.
+ */
 public final class RoutedProposal {
     private final DirectoryRouter router;
     private final RootView root;
@@ -29,7 +32,8 @@ public final class RoutedProposal {
     private boolean inDoubt;
 
     /** @param rootTerm in which this node must lead the root */
-    public RoutedProposal(DirectoryRouter router, OperationId id, Origin origin, Command command, OptionalLong rootTerm) {
+    public RoutedProposal(DirectoryRouter router, OperationId id, Origin origin, Command command,
+            OptionalLong rootTerm) {
         this.router = router;
         this.root = router.root();
         this.id = id;
