@@ -9,6 +9,8 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.spillway.admin.AdminClient;
 import io.spillway.appliance.node.NodeRestore;
 import io.spillway.cluster.ClusterNode;
@@ -49,8 +51,30 @@ class ArchitectureTest {
                 }
             });
 
+    /** The subjects of a bucket's file share their transactions, and those of the engine its groups. Each is one slice. */
     @ArchTest
-    static final ArchRule NO_PACKAGE_CYCLES = slices().matching("io.spillway.(**)").should().beFreeOfCycles();
+    static final ArchRule NO_PACKAGE_CYCLES = slices().assignedFrom(new SliceAssignment() {
+        @Override
+        public SliceIdentifier getIdentifierOf(JavaClass type) {
+            return type.getPackageName().startsWith("io.spillway.")
+                    ? SliceIdentifier
+                            .of(type.getPackageName().replaceFirst("(\\.directory\\.(container|engine))\\..*", "$1"))
+                    : SliceIdentifier.ignore();
+        }
+
+        @Override
+        public String getDescription() {
+            return "packages";
+        }
+    }).should().beFreeOfCycles();
+
+    /** These classes are public only because the subjects of a bucket's file use each other. */
+    @ArchTest
+    static final ArchRule TABLES_STAY_IN_THE_BUCKETS_FILE = noClasses().that()
+            .resideOutsideOfPackage("io.spillway.cluster.directory.container..").should()
+            .dependOnClassesThat(describe("change a bucket's rows",
+                    type -> type.getName().startsWith("io.spillway.cluster.directory.container.")
+                            && type.getSimpleName().matches("Transaction|Header|(?!Operation).*Table")));
 
     /** The training is a client of the S3 door from outside; nothing of the SDK reaches the appliance through it. */
     @ArchTest
@@ -73,7 +97,7 @@ class ArchitectureTest {
     /** All other code takes a port. A node and a restore open the engine, and wire its first callers. */
     @ArchTest
     static final ArchRule ONLY_WIRING_KNOWS_THE_DIRECTORY_ENGINE = noClasses().that()
-            .resideOutsideOfPackages("io.spillway.cluster.directory.engine", "io.spillway.appliance.wiring",
+            .resideOutsideOfPackages("io.spillway.cluster.directory.engine..", "io.spillway.appliance.wiring",
                     "io.spillway.bench..")
             .and().doNotBelongToAnyOf(ClusterNode.class, NodeRestore.class)
             .should().dependOnClassesThat().areAssignableTo(RootQueries.class);

@@ -18,7 +18,6 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.directory.ClockFault;
 import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.FileReads;
 import io.spillway.cluster.directory.container.Header;
 import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.KeyRange;
@@ -29,7 +28,7 @@ import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** The part of {@link FileReads} that is about the history. A file below level 25 has none, but may have versions. */
+/** The part of {@code FileReads} that is about the history. A file below level 25 has none, but may have versions. */
 public abstract class FileHistoryReads implements HistoryReads {
     private static final int MAX_KEYS_PER_PAGE = 1000;
     private static final int KEY_FETCH_SIZE = 50;

@@ -49,7 +49,7 @@ public final class CopySources {
         this.members.removeIf(others::isSelf);
     }
 
-    interface Step {
+    public interface Step {
         void run() throws IOException;
     }
 

@@ -59,7 +59,7 @@ public final class FileTransfer {
     }
 
     /** Called whenever something arrives; it ends the transfer by throwing. */
-    interface Progress {
+    public interface Progress {
         void onProgress() throws IOException;
     }
 

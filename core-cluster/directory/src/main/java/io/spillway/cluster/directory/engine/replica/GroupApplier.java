@@ -234,7 +234,7 @@ public final class GroupApplier implements BatchApplier {
     }
 
     /** Brings a replacement for a container's file up to an entry, and returns it closed. */
-    interface Repair {
+    public interface Repair {
         Path catchUp(long applied) throws IOException;
     }
 
