@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -238,7 +239,8 @@ public final class Auditor {
 
     private void refreshAlarms(Target target) throws ObjectStoreException {
         AuditState state = state(target);
-        state.setFaults(collectFaults(target.name(), state, Optional.empty()));
+        // An audit may be running whose findings are not stored yet, so no bucket is cleared here.
+        state.setFaults(collectFaults(target.name(), state, Optional.empty(), _ -> {}));
         updateAlarms(target.name(), state);
     }
 
@@ -269,7 +271,7 @@ public final class Auditor {
         Optional<String> waits = audits ? audit(target, state, stopped) : Optional.empty();
         boolean reached = audits && ports.breaker().admits(target);
         List<FaultSummary> troubles = collectFaults(target.name(), state,
-                reached ? Optional.of(new UndeleteLookup(ports.targets())) : Optional.empty());
+                reached ? Optional.of(new UndeleteLookup(ports.targets())) : Optional.empty(), state::clearSuspect);
         if (reached) {
             state.noteRemedy(troubles);
         }
@@ -294,8 +296,9 @@ public final class Auditor {
         updateAlarms(target.name(), state);
     }
 
-    /** Returns the current faults of referenced remote objects by cause, and clears containers that have none. */
-    private List<FaultSummary> collectFaults(String target, AuditState state, Optional<UndeleteLookup> undelete)
+    /** Returns the current faults of referenced remote objects by cause, and reports containers that have none. */
+    private List<FaultSummary> collectFaults(String target, AuditState state, Optional<UndeleteLookup> undelete,
+            Consumer<ContainerRef> faultless)
             throws ObjectStoreException {
         Map<Cause, FaultSummary> troubles = new EnumMap<>(Cause.class);
         reads.markedBuckets(target).forEach(state::markSuspect);
@@ -303,7 +306,7 @@ public final class Auditor {
             try {
                 if (ports.candidates().container(container).isEmpty() || !addFaults(target, container, troubles,
                         undelete)) {
-                    state.clearSuspect(container);
+                    faultless.accept(container);
                 }
             } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                 LOG.warn("what bucket {} misses in target {} cannot be determined now: {}", container, target,

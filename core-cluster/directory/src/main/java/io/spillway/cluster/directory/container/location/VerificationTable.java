@@ -7,6 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Doubt;
 import io.spillway.cluster.api.transition.RemoteObjects.Grade;
@@ -105,6 +107,7 @@ public final class VerificationTable {
     public static Outcome recordResults(Transaction tx, NoteProofs command) {
         command.notes().forEach(note -> find(tx.file(), note.id())
                 .filter(held -> held.object().key().equals(note.key()))
+                .filter(held -> !tx.header().level.isAtLeast(FormatLevel.V26) || supersedes(note.proof(), held.proof()))
                 .ifPresent(held -> store(tx, held.id(), held.first(), note.proof())));
         return new Outcome.Done();
     }
@@ -150,5 +153,12 @@ public final class VerificationTable {
         Held held = find(file, each.pack).orElseThrow();
         return new Version(each.version.key(), each.version.version(), each.version.size(), held.object().target(),
                 held.proof().doubt().orElseThrow());
+    }
+
+    /** An audit stores its results late, so only a later full read may clear corruption that a client's read found. */
+    private static boolean supersedes(Proof next, Proof stored) {
+        return next.doubt().isPresent() || stored.doubt().filter(doubt -> doubt.cause() == RemoteObjects.Cause.ALTERED)
+                .map(doubt -> next.grade() == RemoteObjects.Grade.WHOLE && !next.at().isBefore(doubt.since()))
+                .orElse(true);
     }
 }
