@@ -70,7 +70,7 @@ import picocli.CommandLine.Spec;
                         "  spillway backup restore --read-only --as-of 2027-01-05T09:00:00Z --from archive \\",
                         "      --type directory --path /mnt/archive --data /srv/view",
                         "  spillway backup restore --from archive --type directory --path /mnt/archive --data"
-                        + " /srv/spillway",
+                                + " /srv/spillway",
                         "  spillway backup restore --from cold --type s3 --bucket my-archive \\",
                         "      --credentials ~/.aws/archive-credentials --data /srv/spillway \\",
                         "      --recovery-key /mnt/keys/recovery --master-key /mnt/keys/master.key"})

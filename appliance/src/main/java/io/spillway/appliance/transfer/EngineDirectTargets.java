@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.imports.DirectPack;
 import io.spillway.cluster.api.name.ContainerName;
@@ -63,14 +62,13 @@ public record EngineDirectTargets(PolicyRegistry policies, PolicyScheduler runs,
     }
 
     @Override
-    public void backUp(ContainerName bucket, String target) throws TransferException, ObjectStoreException {
+    public void backUp(ContainerName bucket) throws TransferException, ObjectStoreException {
         try {
-            uploads.backUp(directory.findContainer(bucket)
-                    .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket)).ref(), target);
-        } catch (CloudException | IOException e) {
+            uploads.backups().backUp(directory.findContainer(bucket)
+                    .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket)).ref());
+        } catch (IOException e) {
             throw new TransferException.Unreachable(
-                    "the files are copied, but their metadata is not backed up to target "
-                            + target + " yet (" + e.getMessage() + "); keep the source, and see: spillway target list");
+                    "the files are copied, but " + e.getMessage() + "; keep the source, and see: spillway target list");
         }
     }
 }

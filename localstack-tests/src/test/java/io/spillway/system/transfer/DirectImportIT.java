@@ -142,6 +142,27 @@ class DirectImportIT {
     }
 
     @Test
+    void aLaterImportWaitsForTheBackupThatACancelledOneOwes() throws Exception {
+        addTarget("owed");
+        operator.apply("cancelled", RULE.formatted("owed"));
+        s3.createBucket(request -> request.bucket("cancelled"));
+        String first = id(operator.ask("import", share, "cancelled", "--rate", "1MB"));
+        Poll.awaitThat("the first pack", Operator.SOON,
+                () -> s3.listObjectsV2(request -> request.bucket("cancelled").maxKeys(1)).hasContents());
+        Files.move(home.resolve("owed"), home.resolve("away"));
+        operator.ask("transfers", "cancel", first);
+        operator.ask("policy", "pause", "cancelled");
+
+        String second = id(operator.ask("import", share, "cancelled"));
+
+        JsonNode job = operator.await(second, now -> now.hasNonNull("problem") || now.hasNonNull("ended"));
+        assertThat(job.get("problem").asText()).contains("not backed up to target owed", "keep the source");
+        Files.move(home.resolve("away"), home.resolve("owed"));
+        assertThat(objects(operator.ask("transfers", "show", second, "--wait"), "/report/identical"))
+                .isEqualTo(DUE + 3);
+    }
+
+    @Test
     void filesAreStoredLocallyWhileTheTargetFails() throws Exception {
         addTarget("broken");
         operator.apply("fallback", RULE.formatted("broken"));

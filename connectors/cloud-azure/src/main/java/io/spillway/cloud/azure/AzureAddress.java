@@ -22,7 +22,7 @@ record AzureAddress(URI endpoint, Optional<String> container) {
     static AzureAddress parse(String url, String what) throws InvalidTargetException {
         URI uri = parsePlainUrl(url).orElseThrow(() -> new InvalidTargetException(what
                 + " is not the address of a blob service; write https://ACCOUNT.blob.core.windows.net, and put"
-                + " secrets into the file of --credentials").forOption("credentials"));
+                + " secrets into the file of --credentials"));
         if (uri.getHost().matches(".*\\.(dfs|file|queue|table|web)\\.core\\.windows\\.net")) {
             throw new InvalidTargetException(
                     what + " names another service of the account; use https://ACCOUNT.blob.core.windows.net");
@@ -32,8 +32,7 @@ record AzureAddress(URI endpoint, Optional<String> container) {
         int account = uri.getHost().contains(".blob.") || path.isEmpty() ? 0 : 1;
         if (path.size() > account + 1) {
             throw new InvalidTargetException(
-                    what + " names a blob or folder; use that of the account or container, with --prefix")
-                    .forOption("prefix");
+                    what + " names a blob or folder; use that of the account or container, with --prefix");
         }
         return new AzureAddress(
                 URI.create(

@@ -125,7 +125,12 @@ public final class AzureTargetProvider implements TargetProvider {
                     "the credentials name no storage account; add --endpoint https://ACCOUNT.blob.core.windows.net")
                     .forOption("endpoint"));
         }
-        AzureAddress given = AzureAddress.parse(endpoint.get(), "--endpoint");
+        AzureAddress given;
+        try {
+            given = AzureAddress.parse(endpoint.get(), "--endpoint");
+        } catch (InvalidTargetException e) {
+            throw e.forOption("endpoint");
+        }
         Optional<String> account = ofCredentials.flatMap(AzureAddress::account);
         if (account.isPresent() && given.account().isPresent() && !account.equals(given.account())) {
             throw new InvalidTargetException(

@@ -56,7 +56,7 @@ public record DirectImport(TransferRequest request, Forecast forecast, BucketWri
     public record Group(Tally.Effect move, List<Source> files) {}
 
     /** Returns the moves of a plan that have enough files. */
-    public static List<Tally.Effect> largeMoves(Tally plan) {
+    private static List<Tally.Effect> largeMoves(Tally plan) {
         return plan.effects().entrySet().stream()
                 .filter(effect -> !effect.getKey().expires() && effect.getValue().objects() >= MIN_OBJECTS)
                 .map(Map.Entry::getKey).toList();

@@ -21,8 +21,8 @@ public interface DirectTargets {
     /** Adds committed objects to the statistics of moves. */
     void count(Tally.Effect move, Tally.Amount committed);
 
-    /** Returns when the target holds a backup of the bucket's metadata as it is now. */
-    void backUp(ContainerName bucket, String target) throws TransferException, ObjectStoreException;
+    /** Returns when backups name all packs that this or an earlier import wrote straight to a target. */
+    void backUp(ContainerName bucket) throws TransferException, ObjectStoreException;
 
     record PackSize(long bytes, int objects) {}
 }

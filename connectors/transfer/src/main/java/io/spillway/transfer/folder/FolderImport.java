@@ -71,7 +71,6 @@ public final class FolderImport implements Transfer {
     private final Throttle throttle;
     private final DirectImport direct;
     private final boolean rulesReadMetadata;
-    private volatile List<Tally.Effect> plannedDirectMoves = List.of();
     private volatile boolean sawReads;
 
     public FolderImport(TransferRequest request, Folder folder, AllowedFolders allowed, Bucket bucket,
@@ -138,7 +137,6 @@ public final class FolderImport implements Transfer {
 
     @Override
     public Items itemsToCopy(String after, Excludes excludes, Tally plan) throws TransferException {
-        plannedDirectMoves = DirectImport.largeMoves(plan);
         Items batches = items(after, excludes);
         return direct.findMoves(plan).isEmpty() ? batches : new PacksAhead(batches, after, direct, plan);
     }
@@ -448,11 +446,6 @@ public final class FolderImport implements Transfer {
                 Optional<Instant> read = lastRead(file).filter(knownRead.plus(ObjectImports.READ_STEP)::isBefore);
                 if (read.isPresent() && !isOwnRead(file, object.get())) {
                     writer.noteRead(object.get(), read.get());
-                }
-                if (writer.isWrittenByThisJob(object.get()) && !object.get().storageClass()
-                        .equals(ObjectStat.STANDARD)) {
-                    // Its pack was committed after the last checkpoint, and still needs the backup.
-                    plannedDirectMoves.forEach(move -> tally.add(move, Tally.Amount.NONE));
                 }
                 tally.add(writer.isWrittenByThisJob(object.get()) ? Count.COPIED : Count.UNCHANGED, file.length());
             } else if (mayWrite(file)) {

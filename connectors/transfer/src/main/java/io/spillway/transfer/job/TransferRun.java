@@ -134,15 +134,14 @@ final class TransferRun {
             throws TransferException, ObjectStoreException, InterruptedException {
         try (var thread = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("import-backup")
                 .factory())) {
-            List<Future<String>> backups = progress.of(Phase.COPY).effects().keySet().stream()
-                    .flatMap(move -> move.target().stream()).distinct().map(target -> thread.submit(() -> {
-                        transfers.tiering().directTargets().backUp(job.request().bucket(), target);
-                        return target;
-                    })).toList();
+            Future<?> backup = thread.submit(() -> {
+                if (!job.request().isExport()) {
+                    transfers.tiering().directTargets().backUp(job.request().bucket());
+                }
+                return null;
+            });
             runPhase(transfer, Item::compare);
-            for (Future<String> backup : backups) {
-                LOG.info("transfer {} has backed up its bucket to target {}", job.id(), backup.get());
-            }
+            backup.get();
         } catch (ExecutionException e) {
             throw OrderedPool.rethrow(e, "the backup");
         }

@@ -44,6 +44,7 @@ import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.backup.BackupReport;
 import io.spillway.tier.backup.BackupsAfterMoves;
 import io.spillway.tier.backup.FullBackup;
+import io.spillway.tier.backup.ImportBackups;
 import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.collect.PackMerges;
 import io.spillway.tier.collect.PackRewrites;
@@ -246,7 +247,8 @@ public final class TieringEngine implements AutoCloseable {
                 settings.parallelMoves(), tools.movers(), wake::release);
         engines = new GroupEngines(ports, alarms, breaker, journal, backups, relief, watch, restores, jobs, notices,
                 transitions, wake::release);
-        directUploads = new DirectUploads(moves, backups, ports.targets());
+        directUploads = new DirectUploads(moves, new ImportBackups(backups, ports.targets(), directory.candidates(),
+                directory.stateStore(), alarms, tools.clock()), ports.targets());
         protector = new Protector(new ProtectionPorts(directory.history(), directory.queue(), directory.candidates(),
                 ports.ledDirectory().candidates(), directory.transitions(), directory.backups(), directory.stateStore(),
                 directory.levels(),
@@ -282,7 +284,7 @@ public final class TieringEngine implements AutoCloseable {
                 PeriodicTask.of("tiering-copies", interval, onLeader(mirrorEvacuator::moveIfDue)),
                 PeriodicTask.diskBound("tiering-moved-chunks", BackupsAfterMoves.INTERVAL, this::backUpMovedChunks),
                 PeriodicTask.diskBound("tiering-imported-packs", BackupsAfterMoves.INTERVAL,
-                        directUploads::backUpPending),
+                        onLeader(directUploads.backups()::backUpAll).onlyIf(this::isRootLeader)),
                 PeriodicTask.diskBound("tiering-merges", PackMerges.INTERVAL, onLeader(merges::mergeSmallPacks)),
                 PeriodicTask.of("tiering-locks", interval, onLeader(locks::maintainLocks)),
                 PeriodicTask.of("tiering-retention", interval, onLeader(retention::updateLocks)));

@@ -108,6 +108,8 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
             // Backups.
             new AlarmKind(WARNING, "backup of (bucket .+)", "/work",
                     "$1 is not backed up: tiering frees no space", "Check the metadata disk's free space and health"),
+            new AlarmKind(CRITICAL, "backups of imports in (target \\S+)", "/targets",
+                    "a restore from $1 would lack imported objects", "Keep the import's source, and probe the target"),
             new AlarmKind(WARNING, "old backups in target \\S+", "/targets",
                     "$0 remain, and are billed", "Check the target's locks and delete permission"),
             new AlarmKind(CRITICAL, "backups in target \\S+", "/targets",

@@ -42,6 +42,7 @@ public enum RowLayout {
             "fingerprint at unreachable damaged fault skipped? skipped-at?"),
     PACKS_DOUBTED("audit/TARGET backups/packs-doubted", Notation.VALUE),
     LAST_BACKUP("backup/last/TARGET", Notation.VALUE),
+    IMPORT_BACKUP("import-backup/BUCKET/TARGET", Notation.VALUE),
     TARGET_SEEN("backup/seen/TARGET", Notation.VALUE),
     RESTORE_CHECK("backup/checked/TARGET", Notation.VALUE),
     POLICY_BUDGET("budget/POLICY", Notation.TABS, "period begin unit amount state limit"),

@@ -148,6 +148,8 @@ public enum StateKind {
     Site.LOCAL),
     DIVERGED_TIMELINES("marks of targets that another copy has written to",
             settings(APPLIANCE, ANY_NODE, "timeline-diverged/"), Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
+    IMPORT_BACKUPS("backups owed for direct imports",
+            settings(APPLIANCE, LEADER, "import-backup/"), Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
     LINE_SPEEDS("measured lines to targets",
             settings(NAME, LEADER, "line/"), Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
     SHARE_LINKS("share links", settings(JOB, ANY_NODE, "share-link/"), Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
