@@ -5,13 +5,8 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import java.lang.reflect.Method;
-import java.lang.reflect.RecordComponent;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.micronaut.core.order.Ordered;
@@ -28,12 +23,10 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.web.router.RouteAttributes;
 import io.spillway.admin.ErrorAnswer;
-import io.spillway.admin.KeyTraceAnswer;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.log.AuditLog;
-import io.spillway.cluster.api.account.Limit;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.identity.sso.SingleSignOn;
 import org.jspecify.annotations.Nullable;
@@ -51,18 +44,7 @@ public final class AccessFilter implements Ordered {
     static final String ACCOUNT = "spillway.account";
     static final String CALLER = "spillway.caller";
     private static final String KEY = "spillway.key";
-    /** The request and response fields that are audited. All others, including secrets, are omitted. */
-    private static final Set<String> AUDITED_FIELDS = Set.of("name", "id", "account", "accessKeyId", "role", "bucket",
-            "prefix",
-            "key",
-            "method", "query", "seconds", "versions", "deleted",
-            "target", "type", "policy", "rule", "version", "next", "remove", "run", "backup", "recall", "dryRun",
-            "arn", "transfer", "source", "destination", "folder", "folders", "keys", "rate", "sha256", "on", "object",
-            "maxFunctions",
-            "maxModuleBytes", "maxRunMillis", "kind", "action", "bytesPerSecond", "since");
     private static final int MAX_PATH_LENGTH = 200;
-    /** Holds any object key whole. */
-    private static final int MAX_VALUE_LENGTH = 1024;
     private static final Logger LOG = LoggerFactory.getLogger(AccessFilter.class);
 
     private final AdminKeys keys;
@@ -175,13 +157,7 @@ public final class AccessFilter implements Ordered {
     }
 
     private void audit(HttpRequest<?> request, String caller, HttpResponse<?> response) {
-        Map<String, String> subject = new TreeMap<>();
-        request.getAttribute(ACCOUNT, String.class).ifPresent(account -> subject.put("account", account));
-        RequestNamespace.of(request).ifPresent(namespace -> subject.put("namespace", namespace.name().value()));
-        request.getBody().ifPresent(body -> addAuditedFields(body, subject));
-        if (response.code() < HttpStatus.BAD_REQUEST.getCode()) {
-            response.getBody().ifPresent(body -> addAuditedFields(body, subject));
-        }
+        Map<String, String> subject = AuditedFields.of(request, response);
         var change = AuditLog.write(caller, route(request), subject, response.code(), own.clientAddress(request));
         cluster.ifPresent(nodes -> nodes.replicate(change));
     }
@@ -189,52 +165,6 @@ public final class AccessFilter implements Ordered {
     private static String route(HttpRequest<?> request) {
         String path = request.getPath();
         return request.getMethod() + " " + path.substring(0, Math.min(path.length(), MAX_PATH_LENGTH));
-    }
-
-    private static String truncate(String text) {
-        return text.substring(0, Math.min(text.length(), MAX_VALUE_LENGTH));
-    }
-
-    /** Quotas come as a map, with their names in any case. */
-    private static void limits(Map<?, ?> body, Map<String, String> subject) {
-        for (Limit limit : Limit.values()) {
-            body.forEach((name, most) -> {
-                if (limit.name().equalsIgnoreCase(String.valueOf(name))) {
-                    subject.put(limit.name().toLowerCase(Locale.ROOT), truncate(String.valueOf(most)));
-                }
-            });
-        }
-    }
-
-    private static void addAuditedFields(Object body, Map<String, String> subject) {
-        if (body instanceof Map<?, ?> quota) {
-            limits(quota, subject);
-        }
-        if (body instanceof KeyTraceAnswer trace) {
-            var revoked = trace.findings().stream().filter(finding -> finding.state().equals("revoked"))
-                    .map(finding -> finding.subject() + ": " + finding.what()).toList();
-            subject.put("revoked", truncate(revoked.size() + " " + revoked));
-        }
-        if (!(body instanceof Record)) {
-            return;
-        }
-        for (RecordComponent component : body.getClass().getRecordComponents()) {
-            if (AUDITED_FIELDS.contains(component.getName())) {
-                try {
-                    // Controllers of other packages have private bodies.
-                    Method accessor = component.getAccessor();
-                    accessor.setAccessible(true);
-                    Object value = accessor.invoke(body);
-                    if (value instanceof Record) {
-                        addAuditedFields(value, subject);
-                    } else if (value != null) {
-                        subject.put(component.getName(), truncate(value.toString()));
-                    }
-                } catch (ReflectiveOperationException e) {
-                    throw new IllegalStateException("a record of this package hides " + component, e);
-                }
-            }
-        }
     }
 
     /** The role that a route asks of its caller. Every route has one; {@code AccessTest} looks at them all. */
