@@ -1,0 +1,372 @@
+package io.spillway.transfer.folder;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.api.imports.ObjectImports;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.BatchReads;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.SourceHistory;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.policy.fact.Facts;
+import io.spillway.transfer.Finding.Kind;
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.Tally.Count;
+import io.spillway.transfer.Transfer;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferRequest.Option;
+import io.spillway.transfer.bucket.BucketWriter;
+import io.spillway.transfer.bucket.DirectImport;
+import io.spillway.transfer.bucket.PacksAhead;
+import io.spillway.transfer.folder.FolderWalk.Entry;
+
+/** One file of a {@link FolderImport}. It plans, copies and compares itself against the object of its key. */
+final class ImportedFile implements Transfer.Item, DirectImport.Source {
+    /** A file that changes during this many consecutive reads is reported as unstable. */
+    private static final int MAX_READ_ATTEMPTS = 3;
+    private static final int READ_BY_ALL = 0444;
+
+    private final FolderImport job;
+    private final Entry.Found entry;
+    private final ObjectKey key;
+    /** The current object. It has its tags only after {@link #reloadObject}. */
+    private Optional<ObjectStat> object = Optional.empty();
+    private boolean lost;
+    private Instant knownRead = Instant.EPOCH;
+    /** Whether the batch has committed this file. */
+    private boolean stored;
+    private Optional<PacksAhead.Upload> upload = Optional.empty();
+
+    ImportedFile(FolderImport job, Entry.Found entry, ObjectKey key) {
+        this.job = job;
+        this.entry = entry;
+        this.key = key;
+    }
+
+    @Override
+    public String name() {
+        return entry.name();
+    }
+
+    @Override
+    public long bytes() {
+        return entry.status().length();
+    }
+
+    /** Records the object that the bucket already has under this file's key. */
+    void setExisting(BatchReads.Listed listed, boolean isLost) {
+        object = Optional.of(listed.stat());
+        lost = isLost;
+        knownRead = listed.lastRead().orElse(Instant.EPOCH);
+    }
+
+    boolean isInPack() {
+        return upload.isPresent();
+    }
+
+    boolean isStored() {
+        return stored;
+    }
+
+    void setStored(boolean stored) {
+        this.stored = stored;
+    }
+
+    private void reloadObject() throws ObjectStoreException {
+        object = job.bucket.current(key);
+        lost = object.isPresent() && job.bucket.isLost(object.get());
+    }
+
+    private boolean isUpToDate(FileStatus file) {
+        return object.isPresent() && difference(object.get(), file).isEmpty();
+    }
+
+    @Override
+    public void plan(Tally tally) throws ObjectStoreException {
+        FileStatus file = entry.status();
+        // The access check costs a round trip. If an ACL denies what the mode allows, the copy reports it.
+        if (file.type() == FileStatus.FILE && (file.mode() & READ_BY_ALL) != READ_BY_ALL
+                && !Files.isReadable(entry.path())) {
+            tally.report(Kind.UNREADABLE, name(), "Permission denied");
+            return;
+        }
+        tally.add(Count.TOTAL, file.length());
+        if (lastRead(file).isPresent()) {
+            job.recordRead();
+        }
+        reportFindings(tally);
+        if (isUpToDate(file)) {
+            tally.add(Count.UNCHANGED, file.length());
+        } else if (object.isPresent() && shouldKeepExisting(object.get(), file)) {
+            reportKept(tally, object.get());
+        } else {
+            tally.add(object.isPresent() ? Count.CHANGED : Count.NEW, file.length());
+            job.forecast.locks().planNew(ObjectLock.NONE, lastModified(file));
+            if (job.forecast.hasPolicies()) {
+                previewRules(file, tally);
+            }
+        }
+    }
+
+    private void previewRules(FileStatus file, Tally tally) throws ObjectStoreException {
+        if (object.isPresent()) {
+            reloadObject();
+        }
+        job.forecast.count(facts().withTags(tags(object).pairs()), tally);
+        if (object.isPresent()) {
+            job.bucket.factsWhenNoncurrent(object.get(), lastModified(file), job.forecast.clock().instant())
+                    .filter(job.forecast::expires).ifPresent(facts -> job.forecast.count(facts, tally));
+        }
+    }
+
+    @Override
+    public ObjectKey key() {
+        return key;
+    }
+
+    @Override
+    public Instant modified() {
+        return entry.status().modified();
+    }
+
+    @Override
+    public void assignTo(PacksAhead.Upload pack) {
+        upload = Optional.of(pack);
+    }
+
+    @Override
+    public void addToPack(ObjectImports.Batch batch) throws TransferException.NoSpace, ObjectStoreException {
+        addTo(batch, 0);
+    }
+
+    void awaitPack(Tally tally) throws TransferException, ObjectStoreException {
+        Optional<Tally.Effect> move = upload.isPresent() ? upload.get().awaitCommit(key) : Optional.empty();
+        move.ifPresent(done -> tally.add(done, new Tally.Amount(1, bytes())));
+        stored = move.isPresent();
+    }
+
+    void addTo(ObjectImports.Batch batch, long localBytes) throws TransferException.NoSpace, ObjectStoreException {
+        FileStatus file = entry.status();
+        if (isUpToDate(file) || !mayWrite(file)) {
+            return;
+        }
+        try (BucketWriter.Write write = job.writer.begin(file.length(), localBytes);
+                SourceFile source = SourceFile.open(entry.path(), file)) {
+            write.add(batch, putRequest(file, source), history(file), source);
+        } catch (IOException | ObjectStoreException.PreconditionFailed | ObjectStoreException.NoSuchKey
+                | ObjectStoreException.RetentionTooLong _) {
+            // The file is retried individually, which reports the cause.
+        }
+    }
+
+    /** Reads the object that the file would replace, with its tags. False if that object has to be kept. */
+    private boolean mayWrite(FileStatus file) throws ObjectStoreException {
+        if (object.isPresent()) {
+            reloadObject();
+        }
+        return object.isEmpty() || !shouldKeepExisting(object.get(), file);
+    }
+
+    private PutRequest putRequest(FileStatus file, SourceFile source) {
+        WriteCondition unchanged = object.<WriteCondition>map(stat -> new WriteCondition.IfMatch(stat.etag()))
+                .orElse(WriteCondition.IF_ABSENT);
+        return new PutRequest(job.writer.name(), key, attributes(file, source), tags(object), Set.of(),
+                Optional.empty(), unchanged, job.forecast.locks().of(ObjectLock.NONE, lastModified(file)));
+    }
+
+    private SourceHistory history(FileStatus file) {
+        return SourceHistory.of(file.modified()).withLastRead(lastRead(file));
+    }
+
+    @Override
+    public void copy(Tally tally) throws TransferException, ObjectStoreException {
+        tally.add(Count.TOTAL, bytes());
+        if (stored) {
+            tally.add(Count.COPIED, bytes());
+            reportFindings(tally);
+            return;
+        }
+        for (int attempt = 0; attempt < MAX_READ_ATTEMPTS; attempt++) {
+            try {
+                FileStatus file = attempt == 0 ? entry.status() : FileStatus.of(entry.path());
+                if (file.type() != entry.status().type()) {
+                    break;
+                }
+                copy(file, tally);
+                return;
+            } catch (SourceFile.Changed | ObjectStoreException.PreconditionFailed
+                    | ObjectStoreException.NoSuchKey _) {
+                // The file or the object has changed since it was looked at.
+                job.throttle.throwIfStopped();
+                reloadObject();
+            } catch (ObjectStoreException.RetentionTooLong e) {
+                tally.report(Kind.UNWRITABLE, name(), String.valueOf(e.getMessage()));
+                return;
+            } catch (IOException e) {
+                job.requireMounted();
+                tally.report(e instanceof NoSuchFileException ? Kind.VANISHED : Kind.UNREADABLE, name(),
+                        Posix.reason(e));
+                return;
+            }
+        }
+        tally.report(Kind.UNSTABLE, name(), "");
+    }
+
+    private void copy(FileStatus file, Tally tally) throws IOException, TransferException, ObjectStoreException {
+        if (isUpToDate(file) && contentsMatch(object.get(), file)) {
+            Optional<Instant> read = lastRead(file).filter(knownRead.plus(ObjectImports.READ_STEP)::isBefore);
+            if (read.isPresent() && !isOwnRead(file, object.get())) {
+                job.writer.noteRead(object.get(), read.get());
+            }
+            tally.add(job.writer.isWrittenByThisJob(object.get()) ? Count.COPIED : Count.UNCHANGED, file.length());
+        } else if (mayWrite(file)) {
+            try (BucketWriter.Write write = job.writer.begin(file.length());
+                    SourceFile source = SourceFile.open(entry.path(), file)) {
+                tally.add(Count.COPIED, write.put(putRequest(file, source), history(file), source).size());
+            }
+        } else {
+            reportKept(tally, object.orElseThrow());
+            return;
+        }
+        reportFindings(tally);
+    }
+
+    @Override
+    public void compare(Tally tally) throws TransferException, ObjectStoreException {
+        FileStatus file = entry.status();
+        tally.add(Count.TOTAL, file.length());
+        if (object.isEmpty()) {
+            boolean expired = job.forecast.surelyExpires(facts());
+            tally.add(expired ? Count.EXPIRED : Count.DIFFERENT, file.length());
+            if (!expired) {
+                tally.report(Kind.MISSING, name(), "");
+            }
+            return;
+        }
+        tally.add(Count.SHARED, object.get().size());
+        Optional<String> difference = difference(object.get(), file);
+        try {
+            if (difference.isEmpty() && !contentsMatch(object.get(), file)) {
+                difference = Optional.of("contents");
+            }
+        } catch (IOException e) {
+            job.requireMounted();
+            difference = Optional.of("contents cannot be compared: " + Posix.reason(e));
+        }
+        tally.add(difference.isEmpty() ? Count.IDENTICAL : Count.DIFFERENT, file.length());
+        if (difference.isPresent()) {
+            tally.report(Kind.DIFFERENT, name(), difference.get());
+        }
+    }
+
+    /** An object that another tool uploaded differs in its age, even if all else is the same. */
+    private Optional<String> difference(ObjectStat object, FileStatus file) {
+        if (lost) {
+            return Optional.of("its bytes are lost; run the import again");
+        }
+        if (file.type() != FileStatus.LINK && object.size() != file.length()) {
+            return Optional.of("size");
+        }
+        Optional<String> attribute = FileMetadata.matchesFile(object.attributes().metadata(), file)
+                ? Optional.empty()
+                : metadata(object).difference(file);
+        return attribute.or(() -> object.modified().isAfter(lastModified(file))
+                ? Optional.of("last-modified time")
+                : Optional.empty());
+    }
+
+    private boolean contentsMatch(ObjectStat object, FileStatus file) throws IOException {
+        return !job.request.has(Option.CHECKSUM)
+                || SourceFile.etag(entry.path(), file, object.partSizes(), job.throttle).equals(object.etag());
+    }
+
+    /** Whether the object is newer than the file, so that replacing it could lose data. */
+    private boolean shouldKeepExisting(ObjectStat object, FileStatus file) {
+        Optional<Instant> recorded = metadata(object).modified();
+        boolean sameFile = object.size() == file.length()
+                && recorded.filter(time -> time.getEpochSecond() == file.modified().getEpochSecond()).isPresent();
+        return !job.request.has(Option.OVERWRITE) && object.modified().isAfter(file.modified()) && !sameFile;
+    }
+
+    /** A file has no tags, and a hold rule may depend on those of the object that it replaces. */
+    private static Tags tags(Optional<ObjectStat> replaced) {
+        return replaced.map(ObjectStat::tags).orElse(Tags.NONE);
+    }
+
+    private FileMetadata metadata(ObjectStat object) {
+        return FileMetadata.read(object.attributes().metadata(), name().endsWith("/"));
+    }
+
+    private void reportKept(Tally tally, ObjectStat object) {
+        tally.report(Kind.NEWER, name(), "the object was written " + object.modified());
+    }
+
+    private void reportFindings(Tally tally) {
+        new FileOmissions(entry).plan(tally);
+        if (entry.status().type() == FileStatus.LINK) {
+            tally.report(Kind.SYMBOLIC_LINK, name(), "");
+        } else if (entry.emptyFolder()) {
+            tally.report(Kind.EMPTY_FOLDER, name(), "");
+        }
+        if (FileNames.isEscaped(name())) {
+            tally.report(Kind.ESCAPED_NAME, name(), "");
+        }
+    }
+
+    private ObjectAttributes attributes(FileStatus file, SourceFile source) {
+        Map<String, String> metadata = FileMetadata.write(file);
+        if (!source.metadata().isEmpty()) {
+            metadata = new HashMap<>(metadata);
+            metadata.putAll(source.metadata());
+        }
+        return new ObjectAttributes(Map.of("content-type", FileMetadata.contentType(name(), file)), metadata);
+    }
+
+    @Override
+    public Facts facts() {
+        FileStatus file = entry.status();
+        return job.bucket.facts(key, job.rulesReadMetadata ? FileMetadata.write(file) : Map.of())
+                .withSize(file.length())
+                .withCreated(lastModified(file))
+                .withTags(Map.of())
+                .withLastRead(lastRead(file).orElse(lastModified(file)))
+                .withLockedUntil(job.forecast.locks().expected(ObjectLock.NONE, lastModified(file)).until());
+    }
+
+    /** The store has no time before 1970, and none in the future. The metadata keeps the true one. */
+    private static Instant lastModified(FileStatus file) {
+        return file.modified().isBefore(Instant.EPOCH) ? Instant.EPOCH : file.modified().truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    /** Returns a file's last read time. Folders and links have none, because every walk reads them. */
+    private Optional<Instant> lastRead(FileStatus file) {
+        Instant now = job.forecast.clock().instant();
+        Instant read = file.accessed().isAfter(now) ? now : file.accessed();
+        return file.type() == FileStatus.FILE && read.isAfter(file.modified()) ? Optional.of(read) : Optional.empty();
+    }
+
+    /**
+     * Whether the access time stems from the import that wrote the object. Only root and the owner read without a
+     * trace.
+     */
+    private static boolean isOwnRead(FileStatus file, ObjectStat object) throws IOException {
+        return Duration.between(object.version().writtenAt(), file.accessed()).abs().toMinutes() == 0
+                && !List.of(0, file.uid()).contains(FileStatus.read(Path.of("/proc/self")).uid());
+    }
+}
