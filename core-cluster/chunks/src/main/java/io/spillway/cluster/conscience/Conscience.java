@@ -4,17 +4,13 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Deque;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -107,7 +103,7 @@ public final class Conscience {
         Map<VolumeId, VolumeRecord> records = new LinkedHashMap<>();
         for (ChunkVolume volume : Stream.concat(localVolumes.stream(), others.stream()).toList()) {
             VolumeRecord known = volumes.get(volume.id());
-            records.put(volume.id(), known != null && known.volume == volume ? known : new VolumeRecord(volume));
+            records.put(volume.id(), known != null && known.volume() == volume ? known : new VolumeRecord(volume));
         }
         volumes = records;
         nodes = Map.copyOf(all);
@@ -183,9 +179,9 @@ public final class Conscience {
      */
     public ChunkReplica withCurrentNode(ChunkReplica file) {
         VolumeRecord record = volumes.get(file.volume());
-        return record == null || record.volume.node().equals(file.node())
+        return record == null || record.volume().node().equals(file.node())
                 ? file
-                : new ChunkReplica(file.chunk(), record.volume.node(), file.volume(), file.fragment());
+                : new ChunkReplica(file.chunk(), record.volume().node(), file.volume(), file.fragment());
     }
 
     public List<ChunkReplica> withCurrentNode(List<ChunkReplica> files) {
@@ -262,7 +258,7 @@ public final class Conscience {
 
     /** Finds a local or known remote volume. */
     public Optional<ChunkVolume> volume(VolumeId id) {
-        return Optional.ofNullable(volumes.get(id)).map(record -> record.volume);
+        return Optional.ofNullable(volumes.get(id)).map(VolumeRecord::volume);
     }
 
     /** The volume of a chunk file, or the reason why it cannot be reached. */
@@ -322,7 +318,7 @@ public final class Conscience {
     }
 
     public List<ChunkVolume> volumes() {
-        return volumes.values().stream().map(record -> record.volume).toList();
+        return volumes.values().stream().map(VolumeRecord::volume).toList();
     }
 
     /** Returns all volumes' scores, at most one second old. */
@@ -397,11 +393,11 @@ public final class Conscience {
         }
         nodes.forEach((id, node) -> byNode.put(id, score(id, node)));
         List<VolumeScore> fresh = new ArrayList<>();
-        volumes.values().forEach(record -> Optional.ofNullable(byNode.get(record.volume.node()))
-                .ifPresent(node -> fresh.add(record.score(node, mark(record.volume.id()), scoring, now))));
+        volumes.values().forEach(record -> Optional.ofNullable(byNode.get(record.volume().node()))
+                .ifPresent(node -> fresh.add(record.score(node, mark(record.volume().id()), scoring, now))));
         scores = List.copyOf(fresh);
         scoresById = fresh.stream().collect(Collectors.toMap(score -> score.volume().id(), score -> score));
-        failedVolumes = volumes.values().stream().filter(record -> record.hasFailed).map(record -> record.volume.id())
+        failedVolumes = volumes.values().stream().filter(VolumeRecord::hasFailed).map(record -> record.volume().id())
                 .collect(Collectors.toUnmodifiableSet());
         nodeScores = List.copyOf(byNode.values());
         refreshedAt = now;
@@ -426,108 +422,6 @@ public final class Conscience {
     /** A kind of error seen while using a volume. */
     public enum VolumeFault {
         DAMAGED_CHUNK, MISSING_CHUNK, FAILED_ACCESS
-    }
-
-    /** One volume's fault history and recovering score. */
-    private static final class VolumeRecord {
-        private static final Duration FAULT_WINDOW = Duration.ofMinutes(10);
-        /** Further faults do not lower the score, so older ones are dropped. */
-        private static final int MAX_RECENT_FAULTS = 5;
-        /** At this rate, a volume's score recovers from a fault in about twenty seconds. */
-        private static final int SCORE_RISE_PER_SECOND = 5;
-        /** This allows time to reconnect a cable before the volume's replicas are rebuilt elsewhere. */
-        private static final Duration REBUILD_DELAY = Duration.ofMinutes(1);
-
-        private final ChunkVolume volume;
-        private final Map<VolumeFault, Long> faults = new EnumMap<>(VolumeFault.class);
-        private final Deque<Instant> recentFaults = new ArrayDeque<>();
-        private Instant lastFailure = Instant.EPOCH.minus(FAULT_WINDOW);
-        private int lastScore = MAX_SCORE;
-        private Instant since = Instant.MIN;
-        private @Nullable Instant fencedSince;
-        private boolean hasFailed;
-
-        VolumeRecord(ChunkVolume volume) {
-            this.volume = volume;
-        }
-
-        void recordFault(VolumeFault fault, Instant now) {
-            if (fault == VolumeFault.FAILED_ACCESS) {
-                // One dropped link fails all requests in flight, which says no more about the disk than one of them.
-                if (Duration.between(lastFailure, now).abs().toSeconds() < 1) {
-                    return;
-                }
-                lastFailure = now;
-            }
-            faults.merge(fault, 1L, Long::sum);
-            recentFaults.addLast(now);
-            if (recentFaults.size() > MAX_RECENT_FAULTS) {
-                recentFaults.removeFirst();
-            }
-        }
-
-        VolumeScore score(NodeScore node, Optional<Mark> mark, Scoring scoring, Instant now) {
-            while (!recentFaults.isEmpty() && Duration.between(recentFaults.getFirst(),
-                    now).compareTo(FAULT_WINDOW) > 0) {
-                recentFaults.removeFirst();
-            }
-            VolumeStatus status = volume.status();
-            // The state of an unreachable node's volumes is unknown, and nodes have a longer grace period.
-            if (!node.isSilent) {
-                fencedSince = status.state() instanceof VolumeStatus.State.Fenced
-                        ? Objects.requireNonNullElse(fencedSince, now)
-                        : null;
-                hasFailed = fencedSince != null && !now.isBefore(fencedSince.plus(REBUILD_DELAY));
-            }
-            Set<String> slots = node.facts.slots().getOrDefault(volume.id(), Set.of());
-            boolean takes = status.state() instanceof VolumeStatus.State.Serving && status.freeBytes() > 0;
-            long free = status.totalBytes() == 0 ? 0 : MAX_SCORE * status.freeBytes() / status.totalBytes();
-            Statistics statistics = new Statistics(free, recentFaults.size(), 0, node.facts, slots);
-            int fit = takes
-                    ? Math.min(scoring.evaluate(Score.VOLUME_WRITE, statistics),
-                            Math.min(node.writeScore, mark.map(Mark::maxWriteScore).orElse(MAX_SCORE)))
-                    : 0;
-            int readScore = status.state() instanceof VolumeStatus.State.Fenced
-                    ? 0
-                    : Math.min(scoring.evaluate(Score.VOLUME_READ, statistics),
-                            Math.min(node.readScore, mark.map(Mark::maxReadScore).orElse(MAX_SCORE)));
-            int score = rampScore(fit, now);
-            return new VolumeScore(volume, status, slots, node.facts, score, readScore,
-                    explainScore(node, mark, status, free) + (score < fit ? ", rising to " + fit : ""), faults);
-        }
-
-        private int rampScore(int fit, Instant now) {
-            if (fit <= lastScore) {
-                lastScore = fit;
-                since = now;
-            } else {
-                long steps = SCORE_RISE_PER_SECOND * Duration.between(since, now).toSeconds();
-                if (steps > 0) {
-                    lastScore = (int) Math.min(fit, lastScore + steps);
-                    since = now;
-                }
-                // A recovered volume accepts writes immediately.
-                lastScore = Math.max(1, lastScore);
-            }
-            return lastScore;
-        }
-
-        private String explainScore(NodeScore node, Optional<Mark> mark, VolumeStatus status, long free) {
-            if (mark.isPresent()) {
-                return mark.get().displayText();
-            }
-            if (node.writeScore == 0) {
-                return "its node: " + node.reason;
-            }
-            if (status.state() instanceof VolumeStatus.State.Fenced(String reason)) {
-                return reason + (hasFailed ? "; its replicas are being rebuilt" : "");
-            }
-            return free + " % free" + switch (recentFaults.size()) {
-                case 0 -> "";
-                case 1 -> ", a fault in ten minutes";
-                default -> ", " + recentFaults.size() + " faults in ten minutes";
-            };
-        }
     }
 
     /**

@@ -38,6 +38,7 @@ import io.spillway.cluster.directory.container.move.PackImport;
 import io.spillway.cluster.directory.container.move.RecallCommit;
 import io.spillway.cluster.directory.container.move.TotalTables;
 import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.policy.ExpiryBatchTable;
 import io.spillway.cluster.directory.container.policy.ExpiryBrake;
 import io.spillway.cluster.directory.container.policy.ReadTable;
 import io.spillway.cluster.directory.container.policy.ReviewTable;
@@ -285,7 +286,7 @@ public final class ContainerApplier {
     }
 
     private static Outcome close(Transaction tx, FileCommand.CloseFile command) {
-        if (tx.header().objects > 0 || tx.header().openUploads > 0 || ExpiryBrake.countDivergent(tx.file()) > 0) {
+        if (tx.header().objects > 0 || tx.header().openUploads > 0 || ExpiryBatchTable.countDivergent(tx.file()) > 0) {
             return new Outcome.Refused(new Refusal.ContainerNotEmpty());
         }
         WriteTable.abandonOpen(tx);

@@ -77,6 +77,7 @@ import io.spillway.cluster.directory.container.policy.CandidatePage;
 import io.spillway.cluster.directory.container.policy.CandidateWalk;
 import io.spillway.cluster.directory.container.policy.ChangedWalk;
 import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.policy.ExpiryBatchTable;
 import io.spillway.cluster.directory.container.policy.ExpiryBrake;
 import io.spillway.cluster.directory.container.policy.FolderScan;
 import io.spillway.cluster.directory.container.policy.OutlinePart;
@@ -621,7 +622,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public long countLeftBehind() {
-        return ExpiryBrake.countDivergent(file);
+        return ExpiryBatchTable.countDivergent(file);
     }
 
     @Override

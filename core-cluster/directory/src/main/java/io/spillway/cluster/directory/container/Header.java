@@ -16,7 +16,7 @@ import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.history.ProtectionRow;
 import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
-import io.spillway.cluster.directory.container.site.ChangeTable;
+import io.spillway.cluster.directory.container.site.EpochTable;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -102,7 +102,7 @@ public final class Header {
         file.updateChecked(
                 "INSERT INTO container VALUES (1,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)",
                 header.values());
-        ChangeTable.firstEpoch(file, command.site());
+        EpochTable.firstEpoch(file, command.site());
     }
 
     private @Nullable Object[] values() {

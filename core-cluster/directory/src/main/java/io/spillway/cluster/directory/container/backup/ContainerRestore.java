@@ -41,6 +41,7 @@ import io.spillway.cluster.directory.container.move.Relocation;
 import io.spillway.cluster.directory.container.policy.ReviewTable;
 import io.spillway.cluster.directory.container.setting.LifecycleTable;
 import io.spillway.cluster.directory.container.site.ChangeTable;
+import io.spillway.cluster.directory.container.site.EpochTable;
 import io.spillway.cluster.directory.container.site.ReplicatedHistory;
 import io.spillway.cluster.directory.container.site.ReplicationProgressRow;
 import io.spillway.cluster.directory.container.version.NoncurrentTable;
@@ -173,7 +174,7 @@ public final class ContainerRestore {
                 ReplicatedHistory.promote(tx.withTrustedTime(now));
             }
             // Positions after the backup will be reused for different changes.
-            ChangeTable.nextEpoch(file, header.lastChange);
+            EpochTable.nextEpoch(file, header.lastChange);
             ChangeTable.dropAllFollowers(tx);
             ChangeTable.unfreezeAllReplicas(file);
             long aborted = switch (fate) {

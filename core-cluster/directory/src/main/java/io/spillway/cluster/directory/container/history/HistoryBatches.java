@@ -24,7 +24,7 @@ import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.container.move.IntentTable;
 import io.spillway.cluster.directory.container.policy.CandidatePage;
 import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.policy.ExpiryBrake;
+import io.spillway.cluster.directory.container.policy.ExpiryBatchTable;
 import io.spillway.cluster.directory.container.site.ReplicatedHistory;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
@@ -182,11 +182,11 @@ public final class HistoryBatches {
                         SELECT e.time, e.until, count(v.size), coalesce(sum(v.size),0) FROM expiry e
                         LEFT JOIN expired v ON v.batch=e.id AND v.marked<>1 WHERE e.id=? AND e.time>? AND NOT (e.%s) \
                         GROUP BY e.id"""
-                        .formatted(ExpiryBrake.IS_DIVERGENT),
+                        .formatted(ExpiryBatchTable.IS_DIVERGENT),
                 row -> new Batch(id, row.number(1), row.number(1), row.number(2), row.number(3), row.number(4),
                         BatchLocation.LOCAL),
                 id, since);
-        adopted.ifPresent(_ -> ExpiryBrake.deleteBatch(tx, id));
+        adopted.ifPresent(_ -> ExpiryBatchTable.deleteBatch(tx, id));
         return adopted;
     }
 

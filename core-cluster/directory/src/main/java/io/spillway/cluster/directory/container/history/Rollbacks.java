@@ -23,7 +23,7 @@ import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.move.IntentCommands;
 import io.spillway.cluster.directory.container.move.IntentTable;
 import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.policy.ExpiryBrake;
+import io.spillway.cluster.directory.container.policy.ExpiryBatchTable;
 import io.spillway.cluster.directory.container.site.ReplicationCommands;
 import io.spillway.cluster.directory.container.version.NoncurrentTable;
 import io.spillway.cluster.directory.container.version.Renames;
@@ -145,7 +145,7 @@ public final class Rollbacks {
         }
         VersionRow back = row.touched(tx);
         if (row.table() instanceof RowTable.Expired(long batch, var _)) {
-            back = ExpiryBrake.isOfRule(tx.file(), batch)
+            back = ExpiryBatchTable.isOfRule(tx.file(), batch)
                     ? row.withExemption(tx, tx.date().plus(EXEMPTION_PERIOD))
                     : back;
             ExpiredTable.removeRestoredRow(tx, row);

@@ -90,12 +90,12 @@ public final class ExpiredTable {
     }
 
     public static List<Expired> list(Database file, String prefix, Optional<Position> after, int limit) {
-        return list(file, "NOT (e." + ExpiryBrake.IS_DIVERGENT + ") AND ", prefix, after, limit);
+        return list(file, "NOT (e." + ExpiryBatchTable.IS_DIVERGENT + ") AND ", prefix, after, limit);
     }
 
     /** Lists the divergent versions that a failover set aside. */
     public static List<Expired> listDivergent(Database file, String prefix, Optional<Position> after, int limit) {
-        return list(file, "e." + ExpiryBrake.IS_DIVERGENT + " AND ", prefix, after,
+        return list(file, "e." + ExpiryBatchTable.IS_DIVERGENT + " AND ", prefix, after,
                 limit);
     }
 
@@ -210,7 +210,7 @@ public final class ExpiredTable {
     public static void setAsideDivergent(Transaction tx, List<VersionRow> versions) {
         long batch = GarbageTable.noteExpired(tx, tx.timeAfter(Section.DIVERGENT_RETENTION));
         versions.forEach(version -> setAside(tx, version, batch, Kind.VERSION));
-        ExpiryBrake.recordDivergentBatch(tx, batch, versions);
+        ExpiryBatchTable.recordDivergentBatch(tx, batch, versions);
     }
 
     /**
@@ -221,7 +221,8 @@ public final class ExpiredTable {
         int locked = 0;
         for (VersionId id : command.versions()) {
             Optional<VersionRow> left = tx.file().one(
-                    SELECT_ROW + "JOIN expiry e ON e.id=v.batch WHERE v.version=? AND e." + ExpiryBrake.IS_DIVERGENT,
+                    SELECT_ROW + "JOIN expiry e ON e.id=v.batch WHERE v.version=? AND e."
+                            + ExpiryBatchTable.IS_DIVERGENT,
                     ExpiredTable::read, Ids.raw(id));
             if (left.isPresent() && !command.taken() && left.get().value().lock().isInForce(tx)) {
                 locked++;
@@ -230,10 +231,10 @@ public final class ExpiredTable {
             left.ifPresent(version -> {
                 long batch = expiredTableOf(version).batch();
                 VersionTable.remove(tx, version, command.graces());
-                ExpiryBrake.subtractVersion(tx, batch, /* current= */ false, version.size());
+                ExpiryBatchTable.subtractVersion(tx, batch, /* current= */ false, version.size());
                 if (tx.file().one("SELECT 1 FROM expired WHERE batch=? LIMIT 1", row -> true, batch)
                         .isEmpty()) {
-                    ExpiryBrake.deleteBatch(tx, batch);
+                    ExpiryBatchTable.deleteBatch(tx, batch);
                     GarbageTable.deleteNote(tx, batch);
                 }
             });
@@ -245,7 +246,7 @@ public final class ExpiredTable {
     public static Outcome drop(Transaction tx, DropExpired command) {
         for (VersionId id : command.versions()) {
             tx.file().one(SELECT_ROW + "JOIN expiry e ON e.id=v.batch WHERE v.version=? AND v.marked<>1 AND NOT (e."
-                    + ExpiryBrake.IS_DIVERGENT + ")", ExpiredTable::read, Ids.raw(id))
+                    + ExpiryBatchTable.IS_DIVERGENT + ")", ExpiredTable::read, Ids.raw(id))
                     .ifPresent(version -> VersionTable.remove(tx, version, command.graces()));
         }
         return new Outcome.Done();
@@ -253,7 +254,7 @@ public final class ExpiredTable {
 
     public static Aside totals(Database file) {
         return file.one("SELECT count(*), coalesce(sum(v.size),0) FROM expired v JOIN expiry e ON e.id=v.batch"
-                + " WHERE v.marked<>1 AND NOT (e." + ExpiryBrake.IS_DIVERGENT + ")",
+                + " WHERE v.marked<>1 AND NOT (e." + ExpiryBatchTable.IS_DIVERGENT + ")",
                 row -> new Aside(row.number(1), row.number(2))).orElseThrow();
     }
 
@@ -262,7 +263,7 @@ public final class ExpiredTable {
         Optional<VersionRow> aside = find(tx.file(), key, version);
         aside.ifPresent(row -> {
             row.delete(tx);
-            ExpiryBrake.subtractVersion(tx, expiredTableOf(row).batch(), /* current= */ false, row.size());
+            ExpiryBatchTable.subtractVersion(tx, expiredTableOf(row).batch(), /* current= */ false, row.size());
             HistoryBatches.subtractVersion(tx, expiredTableOf(row).batch(), row.size());
             row.inTable(RowTable.FORMER).insert(tx);
         });
@@ -271,7 +272,7 @@ public final class ExpiredTable {
 
     /** Makes all expired versions due for deletion, since nothing can be restored into a deleted bucket. */
     public static void makeAllDue(Transaction tx) {
-        for (long batch : ExpiryBrake.batches(tx.file())) {
+        for (long batch : ExpiryBatchTable.batches(tx.file())) {
             GarbageTable.makeDue(tx, new GarbageNote.ExpiredVersions(batch, tx.instant()));
         }
     }
@@ -286,7 +287,7 @@ public final class ExpiredTable {
                     VersionTable.remove(tx, version, command.graces());
                 }
             }
-            ExpiryBrake.deleteBatch(tx, command.note());
+            ExpiryBatchTable.deleteBatch(tx, command.note());
             long _ = HistoryLog.trim(tx);
             GarbageTable.deleteNote(tx, command.note());
         }
@@ -322,7 +323,7 @@ public final class ExpiredTable {
     /** Removes a version from the expiry brake's counts. */
     private static void uncountFromBrake(Transaction tx, VersionRow version) {
         if (expiredTableOf(version).kind() != Kind.REPLACED) {
-            ExpiryBrake.subtractVersion(tx, expiredTableOf(version).batch(),
+            ExpiryBatchTable.subtractVersion(tx, expiredTableOf(version).batch(),
                     expiredTableOf(version).representsMarker() || tx.header().versioning == Versioning.OFF,
                     version.size());
         }
@@ -372,7 +373,8 @@ public final class ExpiredTable {
     /** The versions of a key that rules have expired after a time. */
     public static List<VersionId> expiredAfter(Database file, byte[] key, long time) {
         return file.all("SELECT v.version FROM expired v JOIN expiry e ON e.id=v.batch WHERE v.key=? AND v.marked<>1"
-                + " AND e.time>? AND NOT (e." + ExpiryBrake.IS_DIVERGENT + ")", row -> Ids.version(row.bytes(1)), key,
+                + " AND e.time>? AND NOT (e." + ExpiryBatchTable.IS_DIVERGENT + ")", row -> Ids.version(row.bytes(1)),
+                key,
                 time);
     }
 

@@ -9,7 +9,6 @@ import java.util.Optional;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Expiry.Held;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.TieringCommand.AllowExpiry;
 import io.spillway.cluster.directory.TieringCommand.ExpireVersions;
 import io.spillway.cluster.directory.container.Header;
@@ -27,14 +26,6 @@ import org.jspecify.annotations.Nullable;
  * object.
  */
 public final class ExpiryBrake {
-    /** The pseudo rule name of divergent versions. */
-    private static final String DIVERGENT_RULE = "left behind";
-    /** An SQL condition that matches the {@code expiry} rows of divergent versions. */
-    public static final String IS_DIVERGENT = "policy='" + Section.SITE + "' AND rule IN ('" + DIVERGENT_RULE + "','"
-            + Section.EARLIER_DIVERGENCE_RULE
-            + "')";
-    private static final String SELECT_EXPIRY =
-            "SELECT id, time, until, policy, rule, current, old, bytes, crc FROM expiry ";
     private static final String SELECT_BRAKE = "SELECT policy, number, held, lifted, crc FROM brake ";
 
     private final ExpireVersions command;
@@ -99,70 +90,12 @@ public final class ExpiryBrake {
      */
     private static Sums recentExpiries(Transaction tx, Duration kept) {
         return tx.file().one("SELECT coalesce(sum(current),0), coalesce(sum(old),0), coalesce(sum(bytes),0)"
-                + " FROM expiry e JOIN garbage g ON g.id=e.id WHERE (e.time>? OR g.ends>?) AND NOT (e." + IS_DIVERGENT
+                + " FROM expiry e JOIN garbage g ON g.id=e.id WHERE (e.time>? OR g.ends>?) AND NOT (e."
+                + ExpiryBatchTable.IS_DIVERGENT
                 + ")",
                 row -> new Sums(row.number(1), row.number(2), row.number(3)),
                 tx.date().minus(Expiry.BRAKE_WINDOW).toEpochMilli(),
                 tx.safeTime() + kept.minus(Expiry.BRAKE_WINDOW).toMillis()).orElseThrow();
-    }
-
-    /** Records a batch of divergent versions, which do not count against any policy. */
-    static void recordDivergentBatch(Transaction tx, long batch, List<VersionRow> versions) {
-        tx.file().updateChecked("INSERT INTO expiry VALUES (?,?,?,?,?,?,?,?,?)", batch,
-                tx.date().toEpochMilli(), tx.date().plus(Section.DIVERGENT_RETENTION).toEpochMilli(), Section.SITE,
-                DIVERGENT_RULE, 0, versions.size(),
-                versions.stream().mapToLong(VersionRow::size).sum());
-    }
-
-    /** Subtracts one version from its batch's counts. */
-    static void subtractVersion(Transaction tx, long id, boolean current, long bytes) {
-        tx.file().one(SELECT_EXPIRY + "WHERE id=?", Batch::read, id)
-                .ifPresent(batch -> new Batch(id, batch.time, batch.until, batch.policy, batch.rule,
-                        batch.current - (current ? 1 : 0), batch.old - (current ? 0 : 1), batch.bytes - bytes)
-                        .store(tx));
-    }
-
-    /** Marks all existing divergent versions as belonging to an earlier failover. */
-    public static void markEarlierDivergence(Transaction tx) {
-        tx.file().all(SELECT_EXPIRY + "WHERE " + IS_DIVERGENT, Batch::read)
-                .forEach(batch -> new Batch(batch.id, batch.time, batch.until, batch.policy,
-                        Section.EARLIER_DIVERGENCE_RULE,
-                        batch.current, batch.old, batch.bytes).store(tx));
-    }
-
-    /** The counts of versions that were expired or set aside together. */
-    private record Batch(long id, long time, long until, String policy, String rule, long current, long old,
-            long bytes) {
-        static Batch read(Row row) throws SQLException {
-            row.startChecksum();
-            Batch batch = new Batch(row.number(1), row.number(2), row.number(3), row.text(4), row.text(5),
-                    row.number(6), row.number(7), row.number(8));
-            row.verifyChecksum("expiry", 9);
-            return batch;
-        }
-
-        void store(Transaction tx) {
-            tx.file().updateChecked("REPLACE INTO expiry VALUES (?,?,?,?,?,?,?,?,?)", id, time, until, policy, rule,
-                    current, old, bytes);
-        }
-    }
-
-    /** Counts the divergent versions that failovers have set aside. */
-    public static long countDivergent(Database file) {
-        return file.one("SELECT coalesce(sum(old),0) FROM expiry WHERE " + IS_DIVERGENT, row -> row.number(1))
-                .orElse(0L);
-    }
-
-    public static boolean isOfRule(Database file, long batch) {
-        return file.one("SELECT 1 FROM expiry WHERE id=?", _ -> true, batch).isPresent();
-    }
-
-    static List<Long> batches(Database file) {
-        return file.all("SELECT id FROM expiry", row -> row.number(1));
-    }
-
-    public static void deleteBatch(Transaction tx, long id) {
-        tx.file().update("DELETE FROM expiry WHERE id=?", id);
     }
 
     /**

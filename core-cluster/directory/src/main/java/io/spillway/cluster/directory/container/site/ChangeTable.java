@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.UUID;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Feed;
@@ -18,7 +16,6 @@ import io.spillway.cluster.api.change.ChangeLog.Slot;
 import io.spillway.cluster.api.change.ChangeLog.Stamp;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
@@ -39,8 +36,8 @@ import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The change log, its followers, and the epochs of its positions. Positions are counted always. Rows are written only
- * while somebody follows, so that a container without followers pays nothing for them.
+ * The change log and its followers. Positions are counted always. Rows are written only while somebody follows, so
+ * that a container without followers pays nothing for them.
  */
 public final class ChangeTable {
     private static final RowWrite INSERT = RowWrite.into("INSERT", "change", 14);
@@ -120,7 +117,7 @@ public final class ChangeTable {
     /** Returns the retained changes after a position. */
     static List<Change> listAfter(Database file, long position, int limit) {
         Header header = Header.load(file);
-        NavigableMap<Long, Epoch> epochs = epochs(file);
+        NavigableMap<Long, Epoch> epochs = EpochTable.epochs(file);
         return file.all("""
                 SELECT position, time, kind, key, version, slot, former, size, etag, origin, way, request, address, crc
                 FROM change
@@ -180,7 +177,7 @@ public final class ChangeTable {
     /** Lists a page of the container's versions after a mark. */
     public static Page page(Database file, Optional<Mark> after, int limit) {
         Header header = Header.load(file);
-        NavigableMap<Long, Epoch> epochs = epochs(file);
+        NavigableMap<Long, Epoch> epochs = EpochTable.epochs(file);
         List<VersionRow> rows = after.isEmpty()
                 ? Listings.slots(file, NONE, AFTER_ALL_KEYS, limit)
                 : Listings.slots(file, after.get().key().utf8(), after.get().position(), AFTER_ALL_KEYS, limit);
@@ -328,47 +325,4 @@ public final class ChangeTable {
      * @param points whether it references this site's remote objects, which stay while it needs them
      */
     public record Follower(String name, long position, boolean dropped, boolean points) {}
-
-    /** Starts the first epoch, with the given site as primary. */
-    public static void firstEpoch(Database file, ClusterId site) {
-        store(file, new Epoch(1, site, 1));
-    }
-
-    /** Starts a new epoch of the same site at the next position. */
-    public static void nextEpoch(Database file, long lastChange) {
-        Epoch last = epochs(file).lastEntry().getValue();
-        store(file, new Epoch(last.number() + 1, last.site(), lastChange + 1));
-    }
-
-    private static void store(Database file, Epoch epoch) {
-        file.updateChecked("INSERT INTO epoch VALUES (?,?,?,?)", epoch.number(), epoch.site().toString(),
-                epoch.first());
-    }
-
-    /** Starts the given epoch, when the primary changes. */
-    static void nextEpoch(Database file, Epoch epoch) {
-        store(file, epoch);
-    }
-
-    /** Replaces the epochs with those of the other site. */
-    static void replaceEpochs(Database file, List<Epoch> epochs) {
-        file.update("DELETE FROM epoch");
-        epochs.forEach(epoch -> store(file, epoch));
-    }
-
-    /** Returns the epochs, keyed by their first position. */
-    private static NavigableMap<Long, Epoch> epochs(Database file) {
-        NavigableMap<Long, Epoch> epochs = new TreeMap<>();
-        allEpochs(file).forEach(epoch -> epochs.put(epoch.first(), epoch));
-        return epochs;
-    }
-
-    static List<Epoch> allEpochs(Database file) {
-        return file.all("SELECT number, site, first, crc FROM epoch ORDER BY number", row -> {
-            row.startChecksum();
-            Epoch epoch = new Epoch(row.number(1), new ClusterId(UUID.fromString(row.text(2))), row.number(3));
-            row.verifyChecksum("epoch", 4);
-            return epoch;
-        });
-    }
 }

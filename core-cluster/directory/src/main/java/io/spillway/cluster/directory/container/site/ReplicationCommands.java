@@ -56,7 +56,7 @@ import io.spillway.cluster.directory.container.move.IntentCommands;
 import io.spillway.cluster.directory.container.move.IntentTable;
 import io.spillway.cluster.directory.container.move.Relocation;
 import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.policy.ExpiryBrake;
+import io.spillway.cluster.directory.container.policy.ExpiryBatchTable;
 import io.spillway.cluster.directory.container.policy.ReviewTable;
 import io.spillway.cluster.directory.container.setting.LifecycleTable;
 import io.spillway.cluster.directory.container.setting.NotificationTable;
@@ -109,7 +109,7 @@ public final class ReplicationCommands {
         boolean getsOmitted = section.omitsAfter().map(mark -> mark.equals(stream.seeded())).orElse(true);
         // An empty container cannot have diverged.
         return next && listed && getsOmitted && !isFrozen(tx) && (section.from() == 0
-                || section.from() <= Section.lastCommonPosition(ChangeTable.allEpochs(tx.file()), section.epochs()));
+                || section.from() <= Section.lastCommonPosition(EpochTable.allEpochs(tx.file()), section.epochs()));
     }
 
     /**
@@ -142,7 +142,7 @@ public final class ReplicationCommands {
     }
 
     private void applyReplicated(Section section) {
-        ChangeTable.replaceEpochs(tx.file(), section.epochs());
+        EpochTable.replaceEpochs(tx.file(), section.epochs());
         section.settings().ifPresent(this::applySettings);
         boolean lists = !stream.initialSyncDone() || section.stretch().filter(stretch -> stretch.after().isEmpty())
                 .isPresent();
@@ -162,7 +162,7 @@ public final class ReplicationCommands {
         if (stream.initialSyncDone() && !whole) {
             // The peer's change log was truncated, and no promotion can close the current divergence before the resync
             // finishes.
-            ExpiryBrake.markEarlierDivergence(tx);
+            ExpiryBatchTable.markEarlierDivergence(tx);
         }
         Mark seeded = whole
                 ? null
@@ -532,8 +532,8 @@ public final class ReplicationCommands {
         ReplicatedHistory.rewind(tx, to);
         header.lastChange = to;
         header.counted = Math.min(header.counted, to - 1);
-        ChangeTable.replaceEpochs(tx.file(),
-                ChangeTable.allEpochs(tx.file()).stream().filter(epoch -> epoch.first() <= Math.max(to, 1)).toList());
+        EpochTable.replaceEpochs(tx.file(),
+                EpochTable.allEpochs(tx.file()).stream().filter(epoch -> epoch.first() <= Math.max(to, 1)).toList());
         ChangeTable.truncateAfter(tx, to);
         PeerProgressTable.clear(tx);
         new ReplicationProgressRow(to, true, null, ReplicationProgressRow.countLate(tx.file()),
@@ -565,7 +565,7 @@ public final class ReplicationCommands {
      */
     public static Outcome promote(Transaction tx, StartWriting command) {
         Header header = tx.header();
-        List<Epoch> epochs = ChangeTable.allEpochs(tx.file());
+        List<Epoch> epochs = EpochTable.allEpochs(tx.file());
         if (header.state != Header.State.FOLLOWING) {
             return header.state == Header.State.OPEN && epochs.getLast().site().equals(command.site())
                     ? new Outcome.Stands(ReplicationProgressRow.progress(tx.file(), header))
@@ -578,7 +578,7 @@ public final class ReplicationCommands {
             // full one.
             ReviewTable.clear(tx.file());
         }
-        ChangeTable.nextEpoch(tx.file(), new Epoch(Math.max(command.epoch(), epochs.getLast().number() + 1),
+        EpochTable.nextEpoch(tx.file(), new Epoch(Math.max(command.epoch(), epochs.getLast().number() + 1),
                 command.site(), header.lastChange + 1));
         Set<String> followers = NotificationTable.load(tx.file()).stream().map(NotificationRule::followerName)
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -590,7 +590,7 @@ public final class ReplicationCommands {
             ChangeTable.addFollower(tx, follower);
         });
         // Each site marks its existing divergent versions as earlier, so this follower covers only the new failover.
-        ExpiryBrake.markEarlierDivergence(tx);
+        ExpiryBatchTable.markEarlierDivergence(tx);
         ChangeTable.removeFollower(tx, Section.SINCE_FAILOVER_FOLLOWER);
         if (command.follower().isPresent()) {
             ChangeTable.addFollower(tx, Section.SINCE_FAILOVER_FOLLOWER);

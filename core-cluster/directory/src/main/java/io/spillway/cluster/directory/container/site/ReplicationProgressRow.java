@@ -52,7 +52,7 @@ public record ReplicationProgressRow(long highestStamp, boolean initialSyncDone,
 
     public static Standing progress(Database file, Header header) {
         ReplicationProgressRow stream = load(file);
-        return new Standing(ChangeTable.allEpochs(file), header.lastChange, stream.initialSyncDone,
+        return new Standing(EpochTable.allEpochs(file), header.lastChange, stream.initialSyncDone,
                 Optional.ofNullable(stream.seeded), countLate(file), Instant.ofEpochMilli(stream.complete));
     }
 

@@ -146,7 +146,7 @@ public final class SectionBuilder {
         if ((from > 0 || request.there().whole()) && from >= header.lastChange) {
             // An empty section lets the peer detect that it has diverged, or tells it of a failover after which nothing
             // was written here.
-            List<Epoch> epochs = ChangeTable.allEpochs(file);
+            List<Epoch> epochs = EpochTable.allEpochs(file);
             if (Section.lastCommonPosition(request.there().epochs(), epochs) < from
                     || from == header.lastChange && !request.there().epochs().equals(epochs)) {
                 return Optional.of(section(from, Optional.empty(), Optional.empty()));
@@ -207,7 +207,7 @@ public final class SectionBuilder {
     private Section section(long to, Optional<Settings> settings, Optional<Stretch> stretch) {
         // Nothing has happened between the last change and now.
         Instant complete = Instant.ofEpochMilli(to == header.lastChange ? header.time : ChangeTable.timeOf(file, to));
-        List<Epoch> epochs = ChangeTable.allEpochs(file);
+        List<Epoch> epochs = EpochTable.allEpochs(file);
         // A former primary may have changed its settings alone.
         boolean rejoins = !request.there().epochs().equals(epochs) && DivergentTable.exists(file);
         return new Section(epochs, request.there().position(), to, complete, stretch,
