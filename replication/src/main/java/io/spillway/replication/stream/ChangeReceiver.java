@@ -8,18 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
-import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.Envelope;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.AccountName;
@@ -28,11 +24,9 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Metachunk;
-import io.spillway.cluster.directory.NamespaceCommand.LimitAccount;
 import io.spillway.cluster.directory.ObjectCommand.BeginWrite;
 import io.spillway.cluster.directory.ObjectCommand.StageMetachunks;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Check;
 import io.spillway.cluster.directory.Section.Item;
@@ -46,25 +40,21 @@ import io.spillway.cluster.store.ArrivingChunks;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.site.LocalTargets;
 import io.spillway.replication.status.MissingBuckets;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Applies the primary's account and container changes at the secondary. */
 public final class ChangeReceiver {
     private static final int MAX_LATE_SLOTS_PER_RESPONSE = 100;
-    private static final Logger LOG = LoggerFactory.getLogger(ChangeReceiver.class);
 
     private final SiteDirectory directory;
     private final DirectoryStream stream;
     private final ArrivingChunks chunks;
     private final PieceReceiver pieces;
     private final SealedAccessKeys keys;
-    /** Caches whether the primary replicates each container, once that is recorded in the container's file. */
-    private final Map<ContainerRef, Boolean> replicated = new ConcurrentHashMap<>();
     private final PointerVerifier pointerVerifier;
     private final LocalTargets localTargets;
     private final NamespaceName namespace;
     private final RefusedBuckets refused;
+    private final BucketAdopter buckets;
 
     public ChangeReceiver(NamespaceName namespace, ClusterNode node, SealedAccessKeys keys,
             PointerVerifier pointerVerifier,
@@ -78,10 +68,7 @@ public final class ChangeReceiver {
         this.localTargets = localTargets;
         this.namespace = namespace;
         this.refused = new RefusedBuckets(directory, namespace);
-    }
-
-    private List<AccountName> accounts() {
-        return directory.accounts().stream().filter(namespace::contains).toList();
+        this.buckets = new BucketAdopter(namespace, directory, stream, chunks, refused);
     }
 
     private interface RequestHandler {
@@ -94,7 +81,7 @@ public final class ChangeReceiver {
      */
     private Message.Answered inReplicatedContainer(ContainerRef container, RequestHandler work) {
         try {
-            if (!isHere(container)) {
+            if (!buckets.isHere(container)) {
                 return new Message.Failed("the bucket has not been created at the secondary yet");
             }
             return isShared(container)
@@ -112,19 +99,10 @@ public final class ChangeReceiver {
 
     /** Returns the accounts that have a bucket replicated from the peer. */
     public Set<AccountName> sharedAccounts() {
-        return accounts().stream()
+        return buckets.accounts().stream()
                 .filter(account -> directory.containersOf(account).stream()
-                        .anyMatch(container -> !isOwn(container.ref())))
+                        .anyMatch(container -> !buckets.isOwn(container.ref())))
                 .collect(Collectors.toCollection(HashSet::new));
-    }
-
-    /** Returns whether clients write to the container here. One that is still being created counts as the peer's. */
-    private boolean isOwn(ContainerRef container) {
-        try {
-            return stream.isWriting(container);
-        } catch (ObjectStoreException _) {
-            return false;
-        }
     }
 
     public Message.Answered reportState(ContainerRef container) {
@@ -369,168 +347,10 @@ public final class ChangeReceiver {
         if (accounts.bucketsOnly().isEmpty()) {
             keys.replaceKeys(accounts.keys(), followingAccounts(accounts.containers()));
         }
-        Map<String, String> problems = new TreeMap<>();
-        List<String> kept = new ArrayList<>();
-        removeDeletedBuckets(accounts, problems, kept);
-        for (ContainerEntry container : accounts.containers()) {
-            String name = container.name().value();
-            // A rollback may have brought a deleted bucket back.
-            if (directory.findContainer(container.ref()).filter(known -> known.state() != ContainerEntry.State.DRAINING
-                    || !directory.levels().current().isAtLeast(FormatLevel.V25)).isEmpty()) {
-                // A dropped bucket's file no longer tells which of its arrivals were swept as orphans.
-                chunks.discardUncommitted(container.ref()::equals);
-                problem(directory.adoptContainer(container)).ifPresent(problem -> problems.put(name,
-                        kept.contains(name)
-                                ? "the other site keeps the copy of a deleted bucket of this name; to replicate this"
-                                        + " one, create it again under another name"
-                                : problem));
-            } else if (isOwn(container.ref()) && !keepsCopy(container.ref())) {
-                problems.put(name,
-                        "the other site has a bucket of this name itself, which was never replicated; to replicate"
-                                + " this one, create it again under another name");
-            }
-        }
-        replicated.keySet().retainAll(primaryContainers(accounts));
-        for (ContainerEntry container : accounts.containers()) {
-            // A replica that is still retained accepts no changes, so report the failure to make the primary announce
-            // it again.
-            updateRetention(container.ref(), /* isSent= */ true)
-                    .ifPresent(problem -> problems.putIfAbsent(container.name().value(), problem));
-        }
-        for (ContainerRef other : accounts.others()) {
-            Optional<String> _ = updateRetention(other, /* isSent= */ false);
-        }
-        accounts.limits().forEach((account, limits) -> applyLimits(new AccountName(account), limits));
-        refused.replace(accounts.containers().stream().map(container -> container.name().value())
-                .filter(problems::containsKey).sorted().toList());
-        return new Message.Adopted(problems, kept, accounts.others().stream()
-                .filter(other -> Boolean.FALSE.equals(replicated.get(other)) && hasContents(other)).toList());
-    }
-
-    /** A namesake of the primary's bucket is no copy of it, once a failover has set all its objects aside. */
-    private boolean hasContents(ContainerRef container) {
-        try {
-            return isHere(container) && stream.replicationState(container).position() > 0;
-        } catch (ObjectStoreException _) {
-            return false;
-        }
+        return buckets.adopt(accounts);
     }
 
     public MissingBuckets missingBuckets() {
         return new MissingBuckets(refused.names(), List.of());
-    }
-
-    private static Optional<String> problem(Outcome made) {
-        return switch (made) {
-            case Outcome.Applied _ -> Optional.empty();
-            case Outcome.Refused(Refusal.NameTaken(AccountName owner)) ->
-                Optional.of("the other site has another bucket of this name, of account " + owner
-                        + "; copy the objects to a bucket of another name, and delete or deselect this one");
-            case Outcome.Refused(Refusal.ContainerNotEmpty _) ->
-                Optional.of("it is deleted at the primary, and the secondary still has objects in it");
-            case Outcome.Refused(Refusal refusal) -> Optional.of(refusal.reason());
-            case Outcome.Unknown(String reason) -> Optional.of(reason);
-        };
-    }
-
-    /** Deletes the buckets that the primary has deleted, once they are empty. Each announcement retries. */
-    private void removeDeletedBuckets(Message.Accounts accounts, Map<String, String> problems, List<String> kept) {
-        Set<ContainerRef> there = primaryContainers(accounts);
-        for (AccountName account : accounts()) {
-            for (ContainerEntry container : directory.containersOf(account)) {
-                if (!there.contains(container.ref()) && isFollowing(container.ref())) {
-                    problem(container).ifPresent(problem -> {
-                        if (keepsCopy(container.ref())) {
-                            kept.add(container.name().value());
-                        } else {
-                            problems.put(container.name().value(), problem);
-                        }
-                    });
-                }
-            }
-        }
-    }
-
-    /** Deletes a bucket unless it has divergent writes, and returns why it remains. */
-    private Optional<String> problem(ContainerEntry container) {
-        long left;
-        try {
-            left = stream.countLeftBehind(container.ref());
-            if (left == 0 && stream.divergentChanges(container.ref(), 0, 1).stream()
-                    .anyMatch(change -> change.position() == 0)) {
-                return Optional.of("only the secondary has it, where its settings were left behind; take or drop them,"
-                        + " with: spillway site left-behind take " + container.name() + " --settings");
-            }
-        } catch (ObjectStoreException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
-        }
-        return left == 0
-                ? problem(directory.deleteContainer(container.ref()))
-                : Optional.of("only the secondary has it, where " + left
-                        + " objects were left behind; take or drop them, with: spillway site left-behind take "
-                        + container.name() + " --all");
-    }
-
-    private boolean isHere(ContainerRef container) {
-        return directory.findContainer(container).filter(entry -> !entry.state().isCreating()).isPresent();
-    }
-
-    private static Set<ContainerRef> primaryContainers(Message.Accounts accounts) {
-        Set<ContainerRef> there = new HashSet<>(accounts.others());
-        accounts.containers().forEach(container -> there.add(container.ref()));
-        return there;
-    }
-
-    /**
-     * Retains a replica unchanged while the primary does not replicate its bucket, and releases it when replication
-     * resumes.
-     */
-    private Optional<String> updateRetention(ContainerRef container, boolean isSent) {
-        if (Boolean.valueOf(isSent).equals(replicated.get(container)) || !isHere(container)) {
-            return Optional.empty();
-        }
-        try {
-            boolean kept = stream.isReplicaRetained(container, ChangeSender.FOLLOWER);
-            if (isSent && kept) {
-                stream.endReplicaRetention(container, ChangeSender.FOLLOWER);
-            } else if (!isSent && !kept) {
-                if (stream.isWriting(container)) {
-                    // Clients write to this bucket here, so it is not a replica.
-                    return Optional.empty();
-                }
-                stream.retainReplica(container, ChangeSender.FOLLOWER);
-            }
-            replicated.put(container, isSent);
-            return Optional.empty();
-        } catch (ObjectStoreException e) {
-            LOG.warn("the replication state of bucket {} could not be updated", container, e);
-            return Optional.of(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private boolean keepsCopy(ContainerRef container) {
-        try {
-            return stream.isReplicaRetained(container, ChangeSender.FOLLOWER);
-        } catch (ObjectStoreException _) {
-            return false;
-        }
-    }
-
-    private boolean isFollowing(ContainerRef container) {
-        try {
-            return !stream.isWriting(container);
-        } catch (ObjectStoreException _) {
-            return false;
-        }
-    }
-
-    private void applyLimits(AccountName account, Map<Limit, Long> limits) {
-        Map<Limit, Long> now = directory.ownLimits(account);
-        for (Limit limit : Limit.values()) {
-            if (!Optional.ofNullable(now.get(limit)).equals(Optional.ofNullable(limits.get(limit)))) {
-                Outcome _ = directory.propose(
-                        new LimitAccount(account, limit, Optional.ofNullable(limits.get(limit))));
-            }
-        }
     }
 }
