@@ -33,16 +33,11 @@ public final class TargetCircuitBreaker {
     /** This bounds how long an operator waits after repairing a target. */
     static final Duration MAX_PAUSE = Duration.ofMinutes(5);
 
-    /** A folder target reserves a twentieth of its disk for backups. */
-    private static final int RESERVE_DIVISOR = 20;
-    private static final long MAX_RESERVED_BYTES = 1L << 30;
-
     private final Clock clock;
     private final AlarmBook alarms;
     private final Supplier<Optional<String>> nodeLabel;
     private final Map<String, State> states = new ConcurrentHashMap<>();
-    /** The size of the largest rejected batch, for each target that is short of space. */
-    private final Map<String, Long> largestRejected = new ConcurrentHashMap<>();
+    private final FreeSpaceReserve reserve;
 
     /**
      * A target's breaker state.
@@ -67,6 +62,7 @@ public final class TargetCircuitBreaker {
     public TargetCircuitBreaker(Clock clock, AlarmBook alarms, Supplier<Optional<String>> nodeLabel) {
         this.clock = clock;
         this.alarms = alarms;
+        this.reserve = new FreeSpaceReserve(alarms);
         this.nodeLabel = nodeLabel;
     }
 
@@ -99,7 +95,7 @@ public final class TargetCircuitBreaker {
             }
             try {
                 Optional<CloudStore.Room> room = member.store().room();
-                if (room.isPresent() && !hasFreeSpace(member, room.get(), bytes)) {
+                if (room.isPresent() && !reserve.hasFreeSpace(member, room.get(), bytes)) {
                     return false;
                 }
             } catch (CloudException e) {
@@ -108,27 +104,6 @@ public final class TargetCircuitBreaker {
             }
         }
         return true;
-    }
-
-    private boolean hasFreeSpace(Target target, CloudStore.Room room, long bytes) {
-        long reserved = Math.min(MAX_RESERVED_BYTES, room.total() / RESERVE_DIVISOR);
-        String subject = "room in target " + target.name();
-        Long lacking = largestRejected.get(target.name());
-        boolean fits = room.free() - bytes >= reserved;
-        if (!fits) {
-            largestRejected.merge(target.name(), bytes, Math::max);
-            if (lacking == null) {
-                alarms.raise(subject,
-                        ("is short: what is left of its disk (%d MiB) is reserved for backups. Objects wait"
-                                + " here. Free some space there, or let their policy name another target")
-                                .formatted(room.free() >> 20));
-            }
-            // Require extra space before clearing the alarm, so that it does not flap.
-        } else if (lacking != null && room.free() - lacking >= reserved + reserved / 4) {
-            largestRejected.remove(target.name());
-            alarms.clear(subject);
-        }
-        return fits;
     }
 
     public void recordFailure(Target target, CloudException fault) {
@@ -183,9 +158,7 @@ public final class TargetCircuitBreaker {
 
     /** Drops the state and alarms of a removed target. */
     void remove(String name) {
-        if (largestRejected.remove(name) != null) {
-            alarms.clear("room in target " + name);
-        }
+        reserve.remove(name);
         if (states.remove(name) != null) {
             alarms.clear("target " + name);
         }
