@@ -64,7 +64,8 @@ record FunctionPrincipals(Authenticator identities) implements WasmRuntime.Princ
                         {"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":"s3:*","Resource":"*"}]}"""
                 : """
                         {"Version":"2012-10-17","Statement":[{"Effect":"Allow","Resource":[%s],"Action":
-                        ["s3:GetObject","s3:GetObjectTagging","s3:ListBucket","s3:PutObject","s3:PutObjectTagging"]}]}"""
+                        ["s3:GetObject","s3:GetObjectTagging","s3:ListBucket",\
+                        "s3:PutObject","s3:PutObjectTagging"]}]}"""
                         .formatted(resources);
     }
 }

@@ -33,7 +33,7 @@ import io.spillway.policy.lifecycle.LifecycleException.Kind;
  * reference and S3's recorded answers differ, the reference decides.
  *
  * @see <a
- *     href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutBucketLifecycleConfiguration.html">PutBucketLifecycleConfiguration</a>
+ *     href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutBucketLifecycleConfiguration.html">S3 API</a>
  */
 public final class LifecycleReader {
     private static final int MAX_RULES = 1000;

@@ -51,7 +51,8 @@ public final class SiteCommand extends ConsoleCommand {
     int invite(
             @Option(names = "--invitation", paramLabel = "TOKEN",
                     description =
-                    "Use this token, which the other site knows already; at least 20 characters.") @Nullable String token,
+                    "Use this token, which the other site knows already;"
+ + " at least 20 characters.") @Nullable String token,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             URI here = advertisedEndpoint(client.call(ClusterCalls.status()).s3());

@@ -27,7 +27,7 @@ import io.spillway.cluster.link.RefusedCall;
  *   GET  /chunks/VOLUME?after=     its chunks, a line for each
  *   POST /chunks/VOLUME            removes the chunks named in the body
  *   PUT  /chunks/VOLUME/CHUNK      writes one; its description is in a trailer; cold= as {@link ChunkVolume#createCold}
- *   GET  /chunks/VOLUME/CHUNK      reads bytes of it: from=, length=; size= and the body say what the directory knows of it
+ *   GET  /chunks/VOLUME/CHUNK      reads a range (from=, length=); size= and the body describe the expected chunk
  *   POST /chunks/VOLUME/CHUNK      returns its description
  * </pre>
  */

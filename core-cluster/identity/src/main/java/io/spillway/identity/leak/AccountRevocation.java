@@ -28,7 +28,8 @@ import io.spillway.identity.store.EntityStore;
 final class AccountRevocation {
     /** For a role or managed policy that stays, since it needs a statement. */
     private static final String TRUST_NOBODY = """
-            {"Version":"2012-10-17","Statement":[{"Sid":"Revoked","Effect":"Deny","Principal":{"AWS":"*"},"Action":"sts:AssumeRole"}]}""";
+            {"Version":"2012-10-17","Statement":[{"Sid":"Revoked","Effect":"Deny","Principal":{"AWS":"*"},\
+            "Action":"sts:AssumeRole"}]}""";
     private static final String NO_EFFECT = """
             {"Version":"2012-10-17","Statement":[{"Sid":"Revoked","Effect":"Deny","NotAction":"*","Resource":"*"}]}""";
 
