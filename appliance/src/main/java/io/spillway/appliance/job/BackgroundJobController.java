@@ -58,8 +58,7 @@ class BackgroundJobController {
         List<JobView> jobs = new ArrayList<>();
         for (JobSource source : sources) {
             if (kind == null || source.kinds().contains(kind)) {
-                jobs.addAll(source.list(RequestNamespace.current()));
-                jobs.addAll(unreadable(source));
+                jobs.addAll(jobsOf(source));
             }
         }
         List<Reading> readings = activity.list();
@@ -124,20 +123,23 @@ class BackgroundJobController {
                 "there is no job " + id + "; see: spillway job list"));
     }
 
-    private static List<JobView> unreadable(JobSource source) {
-        return RequestNamespace.current().isDefault() ? source.unreadable() : List.of();
+    private static List<JobView> jobsOf(JobSource source) throws ObjectStoreException {
+        NamespaceName namespace = RequestNamespace.current();
+        List<JobView> jobs = new ArrayList<>(source.listOrFailure(namespace));
+        if (namespace.isDefault()) {
+            jobs.addAll(source.unreadable());
+        }
+        return jobs;
     }
 
     private Optional<JobView> find(String id) throws ObjectStoreException {
-        if (id.startsWith(JobView.UNREADABLE)) {
-            return sources.stream().flatMap(source -> unreadable(source).stream()).filter(job -> job.id().equals(id))
-                    .findFirst();
-        }
         NamespaceName namespace = RequestNamespace.current();
         // Alarms name targets and buckets with their namespace.
         String local = id.replace(":" + namespace.prefix(), ":");
         for (JobSource source : sources) {
-            Optional<JobView> found = source.find(namespace, local);
+            Optional<JobView> found = id.startsWith(JobView.UNREADABLE)
+                    ? jobsOf(source).stream().filter(job -> job.id().equals(id)).findFirst()
+                    : source.find(namespace, local);
             if (found.isPresent()) {
                 return found;
             }

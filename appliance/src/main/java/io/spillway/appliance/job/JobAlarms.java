@@ -51,7 +51,7 @@ public final class JobAlarms {
             for (JobSource source : sources) {
                 try {
                     if (namespace.isDefault() || !(source instanceof UpkeepSource)) {
-                        check(namespace, source.list(namespace)).forEach(gone::remove);
+                        check(namespace, source.listOrFailure(namespace)).forEach(gone::remove);
                     }
                 } catch (ObjectStoreException _) {
                     // The directory has an alarm of its own. Until it answers, no job is known to be gone.

@@ -19,6 +19,7 @@ import io.spillway.cluster.api.job.JobAction;
 import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.job.StoredJob;
+import io.spillway.cluster.api.state.UnreadableRowException;
 import io.spillway.line.meter.Reading;
 import io.spillway.line.meter.TransferId;
 import org.jspecify.annotations.Nullable;
@@ -78,13 +79,17 @@ final class JobView {
         return view;
     }
 
+        static JobView unreadable(UnreadableRowException error, String kind) {
+        return new JobView(UNREADABLE + error.row().replace('/', ':'), kind, "unreadable row " + error.row(),
+                JobState.FAILED).problem(Optional.ofNullable(error.getMessage()));
+    }
+
     /** Shows each unreadable row of a runner as a failed job. Cancelling that job deletes the row. */
     static List<JobView> unreadable(JobRunner<?> runner, String kind) {
         List<JobView> views = new ArrayList<>();
         runner.unreadable().forEach((id, error) -> {
-            var view = new JobView(UNREADABLE + error.row().replace('/', ':'), kind, "unreadable row " + error.row(),
-                    JobState.FAILED);
-            views.add(view.problem(Optional.ofNullable(error.getMessage())).allowAction(JobAction.CANCEL, () -> {
+            JobView view = unreadable(error, kind);
+            views.add(view.allowAction(JobAction.CANCEL, () -> {
                 runner.deleteUnreadable(id);
                 view.state = JobState.CANCELLED;
                 view.problem = null;

@@ -37,7 +37,8 @@ class JobAlarmsTest implements JobSource {
         @Override
         protected void runPass(String id, Throttle throttle) {}
     };
-    private List<JobView> jobs = List.of();
+        private List<JobView> jobs = List.of();
+    private boolean listingReadsEveryRow;
 
     @Override
     public List<String> kinds() {
@@ -46,6 +47,11 @@ class JobAlarmsTest implements JobSource {
 
     @Override
     public List<JobView> list(NamespaceName namespace) {
+        if (listingReadsEveryRow) {
+            runner.unreadable().values().forEach(error -> {
+                throw error;
+            });
+        }
         return jobs;
     }
 
@@ -97,5 +103,16 @@ class JobAlarmsTest implements JobSource {
 
         assertThat(rows.list("")).isEmpty();
         assertThat(alarmsAfter(Duration.ZERO)).isEmpty();
+    }
+
+    @Test
+    void aRowThatFailsASourcesListingIsShownAsAFailedJob() throws Exception {
+        rows.save("job/repair", "garbage");
+        listingReadsEveryRow = true;
+
+        assertThat(alarmsAfter(Duration.ZERO)).isNotEmpty();
+        assertThat(listOrFailure(NamespaceName.DEFAULT)).extracting(JobView::id).containsExactly("unreadable:job:repair");
+        assertThat(listOrFailure(new NamespaceName("other"))).extracting(JobView::id)
+                .containsExactly("unreadable:rollback");
     }
 }
