@@ -121,7 +121,10 @@ public final class MasterKeyRotation {
         peers.syncKeyFiles();
     }
 
-    /** Resumes an interrupted rotation at startup. A failure is only logged, since the node works with both keys. */
+    /**
+     * Resumes an interrupted rotation when a single node starts; a cluster node only warns of it. A failure is only
+     * logged, since the node works with both keys.
+     */
     public void resume() {
         if (master.isRotating() && peers.hasPeers()) {
             LOG.warn("a master key rotation was interrupted, so the previous key is still valid; to finish it:"

@@ -18,6 +18,7 @@ import io.spillway.functions.api.Deployment;
 import io.spillway.functions.api.FunctionId;
 import io.spillway.functions.api.Invocation;
 import io.spillway.functions.api.Outcome;
+
 /**
  * Keeps the totals and recent runs of each function in this node's memory, and merges those of all nodes on request.
  */
@@ -90,7 +91,7 @@ public final class RunHistory {
         private Totals totals = Totals.NONE;
     }
 
-    /** @param nodes passes a query to {@link #notifyObserver} on each node */
+    /** @param nodes passes a query to {@link #report} on each node */
     public RunHistory(FunctionCatalog catalog, String node, Function<String, List<String>> nodes, InstantSource clock) {
         this.catalog = catalog;
         this.node = node;

@@ -14,7 +14,7 @@ import io.spillway.policy.predicate.Predicate;
 /** A range of keys in byte order, from {@code low}, inclusive, to {@code high}, exclusive. */
 public final class KeyRange {
     /** No UTF-8 begins with this byte. */
-    public static final byte[] AFTER_ALL_KEYS = {(byte) 0xff};
+    private static final byte[] AFTER_ALL_KEYS = {(byte) 0xff};
     private static final KeyRange EVERYTHING = new KeyRange(new byte[0], AFTER_ALL_KEYS);
 
     private final byte[] low;
@@ -24,6 +24,11 @@ public final class KeyRange {
     private KeyRange(@JsonProperty("low") byte[] low, @JsonProperty("high") byte[] high) {
         this.low = low;
         this.high = high;
+    }
+
+        /** Returns a bound that sorts after every key. */
+    public static byte[] afterAllKeys() {
+        return AFTER_ALL_KEYS.clone();
     }
 
     public byte[] low() {

@@ -70,7 +70,7 @@ public abstract class FileHistoryReads implements HistoryReads {
         byte[] low = Ids.utf8(prefix);
         List<byte[]> keys = KeyAsOf.keys(file, logged ? List.of("history") : tables(),
                 after.map(key -> Ids.successor(key.utf8())).orElse(low),
-                Ids.prefixEnd(low).orElse(KeyRange.AFTER_ALL_KEYS),
+                Ids.prefixEnd(low).orElse(KeyRange.afterAllKeys()),
                 History.MAX_KEYS);
         var time = new Transaction(file, Header.load(file), now, passed, now, Origin.APPLIANCE);
         List<Step> steps = new ArrayList<>();
@@ -96,7 +96,7 @@ public abstract class FileHistoryReads implements HistoryReads {
     @Override
     public History.Listing listAsOf(Instant moment, String folder, String after, long passed) {
         boolean logged = historyState(passed).covers(moment);
-        byte[] high = Ids.prefixEnd(Ids.utf8(folder)).orElse(KeyRange.AFTER_ALL_KEYS);
+        byte[] high = Ids.prefixEnd(Ids.utf8(folder)).orElse(KeyRange.afterAllKeys());
         List<History.Entry> entries = new ArrayList<>();
         String last = after;
         for (int looked = 0; looked < MAX_KEYS_PER_PAGE;) {

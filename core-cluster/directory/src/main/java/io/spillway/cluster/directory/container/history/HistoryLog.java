@@ -215,7 +215,7 @@ public final class HistoryLog {
 
     static boolean hasEventsUnder(Database file, byte[] prefix, long after) {
         return file.one("SELECT 1 FROM history WHERE key>=? AND key<? AND time>? LIMIT 1", _ -> true, prefix,
-                Ids.prefixEnd(prefix).orElse(KeyRange.AFTER_ALL_KEYS), after).isPresent();
+                Ids.prefixEnd(prefix).orElse(KeyRange.afterAllKeys()), after).isPresent();
     }
 
     /** The keys that have changed at a time or later. */

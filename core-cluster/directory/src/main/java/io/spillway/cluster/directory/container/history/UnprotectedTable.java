@@ -107,9 +107,9 @@ public final class UnprotectedTable {
         byte[] from = protection.seed();
         if (from != null) {
             List<byte[]> keys = KeyAsOf.keys(tx.file(), List.of("version", "former", "expired"), from,
-                    KeyRange.AFTER_ALL_KEYS,
+                    KeyRange.afterAllKeys(),
                     SEED_BATCH_SIZE);
-            byte[] end = keys.size() < SEED_BATCH_SIZE ? KeyRange.AFTER_ALL_KEYS : Ids.successor(keys.getLast());
+            byte[] end = keys.size() < SEED_BATCH_SIZE ? KeyRange.afterAllKeys() : Ids.successor(keys.getLast());
             Stream.of(VersionTable.listRows(tx.file(), from, end, Integer.MAX_VALUE),
                     NoncurrentTable.range(tx.file(), from, end, Integer.MAX_VALUE),
                     ExpiredTable.range(tx.file(), from, end))

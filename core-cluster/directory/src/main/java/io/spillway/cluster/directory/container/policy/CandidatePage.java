@@ -51,7 +51,7 @@ public final class CandidatePage {
             Optional<Instant> since) {
         byte[] low = Ids.utf8(prefix);
         List<Object> values = new ArrayList<>(List.of(after.map(key -> Ids.successor(key.utf8())).orElse(low),
-                Ids.prefixEnd(low).orElse(KeyRange.AFTER_ALL_KEYS), MANIFEST, MANIFEST_PAGE));
+                Ids.prefixEnd(low).orElse(KeyRange.afterAllKeys()), MANIFEST, MANIFEST_PAGE));
         since.ifPresent(time -> values.add(time.toEpochMilli()));
         String range = since.isEmpty() ? "v.key>=?1 AND v.key<?2" : """
                 +v.key>=?1 AND +v.key<?2 AND v.key IN (SELECT key FROM version WHERE created>=?5

@@ -191,7 +191,7 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
         rest.ifPresent(left::addFirst);
         List<Object> values = new ArrayList<>(List.of(stretch.span.from, stretch.after,
                 rest.map(next -> next.span.from).orElse(stretch.span.to),
-                rest.map(Stretch::after).orElse(KeyRange.AFTER_ALL_KEYS)));
+                rest.map(Stretch::after).orElse(KeyRange.afterAllKeys())));
         values.addAll(condition.values());
         Time time = stretch.time;
         return CandidatePage.select(file, time.from(), time.whereAfter() + "(" + time.order() + ")<=(?,?) AND +("

@@ -102,7 +102,7 @@ public final class ExpiredTable {
     private static List<Expired> list(Database file, String which, String prefix, Optional<Position> after,
             int limit) {
         byte[] low = Ids.utf8(prefix);
-        byte[] high = Ids.prefixEnd(low).orElse(KeyRange.AFTER_ALL_KEYS);
+        byte[] high = Ids.prefixEnd(low).orElse(KeyRange.afterAllKeys());
         return file.all("SELECT " + COLUMNS + ", e.time, e.until, e.policy, e.rule FROM expired v"
                 + " JOIN expiry e ON e.id=v.batch WHERE " + which + "v.key>=? AND v.key<? AND (v.key, v.version)>(?,?)"
                 // A marker alone hides nothing that could come back.

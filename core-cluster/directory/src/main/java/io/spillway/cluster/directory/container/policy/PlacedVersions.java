@@ -35,7 +35,7 @@ public final class PlacedVersions implements RemoteCalls.Cursor {
     public List<Placed> step(Database file, int limit) {
         List<VersionRow> rows = new ArrayList<>(NoncurrentTable.older(file, key, stamp, limit));
         if (rows.size() < limit) {
-            rows.addAll(NoncurrentTable.range(file, Ids.successor(key), KeyRange.AFTER_ALL_KEYS, limit - rows.size()));
+            rows.addAll(NoncurrentTable.range(file, Ids.successor(key), KeyRange.afterAllKeys(), limit - rows.size()));
         }
         over = rows.size() < limit;
         List<Placed> placed = new ArrayList<>();

@@ -82,7 +82,7 @@ public final class DivergentTable {
                 // A bucket that was never replicated has no change log. Without objects, nothing else would list it.
                 Section.Settings settings = SectionBuilder.settings(tx.file(), tx.header());
                 if (!settings.equals(DivergentChange.UNCONFIGURED) || changes.isEmpty()
-                        && Listings.slots(tx.file(), new byte[0], KeyRange.AFTER_ALL_KEYS, 1).isEmpty()) {
+                        && Listings.slots(tx.file(), new byte[0], KeyRange.afterAllKeys(), 1).isEmpty()) {
                     store(tx, DivergentChange.ofNewBucket(nextId(tx), tx.instant(), settings));
                 }
             }

@@ -446,8 +446,8 @@ public final class ReplicationCommands {
 
     private static List<VersionRow> slots(Transaction tx, Optional<Mark> after) {
         return after.isEmpty()
-                ? Listings.slots(tx.file(), new byte[0], KeyRange.AFTER_ALL_KEYS, PAGE_SIZE)
-                : Listings.slots(tx.file(), after.get().key().utf8(), after.get().position(), KeyRange.AFTER_ALL_KEYS,
+                ? Listings.slots(tx.file(), new byte[0], KeyRange.afterAllKeys(), PAGE_SIZE)
+                : Listings.slots(tx.file(), after.get().key().utf8(), after.get().position(), KeyRange.afterAllKeys(),
                         PAGE_SIZE);
     }
 

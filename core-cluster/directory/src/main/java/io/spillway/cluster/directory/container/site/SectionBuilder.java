@@ -239,8 +239,8 @@ public final class SectionBuilder {
     @SuppressWarnings("ReferenceEquality") // tests the position in the list
     private Optional<Mark> addRows(Optional<Mark> after) {
         List<VersionRow> rows = after.isEmpty()
-                ? Listings.slots(file, new byte[0], KeyRange.AFTER_ALL_KEYS, MAX_ROWS)
-                : Listings.slots(file, after.get().key().utf8(), after.get().position(), KeyRange.AFTER_ALL_KEYS,
+                ? Listings.slots(file, new byte[0], KeyRange.afterAllKeys(), MAX_ROWS)
+                : Listings.slots(file, after.get().key().utf8(), after.get().position(), KeyRange.afterAllKeys(),
                         MAX_ROWS);
         if (isFull() && !rows.isEmpty() && compare(START.key(), rows.getFirst().key()) < 0) {
             return Optional.of(START);

@@ -68,8 +68,8 @@ public final class SlotDigest {
 
     private static List<VersionRow> slots(Database file, Optional<Mark> after, int limit) {
         return after.isEmpty()
-                ? Listings.slots(file, new byte[0], KeyRange.AFTER_ALL_KEYS, limit)
-                : Listings.slots(file, after.get().key().utf8(), after.get().position(), KeyRange.AFTER_ALL_KEYS,
+                ? Listings.slots(file, new byte[0], KeyRange.afterAllKeys(), limit)
+                : Listings.slots(file, after.get().key().utf8(), after.get().position(), KeyRange.afterAllKeys(),
                         limit);
     }
 

@@ -65,7 +65,7 @@ public final class FileTimeTable {
     /** Indexes the next page of current versions. */
     public static Outcome backfill(Transaction tx) {
         backfillPosition(tx.file()).ifPresent(after -> {
-            List<VersionRow> page = VersionTable.listRows(tx.file(), Ids.successor(after), KeyRange.AFTER_ALL_KEYS,
+            List<VersionRow> page = VersionTable.listRows(tx.file(), Ids.successor(after), KeyRange.afterAllKeys(),
                     BACKFILL_BATCH_SIZE);
             page.forEach(version -> insert(tx, version));
             if (page.size() < BACKFILL_BATCH_SIZE) {

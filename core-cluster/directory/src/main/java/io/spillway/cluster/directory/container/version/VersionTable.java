@@ -186,7 +186,7 @@ public final class VersionTable {
             if (Arrays.compareUnsigned(key, soundUntil) >= 0) {
                 file.one(SELECT_ROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read,
                         key);
-                soundUntil = verifyNextRow(file, key).map(VersionRow::keyBytes).orElse(KeyRange.AFTER_ALL_KEYS);
+                soundUntil = verifyNextRow(file, key).map(VersionRow::keyBytes).orElse(KeyRange.afterAllKeys());
             }
         }
     }
