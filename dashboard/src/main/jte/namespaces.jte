@@ -22,7 +22,7 @@
 <strong>Selected</strong>
 @else
 <button hx-post="/namespaces/${one.name()}/select" hx-target="next .answer">Select ${one.name()}</button>
-@if(visit.may("operator") && !one.name().equals("default"))
+@if(visit.hasRole("operator") && !one.name().equals("default"))
 <button class="quiet" hx-post="/namespaces/${one.name()}/remove" hx-confirm="Remove this namespace? It must be empty." hx-target="next .answer">Remove ${one.name()}</button>
 @endif
 @endif

@@ -78,7 +78,7 @@ aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 cp holiday.jpg s3:/
 !{var protection = overview.status().protection();}
 @if(protection == null || !protection.buckets().isEmpty() || !overview.isEmpty())
 <section id="protection">
-<div class="title"><h2>If this site were lost now</h2><p>@if(protection != null)Checked at ${Words.second(protection.checked())}. @endif<a href="/protection">${protection == null || protection.more() == 0 ? "Protection" : Words.count(protection.more()) + " more"}</a></p></div>
+<div class="title"><h2>If this site were lost now</h2><p>@if(protection != null)Checked at ${Words.formatTimeWithSeconds(protection.checked())}. @endif<a href="/protection">${protection == null || protection.more() == 0 ? "Protection" : Words.count(protection.more()) + " more"}</a></p></div>
 @if(protection == null)
 <p class="muted">The buckets are still being checked.</p>
 @else
@@ -90,7 +90,7 @@ aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 cp holiday.jpg s3:/
 <div class="title history"><h2>History</h2>
 <nav class="segments" aria-label="Time range">
 @for(String range : List.of("hour", "day", "month", "year"))
-<a id="range-${range}" href="/?range=${range}" hx-get="/?range=${range}" hx-target="#now" hx-replace-url="true" hx-sync="#now:replace" aria-current="${range.equals(history.range()) ? "true" : null}">${Words.sentence(range)}</a>
+<a id="range-${range}" href="/?range=${range}" hx-get="/?range=${range}" hx-target="#now" hx-replace-url="true" hx-sync="#now:replace" aria-current="${range.equals(history.range()) ? "true" : null}">${Words.capitalize(range)}</a>
 @endfor
 </nav></div>
 <div class="charts">
@@ -124,7 +124,7 @@ aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 cp holiday.jpg s3:/
 <thead><tr><th scope="col">Policy</th><th scope="col">Runs next</th><th scope="col">State</th></tr></thead>
 <tbody>
 @for(var policy : overview.next())
-<tr><td class="key"><a href="/policies/${policy.policy()}">${policy.policy()}</a></td><td>@template.part.time(at = policy.next())</td><td><span class="badge ${policy.state().equals("in force") ? "good" : "warn"}">${Words.sentence(policy.state())}</span></td></tr>
+<tr><td class="key"><a href="/policies/${policy.policy()}">${policy.policy()}</a></td><td>@template.part.time(at = policy.next())</td><td><span class="badge ${policy.state().equals("in force") ? "good" : "warn"}">${Words.capitalize(policy.state())}</span></td></tr>
 @endfor
 </tbody>
 </table>

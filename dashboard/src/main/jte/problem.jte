@@ -6,7 +6,7 @@
 <section class="empty">
 @template.part.icon(name = "alert")
 <h1>This cannot be shown.</h1>
-<p role="alert">${Words.sentence(message)}</p>
+<p role="alert">${Words.capitalize(message)}</p>
 <a class="button" href="/">Go to the start page</a>
 </section>
 `)

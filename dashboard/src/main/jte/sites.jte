@@ -33,19 +33,19 @@
 <p id="roles">${sites.headline()}</p>
 <p class="muted">The primary shows the rate and the time left under <a href="/work">Activity</a>.</p>
 @if(sites.site().problem() != null)
-<p class="notice bad"><strong>Needs attention.</strong> ${Words.sentence(sites.site().problem())}.</p>
+<p class="notice bad"><strong>Needs attention.</strong> ${Words.capitalize(sites.site().problem())}.</p>
 @endif
 @if(sites.site().left() > 0)
 <p class="notice bad"><strong>Needs attention.</strong> ${Words.count(sites.site().left(), "change")} of the former primary did not replicate before the failover. List these divergent writes with <code>spillway site left-behind list</code>.</p>
 @endif
 <div class="columns">
 <section>
-<div class="title"><h2>@template.part.icon(name = "site") This site</h2><span class="badge">${Words.sentence(sites.here())}</span></div>
-<dl class="facts"><div><dt>Recovery point</dt><dd>${sites.isFollowing() ? Words.second(sites.site().complete()) : "now"}</dd></div><div><dt>Failover epoch</dt><dd>${sites.site().epoch()}</dd></div></dl>
+<div class="title"><h2>@template.part.icon(name = "site") This site</h2><span class="badge">${Words.capitalize(sites.here())}</span></div>
+<dl class="facts"><div><dt>Recovery point</dt><dd>${sites.isFollowing() ? Words.formatTimeWithSeconds(sites.site().complete()) : "now"}</dd></div><div><dt>Failover epoch</dt><dd>${sites.site().epoch()}</dd></div></dl>
 </section>
 <section>
-<div class="title"><h2>@template.part.icon(name = "site") ${sites.site().name()}</h2><span class="badge">${Words.sentence(sites.there())}</span></div>
-<dl class="facts"><div><dt>Recovery point</dt><dd>${sites.isFollowing() ? "now" : Words.second(sites.site().complete())}</dd></div><div><dt>Last contact</dt><dd>${Words.second(sites.site().heard())}</dd></div></dl>
+<div class="title"><h2>@template.part.icon(name = "site") ${sites.site().name()}</h2><span class="badge">${Words.capitalize(sites.there())}</span></div>
+<dl class="facts"><div><dt>Recovery point</dt><dd>${sites.isFollowing() ? "now" : Words.formatTimeWithSeconds(sites.site().complete())}</dd></div><div><dt>Last contact</dt><dd>${Words.formatTimeWithSeconds(sites.site().heard())}</dd></div></dl>
 </section>
 </div>
 @template.part.chart(chart = sites.lag())
@@ -61,7 +61,7 @@
 <thead><tr><th scope="col">Bucket</th><th scope="col">State</th><th scope="col" class="n">Late objects</th></tr></thead>
 <tbody>
 @for(var bucket : sites.site().buckets())
-<tr><td><a href="/objects/${bucket.name()}">${bucket.name()}</a></td><td>${SitePages.state(bucket)}</td><td class="n">${Words.count(bucket.late())}</td></tr>
+<tr><td><a href="/objects/${bucket.name()}">${bucket.name()}</a></td><td>${SitePages.describeReplicationState(bucket)}</td><td class="n">${Words.count(bucket.late())}</td></tr>
 @endfor
 </tbody>
 </table>
@@ -81,7 +81,7 @@
 <thead><tr><th scope="col">Object</th><th scope="col">Since</th><th scope="col">Why</th></tr></thead>
 <tbody>
 @for(var late : sites.late())
-<tr><td class="key"><a href="/objects/${late.bucket()}/object?key=${AdminClient.encode(late.object().key())}">${late.bucket()}/${late.object().key()}</a></td><td data-name="Since">@template.part.time(at = late.object().since())</td><td data-name="Why">${Words.sentence(late.object().reason())}</td></tr>
+<tr><td class="key"><a href="/objects/${late.bucket()}/object?key=${AdminClient.encode(late.object().key())}">${late.bucket()}/${late.object().key()}</a></td><td data-name="Since">@template.part.time(at = late.object().since())</td><td data-name="Why">${Words.capitalize(late.object().reason())}</td></tr>
 @endfor
 </tbody>
 </table>
@@ -96,14 +96,14 @@
       <div class="title"><h2>Settings</h2>@if(sites.isWriting() && !sites.settings().differences().isEmpty())<button data-dialog="resolve">Resolve a difference</button>@endif</div>
       <p>The secondary receives accounts, keys, policies, targets, webhooks and alert channels. What you configure there yourself stays and wins. Target credentials are ${sites.settings().sharesCredentials() ? "replicated" : "not replicated"}.</p>
       @for(var note : sites.settings().notes())
-        <p class="notice warn">${Words.sentence(note)}</p>
+        <p class="notice warn">${Words.capitalize(note)}</p>
       @endfor
       @if(!sites.settings().differences().isEmpty())
         <table class="stack">
           <thead><tr><th scope="col">Setting</th><th scope="col">Difference</th><th scope="col">Fails the drill</th></tr></thead>
           <tbody>
             @for(var difference : sites.settings().differences())
-              <tr><td class="key">${difference.setting()}</td><td data-name="Difference">${Words.sentence(difference.reason())}</td><td data-name="Fails the drill">${difference.blocking() ? "yes" : "no"}</td></tr>
+              <tr><td class="key">${difference.setting()}</td><td data-name="Difference">${Words.capitalize(difference.reason())}</td><td data-name="Fails the drill">${difference.blocking() ? "yes" : "no"}</td></tr>
             @endfor
           </tbody>
         </table>
@@ -137,7 +137,7 @@
 <thead><tr><th scope="col">Compared</th><th scope="col">Site</th><th scope="col">Result</th><th scope="col" class="n">Versions</th><th scope="col" class="n">Size</th><th scope="col" class="n">Sent again</th></tr></thead>
 <tbody>
 @for(var proof : sites.history().proofs())
-<tr><td>@template.part.time(at = proof.at())</td><td data-name="Site">${proof.site()}</td><td data-name="Result">${proof.equal() ? "in sync" : "out of sync"}</td><td class="n" data-name="Versions">${Words.count(SitePages.slots(proof))}</td><td class="n" data-name="Size">${Words.size(SitePages.bytes(proof))}</td><td class="n" data-name="Sent again">${SitePages.mended(proof)}</td></tr>
+<tr><td>@template.part.time(at = proof.at())</td><td data-name="Site">${proof.site()}</td><td data-name="Result">${proof.equal() ? "in sync" : "out of sync"}</td><td class="n" data-name="Versions">${Words.count(SitePages.totalVerifiedSlots(proof))}</td><td class="n" data-name="Size">${Words.size(SitePages.totalVerifiedBytes(proof))}</td><td class="n" data-name="Sent again">${SitePages.describeRepairs(proof)}</td></tr>
 @endfor
 </tbody>
 </table>
@@ -155,7 +155,7 @@
 <thead><tr><th scope="col">Time</th><th scope="col">Result</th><th scope="col">Recovery point</th><th scope="col" class="n">Objects read</th></tr></thead>
 <tbody>
 @for(var drill : sites.history().drills())
-<tr><td>@template.part.time(at = drill.at())</td><td data-name="Result">${SitePages.result(drill)}</td><td data-name="Recovery point">${Words.second(drill.complete())}</td><td class="n" data-name="Objects read">${Words.count(SitePages.read(drill))}</td></tr>
+<tr><td>@template.part.time(at = drill.at())</td><td data-name="Result">${SitePages.describeDrillResult(drill)}</td><td data-name="Recovery point">${Words.formatTimeWithSeconds(drill.complete())}</td><td class="n" data-name="Objects read">${Words.count(SitePages.read(drill))}</td></tr>
 @endfor
 </tbody>
 </table>

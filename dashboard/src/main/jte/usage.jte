@@ -23,11 +23,11 @@
 <tbody>
 @for(var account : usage.limits())
 !{var held = usage.of(account);}
-<tr><td>${account.account()}</td><td class="n" data-name="Buckets">${Words.count(account.buckets().has())}</td><td class="n" data-name="Objects">${Words.count(held.usage().objects())}</td><td class="n" data-name="Noncurrent versions">${Words.count(held.usage().oldVersions())}</td><td class="n" data-name="Open uploads">${Words.count(account.uploads().has())}</td><td class="n" data-name="Size">${Words.size(held.bytes())}</td><td data-name="Where">@template.part.places(places = usage.places(), parts = held.parts())</td><td data-name="Quota">@template.part.may(limits = UsagePage.may(account))</td></tr>
+<tr><td>${account.account()}</td><td class="n" data-name="Buckets">${Words.count(account.buckets().has())}</td><td class="n" data-name="Objects">${Words.count(held.usage().objects())}</td><td class="n" data-name="Noncurrent versions">${Words.count(held.usage().oldVersions())}</td><td class="n" data-name="Open uploads">${Words.count(account.uploads().has())}</td><td class="n" data-name="Size">${Words.size(held.bytes())}</td><td data-name="Where">@template.part.places(places = usage.places(), parts = held.parts())</td><td data-name="Quota">@template.part.may(limits = UsagePage.describeQuota(account))</td></tr>
 @endfor
 </tbody>
 </table>
-@if(visit.may("operator"))
+@if(visit.hasRole("operator"))
 <details class="more">
 <summary>Change the quotas of an account</summary>
 <form class="fields" hx-post="/usage/account" hx-target="next .answer" hx-disabled-elt="find button">
@@ -52,14 +52,14 @@
 <tbody>
 @for(var bucket : usage.page().buckets())
 !{var held = usage.of(bucket);}
-<tr><td><a href="/objects/${bucket.bucket()}">${bucket.bucket()}</a></td><td data-name="Account">${bucket.account()}</td><td class="n" data-name="Objects">${Words.count(held.usage().objects())}</td><td class="n" data-name="Noncurrent versions">${Words.count(held.usage().oldVersions())}</td><td class="n" data-name="Size">${Words.size(held.bytes())}</td><td data-name="Where">@template.part.places(places = usage.places(), parts = held.parts())</td><td data-name="Quota">@if(bucket.problem() == null)@template.part.may(limits = UsagePage.may(bucket))@else<span class="alarm">Not readable: ${bucket.problem()}</span>@endif</td></tr>
+<tr><td><a href="/objects/${bucket.bucket()}">${bucket.bucket()}</a></td><td data-name="Account">${bucket.account()}</td><td class="n" data-name="Objects">${Words.count(held.usage().objects())}</td><td class="n" data-name="Noncurrent versions">${Words.count(held.usage().oldVersions())}</td><td class="n" data-name="Size">${Words.size(held.bytes())}</td><td data-name="Where">@template.part.places(places = usage.places(), parts = held.parts())</td><td data-name="Quota">@if(bucket.problem() == null)@template.part.may(limits = UsagePage.describeQuota(bucket))@else<span class="alarm">Not readable: ${bucket.problem()}</span>@endif</td></tr>
 @endfor
 </tbody>
 </table>
 @if(usage.page().next() != null)
 <p><a href="/usage?after=${AdminClient.encode(usage.page().next())}">More buckets</a></p>
 @endif
-@if(visit.may("operator"))
+@if(visit.hasRole("operator"))
 <details class="more">
 <summary>Change the quotas of a bucket</summary>
 <form class="fields" hx-post="/usage/bucket" hx-target="next .answer" hx-disabled-elt="find button">

@@ -29,7 +29,7 @@
 @for(var channel : channels)
 <tr><td class="key">${channel.name()}</td><td class="key" data-name="Destination">${channel.destination()}</td>
 <td class="key" data-name="State">@if(!channel.problem().isEmpty())<span class="badge bad">Failing</span><br><small>${Remedies.forPage(channel.problem())}</small>@elseif(channel.deliveries().isEmpty())<span class="badge">Untested</span>@else<span class="badge good">Working</span>@endif</td>
-<td class="n">@if(visit.may("operator"))<button hx-post="/alerts/${channel.name()}/test" hx-target="#answer" hx-disabled-elt="this">Test<span class="unseen"> ${channel.name()}</span></button> <button class="danger" hx-post="/alerts/${channel.name()}/remove" hx-target="#answer" hx-confirm="Remove ${channel.name()}? It will get no more alerts.">Remove<span class="unseen"> ${channel.name()}</span></button>@endif</td></tr>
+<td class="n">@if(visit.hasRole("operator"))<button hx-post="/alerts/${channel.name()}/test" hx-target="#answer" hx-disabled-elt="this">Test<span class="unseen"> ${channel.name()}</span></button> <button class="danger" hx-post="/alerts/${channel.name()}/remove" hx-target="#answer" hx-confirm="Remove ${channel.name()}? It will get no more alerts.">Remove<span class="unseen"> ${channel.name()}</span></button>@endif</td></tr>
 @endfor
 </tbody>
 </table>

@@ -5,7 +5,7 @@
 @param GroupsAnswer groups
 <section>
 <div class="title"><h2>Metadata groups</h2>
-@if(visit.may("operator"))
+@if(visit.hasRole("operator"))
 <div class="deeds"><button data-dialog="move">Move a bucket</button><button hx-post="/nodes/rebalance" hx-confirm="Move buckets out of the root group, and balance the other groups? Each bucket pauses for up to two seconds." hx-target="#answer">Rebalance</button></div>
 @endif
 </div>
@@ -20,7 +20,7 @@
 <tbody>
 @for(var group : groups.groups())
 <tr><td>${group.group() == 0 ? "Root" : "Group " + group.group()}</td>
-<td data-name="State"><span class="badge ${group.state().equals("healthy") ? "good" : group.state().equals("unavailable") ? "bad" : "warn"}">${Words.sentence(group.state())}</span></td>
+<td data-name="State"><span class="badge ${group.state().equals("healthy") ? "good" : group.state().equals("unavailable") ? "bad" : "warn"}">${Words.capitalize(group.state())}</span></td>
 <td data-name="Buckets" class="n">${Words.count(group.buckets())}</td><td data-name="Objects" class="n">${Words.count(group.objects())}</td>
 <td data-name="Members">@for(var member : group.members())<div><code>${member.address()}</code> <small>${member.state()}</small></div>@endfor</td></tr>
 @endfor

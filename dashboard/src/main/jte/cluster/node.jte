@@ -8,9 +8,9 @@
 <section class="node ${nodes.isOnline(node) ? "" : "offline"}">
 <div class="title"><h2>@template.part.icon(name = "node") ${nodes.address(node)}</h2><div>
 @if(nodes.isLeader(node))<span class="badge">Leader</span>@endif
-@if(!nodes.isOnline(node))<span class="badge bad">Offline</span>@elseif(node.mark() != null)<span class="badge warn">${Words.sentence(node.mark())}</span>@else<span class="badge good">Online</span>@endif
+@if(!nodes.isOnline(node))<span class="badge bad">Offline</span>@elseif(node.mark() != null)<span class="badge warn">${Words.capitalize(node.mark())}</span>@else<span class="badge good">Online</span>@endif
 </div></div>
-<p><small>${node.node()} ${node.location()}<br>Write ${node.writing()} · Read ${node.reading()} · ${Words.sentence(node.why())}</small></p>
+<p><small>${node.node()} ${node.location()}<br>Write ${node.writing()} · Read ${node.reading()} · ${Words.capitalize(node.why())}</small></p>
 <div class="disks">
 @for(var disk : nodes.volumes(node))
 <div class="disk">
@@ -19,8 +19,8 @@
 <progress class="${disk.writing() == 0 ? "warn" : ""}" max="${disk.capacityBytes()}" value="${disk.capacityBytes() - disk.freeBytes()}" aria-label="Space used"></progress>
 <div>${Words.size(disk.freeBytes())} free of ${Words.size(disk.capacityBytes())}@if(disk.copies() != null) · ${Words.count(disk.copies(), "chunk")}@endif</div>
 @endif
-<small>Write ${disk.writing()} · Read ${disk.reading()} · ${Words.sentence(disk.why())}</small>
-@if(visit.may("operator") && nodes.services().volumes().size() > 1)
+<small>Write ${disk.writing()} · Read ${disk.reading()} · ${Words.capitalize(disk.why())}</small>
+@if(visit.hasRole("operator") && nodes.services().volumes().size() > 1)
 <div class="deeds" hx-target="#answer">
 @if(disk.mark() != null)
 <button class="quiet" hx-post="/nodes/${disk.volume()}/unlocked">Return disk to service</button>
@@ -35,7 +35,7 @@
 </div>
 @endfor
 </div>
-@if(visit.may("operator") && nodes.services().nodes().size() > 1)
+@if(visit.hasRole("operator") && nodes.services().nodes().size() > 1)
 <div class="deeds">
 @if(node.mark() != null)
 <button hx-post="/nodes/${node.node()}/unlocked" hx-target="#answer">Return to service</button>
@@ -54,7 +54,7 @@
 `)
 @template.part.operatorDialog(visit = visit, id = "remove-" + node.node(), title = "Remove " + nodes.address(node), action = "/nodes/" + node.node() + "/decommissioned", label = "Drain and remove", look = "main danger", content = @`
 <p>It leaves the cluster once its chunks have moved to other nodes. No data is lost.</p>
-<p class="notice warn">${nodes.without(node)}</p>
+<p class="notice warn">${nodes.describeRemovalEffect(node)}</p>
 `)
 @else
 @template.part.operatorDialog(visit = visit, id = "replace-" + node.node(), title = "Replace " + nodes.address(node), action = "/nodes/invite", label = "Invite replacement", content = @`
@@ -65,7 +65,7 @@
 @template.part.operatorDialog(visit = visit, id = "remove-" + node.node(), title = "Remove " + nodes.address(node), action = "/nodes/remove", label = "Remove permanently", look = "main danger", content = @`
 <input type="hidden" name="node" value="${node.node()}">
 <p>It is offline, so it cannot be drained: objects stored only on it are lost. This cannot be undone.</p>
-<p class="notice warn">${nodes.without(node)}</p>
+<p class="notice warn">${nodes.describeRemovalEffect(node)}</p>
 `)
 @endif
 @endif

@@ -51,9 +51,9 @@
 <thead><tr><th scope="col">Job</th><th scope="col">State</th><th scope="col">Progress by node</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var job : nodes.jobs())
-<tr><td>${Words.sentence(job.job())}</td><td data-name="State"><span class="badge ${job.paused() ? "warn" : ""}">${job.paused() ? "Paused" : job.runs().stream().anyMatch(run -> run.ended() == null) ? "Running" : "Idle"}</span></td>
-<td data-name="Progress">@for(var run : job.runs())<div><code>${run.node().split("-")[0]}</code> ${nodes.result(job, run)}@if(run.ended() != null) <small>finished @template.part.time(at = run.ended())</small>@endif</div>@else<span class="muted">Not run yet</span>@endfor</td>
-<td class="n">@if(visit.may("operator"))<button class="quiet" hx-post="/nodes/jobs/${job.job()}/${job.paused() ? "resume" : "pause"}" hx-target="#answer">${job.paused() ? "Resume" : "Pause"}<span class="unseen"> ${job.job()}</span></button>@endif</td></tr>
+<tr><td>${Words.capitalize(job.job())}</td><td data-name="State"><span class="badge ${job.paused() ? "warn" : ""}">${job.paused() ? "Paused" : job.runs().stream().anyMatch(run -> run.ended() == null) ? "Running" : "Idle"}</span></td>
+<td data-name="Progress">@for(var run : job.runs())<div><code>${run.node().split("-")[0]}</code> ${nodes.describeJobResult(job, run)}@if(run.ended() != null) <small>finished @template.part.time(at = run.ended())</small>@endif</div>@else<span class="muted">Not run yet</span>@endfor</td>
+<td class="n">@if(visit.hasRole("operator"))<button class="quiet" hx-post="/nodes/jobs/${job.job()}/${job.paused() ? "resume" : "pause"}" hx-target="#answer">${job.paused() ? "Resume" : "Pause"}<span class="unseen"> ${job.job()}</span></button>@endif</td></tr>
 @endfor
 </tbody>
 </table>

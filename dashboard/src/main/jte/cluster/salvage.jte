@@ -9,13 +9,13 @@
 <div id="now" hx-get="/nodes/salvage?refresh" hx-trigger="every 5s" hx-select="#now" hx-swap="outerHTML">
 @for(var one : salvages)
 <section class="thing">
-<div class="title"><h2>${one.bucket()}${one.into() == null ? "" : " into " + one.into()}</h2><span class="badge ${one.problem() != null ? "bad" : one.findings().isEmpty() ? "" : "warn"}">${Words.sentence(one.state())}</span></div>
+<div class="title"><h2>${one.bucket()}${one.into() == null ? "" : " into " + one.into()}</h2><span class="badge ${one.problem() != null ? "bad" : one.findings().isEmpty() ? "" : "warn"}">${Words.capitalize(one.state())}</span></div>
 @if(one.problem() != null)
-<p class="notice bad">${Words.sentence(one.problem())}</p>
+<p class="notice bad">${Words.capitalize(one.problem())}</p>
 @endif
 <dl class="facts">
 @for(var count : one.counts().entrySet())
-<div><dt>${Words.sentence(count.getKey())}</dt><dd>${Words.count(count.getValue())}</dd></div>
+<div><dt>${Words.capitalize(count.getKey())}</dt><dd>${Words.count(count.getValue())}</dd></div>
 @endfor
 </dl>
 @for(var finding : one.findings())

@@ -25,8 +25,8 @@
 <br><small>Reading ${Words.size(reads.bytes())} from ${reads.target()}: ${reads.cost() == null ? "no known price" : Words.money(reads.cost(), reads.currency(), reads.complete())}${reads.archived() ? ". Archived: recall them first" : ""}</small>
 @endfor
 </td>
-<td><span class="badge ${batch.failed() > 0 ? "bad" : batch.state().equals("done") ? "good" : ""}">${Words.sentence(batch.state())}</span>@if(batch.succeeded() + batch.failed() > 0)<br><small>${Words.count(batch.succeeded())} succeeded, ${Words.count(batch.failed())} failed</small>@endif</td>
-<td class="n">@if(visit.may("operator") && !batch.state().matches("done|cancelled"))
+<td><span class="badge ${batch.failed() > 0 ? "bad" : batch.state().equals("done") ? "good" : ""}">${Words.capitalize(batch.state())}</span>@if(batch.succeeded() + batch.failed() > 0)<br><small>${Words.count(batch.succeeded())} succeeded, ${Words.count(batch.failed())} failed</small>@endif</td>
+<td class="n">@if(visit.hasRole("operator") && !batch.state().matches("done|cancelled"))
 @if(batch.state().equals("ready"))<button class="main" hx-post="${path}/batches/${batch.batch()}/start" hx-target="next .answer">Start</button>@endif
 <button hx-post="${path}/batches/${batch.batch()}/cancel" hx-target="next .answer">Cancel</button>
 @endif</td></tr>

@@ -7,13 +7,13 @@
 @template.layout(visit = visit, title = function.name(), command = "spillway function show " + function.name() + " --account " + function.account(), content = @`
 <p class="path"><a href="/functions">Functions</a> / ${function.account()} /</p>
 <div class="title"><h1 class="key">${function.name()}</h1>
-@if(visit.may("operator"))
+@if(visit.hasRole("operator"))
 <div class="deeds"><button class="danger" hx-post="${path}/remove" hx-confirm="Remove this function with all its versions?" hx-target="#answer">Remove</button><button data-dialog="test">Test</button><button class="main" data-dialog="deploy">New version</button></div>
 @endif
 </div>
 <div class="answer" id="answer" aria-live="polite"></div>
 @if(function.problem() != null)
-<p class="notice bad">${Words.sentence(function.problem())}.</p>
+<p class="notice bad">${Words.capitalize(function.problem())}.</p>
 @endif
 <dl class="stats">
 <div><dt>Runs since startup</dt><dd>${Words.count(usage.runs())}</dd><dd class="muted">${Words.count(usage.rejected())} rejected, ${Words.count(usage.deferred())} deferred</dd></div>
@@ -43,7 +43,7 @@
 <tbody>
 @for(var kept : details.versions())
 <tr><td>${kept.version()}<br><small title="SHA-256 ${kept.sha256()}">${"%.8s".formatted(kept.sha256())}, ${Words.size(kept.moduleBytes())}</small></td><td>@template.part.time(at = kept.created())</td>
-<td class="n">@if(kept.version() == version.version())<span class="badge good">Current</span>@elseif(visit.may("operator"))<button name="version" value="${kept.version()}" hx-post="${path}/rollback" hx-confirm="Deploy the module and settings of version ${kept.version()} again?" hx-target="#answer">Roll back</button>@endif</td></tr>
+<td class="n">@if(kept.version() == version.version())<span class="badge good">Current</span>@elseif(visit.hasRole("operator"))<button name="version" value="${kept.version()}" hx-post="${path}/rollback" hx-confirm="Deploy the module and settings of version ${kept.version()} again?" hx-target="#answer">Roll back</button>@endif</td></tr>
 @endfor
 </tbody>
 </table>
@@ -57,7 +57,7 @@
 <li><a href="${path}?failed" aria-current="${details.failed() ? "page" : null}">Failed</a></li>
 </ul></nav>
 @if(details.runs().isEmpty())
-<p class="muted">${visit.may("operator") ? "None since the nodes started." : "Logs may quote objects, so runs need the role operator."}</p>
+<p class="muted">${visit.hasRole("operator") ? "None since the nodes started." : "Logs may quote objects, so runs need the role operator."}</p>
 @else
 <table data-plain>
 <thead><tr><th scope="col" class="wide">Time</th><th scope="col">Event and log</th><th scope="col">Result</th><th scope="col" class="n wide">Duration</th></tr></thead>

@@ -16,10 +16,10 @@
 <nav class="segments" aria-label="Bar length"><a href="/insights?by=bytes${charts.query()}" aria-current="${charts.byObjects() ? null : "true"}">Bytes</a><a href="/insights?by=objects${charts.query()}" aria-current="${charts.byObjects() ? "true" : null}">Objects</a></nav>
 </form></div>
 <div id="insights">
-<p class="muted">@if(answer.asOf() != null)Current objects as of ${Words.when(answer.asOf())}.@endif @if(answer.objects() > 0)Select a bar to write a rule for its objects, or @if(charts.bucket().isEmpty())choose a bucket to get suggested policies@else<a href="/editor/suggestions?${charts.query()}">see three suggested policies</a>@endif.@endif
+<p class="muted">@if(answer.asOf() != null)Current objects as of ${Words.formatTime(answer.asOf())}.@endif @if(answer.objects() > 0)Select a bar to write a rule for its objects, or @if(charts.bucket().isEmpty())choose a bucket to get suggested policies@else<a href="/editor/suggestions?${charts.query()}">see three suggested policies</a>@endif.@endif
 @if(running)<span role="status" hx-get="/insights?by=${charts.measure()}${charts.query()}" hx-trigger="load delay:600ms" hx-select="#insights" hx-target="#insights" hx-swap="outerHTML">Scanning: ${Words.count(answer.scanned(), "object")} so far.</span>@endif</p>
 @for(var problem : answer.problems())
-<p class="notice bad"><strong>The scan is incomplete.</strong> ${Words.sentence(problem)}</p>
+<p class="notice bad"><strong>The scan is incomplete.</strong> ${Words.capitalize(problem)}</p>
 @endfor
 @if(answer.objects() > 0)
 <dl class="stats">
@@ -37,8 +37,8 @@
 @if(bar.objects() == 0)
 <div class="histogram-row muted"><span>${bar.label()}</span><span class="histogram-bar"></span><span class="n">–</span><span class="n">0<span class="unseen"> objects</span></span></div>
 @else
-<a class="histogram-row" id="bar-${Charts.id(bar)}" href="/editor?bar=${Charts.id(bar)}${charts.query()}" title="${Charts.breakdown(bar)}"><span class="key">${bar.label()}</span>
-<span class="histogram-bar"><svg aria-hidden="true">@for(var segment : charts.segments(chart, bar))<rect x="${segment.x()}" width="${segment.width()}" height="100%" class="${charts.places().look(segment.target())}" fill="${charts.places().pattern(segment.target())}"></rect>@endfor</svg><span>Write a rule for these</span></span>
+<a class="histogram-row" id="bar-${Charts.id(bar)}" href="/editor?bar=${Charts.id(bar)}${charts.query()}" title="${Charts.describeByLocation(bar)}"><span class="key">${bar.label()}</span>
+<span class="histogram-bar"><svg aria-hidden="true">@for(var segment : charts.segments(chart, bar))<rect x="${segment.x()}" width="${segment.width()}" height="100%" class="${charts.places().cssClass(segment.target())}" fill="${charts.places().stripePatternUrl(segment.target())}"></rect>@endfor</svg><span>Write a rule for these</span></span>
 <b class="n">${Words.size(bar.bytes())}</b> <span class="n">${Words.count(bar.objects())}<span class="unseen"> objects</span></span></a>
 @endif
 @endfor

@@ -13,8 +13,8 @@
 <tbody>
 @for(var job : jobs)
 !{var path = "/jobs/" + AdminClient.encode(job.id());}
-<tr><td class="key"><strong>${Words.sentence(job.kind().equals("upkeep") ? job.id() : job.kind())}</strong> ${job.title()}<br><small>@if(job.kind().equals("import") || job.kind().equals("export"))<a href="/transfers/${job.id()}">${job.id()}</a>@else${job.id()}@endif</small></td>
-<td data-name="State"><span class="${job.state().equals("failed") || job.failures() > 0 ? "badge bad" : job.state().equals("done") ? "badge good" : "badge"}">${Words.sentence(job.outcome())}</span>@if(job.begun() != null)<br><small>begun @template.part.time(at = job.begun())</small>@endif</td>
+<tr><td class="key"><strong>${Words.capitalize(job.kind().equals("upkeep") ? job.id() : job.kind())}</strong> ${job.title()}<br><small>@if(job.kind().equals("import") || job.kind().equals("export"))<a href="/transfers/${job.id()}">${job.id()}</a>@else${job.id()}@endif</small></td>
+<td data-name="State"><span class="${job.state().equals("failed") || job.failures() > 0 ? "badge bad" : job.state().equals("done") ? "badge good" : "badge"}">${Words.capitalize(job.outcome())}</span>@if(job.begun() != null)<br><small>begun @template.part.time(at = job.begun())</small>@endif</td>
 <td class="key" data-name="Progress">${job.progress()}
 @if(!job.ended() && job.total() != null)<div><progress value="${job.done()}" max="${Math.max(1, job.total())}" aria-label="${job.title()}"></progress></div>@endif
 @for(var one : job.transfers())<div><small>${job.state().equals("running") && (one.running() || one.waiting()) ? one.progress() : one.summary()}</small></div>@endfor
@@ -22,7 +22,7 @@
 @if(job.problem() != null)<div><small class="alarm">${job.problem()}</small></div>@endif
 @for(var finding : job.findings().stream().limit(5).toList())<div><small>${finding}</small></div>@endfor
 </td>
-<td class="n">@if(visit.may(job.kind().equals("recall") ? "author" : "operator"))
+<td class="n">@if(visit.hasRole(job.kind().equals("recall") ? "author" : "operator"))
 @if(job.actions().contains("pause"))<button hx-post="${path}/pause" hx-target="#answer">Pause<span class="unseen"> ${job.id()}</span></button>@endif
 @if(job.state().equals("paused"))<button hx-post="${path}/resume" hx-target="#answer">Resume<span class="unseen"> ${job.id()}</span></button>@endif
 @if(job.actions().contains("cancel") && !job.ended())<button class="danger" hx-post="${path}/cancel" hx-target="#answer" hx-confirm="Cancel this ${job.kind()}? What it has done stays.">Cancel<span class="unseen"> ${job.id()}</span></button>@endif

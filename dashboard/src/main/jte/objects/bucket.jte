@@ -26,7 +26,7 @@
 <section class="browser">
 <div class="title">
 <nav class="key" aria-label="Folder">@template.objects.trail(folder = folder) ${folder.prefix().substring(folder.directory().length())}</nav>
-<nav class="segments" aria-label="View"><a href="${plain.link()}" aria-current="${folder.view().equals("folder") ? "true" : null}">Folders</a><a href="${plain.as("name").link()}" aria-current="${folder.isFlat() ? "true" : null}">All objects</a><a href="${plain.as("versions").link()}" aria-current="${folder.showsVersions() ? "true" : null}">Versions</a></nav>
+<nav class="segments" aria-label="View"><a href="${plain.link()}" aria-current="${folder.view().equals("folder") ? "true" : null}">Folders</a><a href="${plain.withView("name").link()}" aria-current="${folder.isFlat() ? "true" : null}">All objects</a><a href="${plain.withView("versions").link()}" aria-current="${folder.showsVersions() ? "true" : null}">Versions</a></nav>
 </div>
 <div class="title">
 <form class="find" action="/objects/${AdminClient.encode(folder.bucket())}" role="search">
@@ -36,7 +36,7 @@
 </form>
 <div class="deeds">
 @if(visit.mayUseS3() && !folder.showsVersions())<button data-selection hx-post="${folder.link("/zip")}" hx-include="#keys" hx-target="#keys" disabled>Download ZIP</button>@endif
-        @if(visit.may("author") && !folder.showsVersions())<button data-selection data-dialog="recall" hx-post="${folder.link("/selection/quote")}" hx-include="#keys" hx-target="#quote" hx-indicator="#recall" disabled>Recall…</button>@endif
+        @if(visit.hasRole("author") && !folder.showsVersions())<button data-selection data-dialog="recall" hx-post="${folder.link("/selection/quote")}" hx-include="#keys" hx-target="#quote" hx-indicator="#recall" disabled>Recall…</button>@endif
 @if(visit.mayUseS3())<button class="danger" data-selection data-dialog="delete" disabled>Delete…</button>@endif
 @if(!folder.showsVersions() && listing.problem().isEmpty())<a class="button" href="${folder.link("/export")}">Export CSV</a>@endif
 </div>

@@ -22,7 +22,7 @@
 @endif
 </dl>
 @if(deleted.behind() != null)
-<form hx-post="${link.to("undelete")}" hx-target="#content">@template.part.deed(visit = visit, needs = "operator", label = "Undelete", look = "main")</form>
+<form hx-post="${link.urlFor("undelete")}" hx-target="#content">@template.part.deed(visit = visit, needs = "operator", label = "Undelete", look = "main")</form>
 @endif
 @if(!gone.history().expired().isEmpty())
 <section>

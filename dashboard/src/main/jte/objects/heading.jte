@@ -9,21 +9,21 @@
 <h1 class="key">${link.name()}</h1>
 @if(exists && visit.mayUseS3())
 <div class="deeds" hx-target="#content">
-<button class="main" hx-post="${link.to("download")}">Download${price.isEmpty() ? "" : ", up to " + price}</button>
-<button hx-post="${link.to("preview")}">Preview</button>
+<button class="main" hx-post="${link.urlFor("download")}">Download${price.isEmpty() ? "" : ", up to " + price}</button>
+<button hx-post="${link.urlFor("preview")}">Preview</button>
 <button data-dialog="share">Share…</button>
-<button class="danger" hx-post="${link.to("delete")}" hx-confirm="${link.version().isEmpty() ? "Delete this object? Unless versioning is enabled, this cannot be undone." : "Delete this version permanently?"}">${link.version().isEmpty() ? "Delete" : "Delete version"}</button>
+<button class="danger" hx-post="${link.urlFor("delete")}" hx-confirm="${link.version().isEmpty() ? "Delete this object? Unless versioning is enabled, this cannot be undone." : "Delete this version permanently?"}">${link.version().isEmpty() ? "Delete" : "Delete version"}</button>
 </div>
 @elseif(exists)
 <p>Download and sharing need the role operator.</p>
 @endif
 </div>
-@if(!link.version().isEmpty())<p class="notice">This is version <code>${link.version()}</code>. <a href="${link.at("").to("object")}">Show the current one</a></p>@endif
+@if(!link.version().isEmpty())<p class="notice">This is version <code>${link.version()}</code>. <a href="${link.withVersion("").urlFor("object")}">Show the current one</a></p>@endif
 <div id="content" aria-live="polite"></div>
 <dialog id="share" aria-label="Share">
 <div class="title"><h2>Share by presigned URL</h2><button class="quiet" data-close>Close</button></div>
 <p>Anyone with the link can download this object without logging in.</p>
-<form class="deeds" hx-post="${link.to("share")}" hx-target="next .answer">
+<form class="deeds" hx-post="${link.urlFor("share")}" hx-target="next .answer">
 <label>Valid for <select name="seconds"><option value="900">15 minutes</option><option value="3600" selected>1 hour</option><option value="86400">1 day</option><option value="604800">7 days</option></select></label>
 <button class="main">Create link</button>
 </form>

@@ -14,7 +14,7 @@
         <thead><tr><th scope="col">Object</th><th scope="col">Link ID</th><th scope="col">Expires</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
         <tbody>
           @for(var link : links)
-            <tr><td class="key"><a href="${new ObjectLink(bucket, link.key(), "").to("object")}">${link.key()}</a></td><td data-name="Link ID"><code>${link.id()}</code></td><td data-name="Expires">@template.part.time(at = link.expires())</td>
+            <tr><td class="key"><a href="${new ObjectLink(bucket, link.key(), "").urlFor("object")}">${link.key()}</a></td><td data-name="Link ID"><code>${link.id()}</code></td><td data-name="Expires">@template.part.time(at = link.expires())</td>
               <td class="n">@if(visit.mayUseS3())<button class="danger" hx-post="/objects/${link.bucket()}/links/${link.id()}/revoke" hx-target="next .answer" hx-confirm="Revoke this link? Others to the same object keep working.">Revoke</button>@endif</td></tr>
           @endfor
         </tbody>

@@ -5,7 +5,7 @@
 @param Visit visit
 @param Explained object
 @template.layout(visit = visit, title = object.placement().key(), command = "spillway object explain " + Shell.quote(object.placement().bucket() + "/" + object.placement().key()), content = @`
-@template.objects.heading(visit = visit, link = object.link().matching(object.placement().etag()), price = object.price())
+@template.objects.heading(visit = visit, link = object.link().withIfMatch(object.placement().etag()), price = object.price())
 <section>
 <h2>Location</h2>
 @template.part.band(band = object.band())
@@ -35,7 +35,7 @@
 <div><dt>Storage policy</dt><dd>${object.placement().storagePolicy()}</dd></div>
 <div><dt>Storage class</dt><dd>${object.placement().storageClass()}</dd></div>
 @if(object.placement().archived() != null)
-<div><dt>Archived</dt><dd>${Words.timed(object.placement().archived())}</dd></div>
+<div><dt>Archived</dt><dd>${Words.formatEmbeddedTimes(object.placement().archived())}</dd></div>
 @endif
 @if(object.history().outlook() != null && object.history().outlook().protectedBy() != null)
 <div><dt>Protected by</dt><dd><a href="/protection">target ${object.history().outlook().protectedBy()}</a></dd></div>
@@ -47,7 +47,7 @@
 <div><dt>Tags</dt><dd>${object.placement().tagged()}</dd></div>
 @endif
 @if(object.placement().lock() != null)
-<div><dt>Locked</dt><dd>${Words.timed(object.placement().lock())}</dd></div>
+<div><dt>Locked</dt><dd>${Words.formatEmbeddedTimes(object.placement().lock())}</dd></div>
 @endif
 <div><dt>ETag</dt><dd>${object.placement().etag()}</dd></div>
 <div><dt>Version</dt><dd>${object.placement().version()}</dd></div>
@@ -55,9 +55,9 @@
 <div><dt>Moved with</dt><dd>${object.history().last().proof()}</dd></div>
 @endif
 @if(object.history().proof() != null)
-<div><dt>Last verified</dt><dd>${Words.sentence(object.history().proof().text(Words::ago))}</dd></div>
+<div><dt>Last verified</dt><dd>${Words.capitalize(object.history().proof().text(Words::ago))}</dd></div>
 @if(object.history().proof().failed() == null)
-<div><dt>Last listed</dt><dd>${Words.sentence(object.history().proof().listing(Words::ago))}</dd></div>
+<div><dt>Last listed</dt><dd>${Words.capitalize(object.history().proof().listing(Words::ago))}</dd></div>
 @endif
 @endif
 </dl>

@@ -4,25 +4,25 @@
 @param String bucket
 @param Map<String, Setting> settings
 !{var versioning = settings.get("versioning");}
-!{var status = versioning.text("Status");}
+!{var status = versioning.elementText("Status");}
 @template.objects.card(id = "versioning", title = "Versioning", help = "Keeps overwritten and deleted objects as noncurrent versions.", state = status.isEmpty() ? "Off" : status, problem = versioning.problem(), content = @`
 <form hx-post="${versioning.action()}"><input type="hidden" name="status" value="${status.equals("Enabled") ? "Suspended" : "Enabled"}"><button>${status.equals("Enabled") ? "Suspend" : "Enable"} versioning</button></form>
 `)
 !{var lock = settings.get("object-lock");}
 @template.objects.card(id = "lock", title = "Object lock", help = "Protects versions from deletion. It needs versioning, and cannot be turned off.", state = lock.document().isEmpty() ? "Off" : "Enabled", problem = lock.problem(), content = @`
 <form class="fields" hx-post="${lock.action()}" hx-confirm="Object lock cannot be turned off. Nobody can delete a version under compliance retention before it ends. Continue?">
-<label>Default retention <select name="mode"><option value="" selected="${lock.text("Mode").equals("")}">None</option><option value="GOVERNANCE" selected="${lock.text("Mode").equals("GOVERNANCE")}">Governance</option><option value="COMPLIANCE" selected="${lock.text("Mode").equals("COMPLIANCE")}">Compliance</option></select></label>
-<label>Period <input name="period" type="number" min="1" required value="${lock.text("Mode").isEmpty() ? "30" : lock.text("Days") + lock.text("Years")}"></label>
-<label>Unit <select name="unit"><option>Days</option><option selected="${!lock.text("Years").isEmpty()}">Years</option></select></label>
+<label>Default retention <select name="mode"><option value="" selected="${lock.elementText("Mode").equals("")}">None</option><option value="GOVERNANCE" selected="${lock.elementText("Mode").equals("GOVERNANCE")}">Governance</option><option value="COMPLIANCE" selected="${lock.elementText("Mode").equals("COMPLIANCE")}">Compliance</option></select></label>
+<label>Period <input name="period" type="number" min="1" required value="${lock.elementText("Mode").isEmpty() ? "30" : lock.elementText("Days") + lock.elementText("Years")}"></label>
+<label>Unit <select name="unit"><option>Days</option><option selected="${!lock.elementText("Years").isEmpty()}">Years</option></select></label>
 <div><button>${lock.document().isEmpty() ? "Enable object lock" : "Save retention"}</button></div>
 </form>
 `)
 !{var encryption = settings.get("encryption");}
-!{var algorithm = encryption.text("SSEAlgorithm");}
+!{var algorithm = encryption.elementText("SSEAlgorithm");}
 @template.objects.card(id = "encryption", title = "Default encryption", help = "Applies to new objects whose request names no encryption. With none, the setting encryption.always decides.", state = algorithm.isEmpty() ? "None" : algorithm, problem = encryption.problem(), content = @`
 <form class="fields" hx-post="${encryption.action()}">
 <label>Type <select name="algorithm"><option value="" selected="${algorithm.equals("")}">None</option><option value="AES256" selected="${algorithm.equals("AES256")}">SSE-S3</option><option value="aws:kms" selected="${algorithm.equals("aws:kms")}">SSE-KMS</option></select></label>
-<label>Key ID, for SSE-KMS <input name="kmsKey" value="${encryption.text("KMSMasterKeyID")}"></label>
+<label>Key ID, for SSE-KMS <input name="kmsKey" value="${encryption.elementText("KMSMasterKeyID")}"></label>
 <div><button>Save encryption</button></div>
 </form>
 `)

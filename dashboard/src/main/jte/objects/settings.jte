@@ -50,8 +50,8 @@
 @if(visit.mayUseS3())
 @template.objects.card(id = "services", title = "Website and reports", help = "Configure these with an S3 client.", content = @`
 <dl class="facts">
-@template.objects.service(label = "Website", setting = settings.get("website"), summary = settings.get("website").text("Suffix") + settings.get("website").text("HostName"))
-@template.objects.service(label = "Access logging", setting = settings.get("logging"), summary = settings.get("logging").text("TargetBucket"))
+@template.objects.service(label = "Website", setting = settings.get("website"), summary = settings.get("website").elementText("Suffix") + settings.get("website").elementText("HostName"))
+@template.objects.service(label = "Access logging", setting = settings.get("logging"), summary = settings.get("logging").elementText("TargetBucket"))
 @template.objects.service(label = "Inventory", setting = settings.get("inventory"), summary = String.join(", ", settings.get("inventory").answer().texts("Id")))
 </dl>
 @if(administration != null)

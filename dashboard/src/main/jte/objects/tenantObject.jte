@@ -11,7 +11,7 @@
 @param List<FolderEntry> versions
 !{var shown = versions.stream().filter(one -> link.version().isEmpty() || link.version().equals(one.version())).findFirst().orElse(null);}
 @template.layout(visit = visit, title = link.key(), command = "aws s3 ls " + Shell.quote("s3://" + NamespaceName.local(link.bucket()) + "/" + link.key()), content = @`
-@template.objects.heading(visit = visit, link = shown == null ? link : link.matching(shown.etag()), exists = shown == null || shown.size() != null)
+@template.objects.heading(visit = visit, link = shown == null ? link : link.withIfMatch(shown.etag()), exists = shown == null || shown.size() != null)
 @if(shown == null)
 <p class="notice">No details: the object does not exist, or this key may not list it.</p>
 @elseif(shown.size() == null)

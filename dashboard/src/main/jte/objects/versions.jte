@@ -14,18 +14,18 @@
 <tbody>
 @for(var version : versions)
 !{var latest = version.equals(versions.getFirst());}
-<tr><td>@if(version.size() == null)@template.part.time(at = version.modified())@else<a href="${link.at(latest ? "" : version.id()).to("object")}">@template.part.time(at = version.modified())</a>@endif @if(version.lock() != null)<small>Locked: ${Words.timed(version.lock())}</small>@endif</td>
+<tr><td>@if(version.size() == null)@template.part.time(at = version.modified())@else<a href="${link.withVersion(latest ? "" : version.id()).urlFor("object")}">@template.part.time(at = version.modified())</a>@endif @if(version.lock() != null)<small>Locked: ${Words.formatEmbeddedTimes(version.lock())}</small>@endif</td>
 <td class="n">${version.size() == null ? "delete marker" : Words.size(version.size())}</td><td class="wide key"><code>${version.id()}</code></td>
 <td class="n">
 @if(latest && version.size() != null)
 <span class="badge good">Current</span>
 @elseif(visit.mayUseS3() && latest)
-<button class="quiet" hx-post="${link.to("undelete")}" hx-target="next .answer">Undelete</button>
+<button class="quiet" hx-post="${link.urlFor("undelete")}" hx-target="next .answer">Undelete</button>
 @elseif(visit.mayUseS3() && version.size() != null)
-<button class="quiet" hx-post="${link.at(version.id()).to("revert")}" hx-target="next .answer" hx-disabled-elt="this" hx-confirm="Copy this version over the current one?">Restore</button>
+<button class="quiet" hx-post="${link.withVersion(version.id()).urlFor("revert")}" hx-target="next .answer" hx-disabled-elt="this" hx-confirm="Copy this version over the current one?">Restore</button>
 @endif
 @if(visit.mayUseS3() && version.size() != null)
-<button class="quiet danger" hx-post="${link.at(version.id()).matching(version.etag()).to("delete")}" hx-target="next .answer" hx-confirm="Permanently delete the version of ${Words.when(version.modified())}?">Remove</button>
+<button class="quiet danger" hx-post="${link.withVersion(version.id()).withIfMatch(version.etag()).urlFor("delete")}" hx-target="next .answer" hx-confirm="Permanently delete the version of ${Words.formatTime(version.modified())}?">Remove</button>
 @endif
 </td></tr>
 @endfor

@@ -4,7 +4,7 @@
 @if(!band.stripes().isEmpty())
 <svg class="band" role="img" aria-label="${band.words()}">
 @for(var stripe : band.stripes())
-<rect x="${stripe.from()}" width="${stripe.width()}" height="100%" class="${band.places().look(stripe.part().target())}" fill="${band.places().pattern(stripe.part().target())}"><title>${stripe.part().name()}: ${Words.size(stripe.part().bytes())}</title></rect>
+<rect x="${stripe.from()}" width="${stripe.width()}" height="100%" class="${band.places().cssClass(stripe.part().target())}" fill="${band.places().stripePatternUrl(stripe.part().target())}"><title>${stripe.part().name()}: ${Words.size(stripe.part().bytes())}</title></rect>
 @endfor
 </svg>
 @endif

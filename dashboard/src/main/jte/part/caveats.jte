@@ -4,4 +4,4 @@
 @import java.util.List
 @param String figure
 @param List<Caveat> caveats
-@for(var text : Caveat.about(figure, caveats))<small>${Remedies.forPage(Words.sentence(text))}.</small> @endfor
+@for(var text : Caveat.about(figure, caveats))<small>${Remedies.forPage(Words.capitalize(text))}.</small> @endfor

@@ -7,7 +7,7 @@
 <div class="canvas">No samples yet</div>
 <ul class="legend">
 @for(var line : chart.lines())
-<li data-label="${line.label()}" data-colour="${line.colour()}" data-values="${chart.values(line)}"><i></i> ${line.label()} <b></b></li>
+<li data-label="${line.label()}" data-colour="${line.colour()}" data-values="${chart.valuesAsJson(line)}"><i></i> ${line.label()} <b></b></li>
 @endfor
 </ul>
 </section>

@@ -3,7 +3,7 @@
 @param String needs
 @param String label
 @param String look = ""
-@if(visit.may(needs))
+@if(visit.hasRole(needs))
 <button class="${look}">${label}</button>
 @else
 <button class="${look}" disabled>${label}</button> <small>needs the role ${needs}</small>

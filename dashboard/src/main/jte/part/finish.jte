@@ -5,5 +5,5 @@
 @param Instant at
 @param List<Caveat> caveats
 @if(!Caveat.about("finish", caveats).isEmpty())
-<p>@if(at != null)What is due now has moved by <strong>${Words.when(at)}</strong>. @endif@template.part.caveats(figure = "finish", caveats = caveats)</p>
+<p>@if(at != null)What is due now has moved by <strong>${Words.formatTime(at)}</strong>. @endif@template.part.caveats(figure = "finish", caveats = caveats)</p>
 @endif

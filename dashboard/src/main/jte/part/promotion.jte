@@ -9,7 +9,7 @@
 <p class="notice bad">${warning}</p>
 @endfor
 @if(promotion.isLost())
-<p><strong>Site ${promotion.site().name()} does not answer.</strong> Last contact: ${Words.second(promotion.site().heard())}. If it is lost, you can force a failover to this site:</p>
+<p><strong>Site ${promotion.site().name()} does not answer.</strong> Last contact: ${Words.formatTimeWithSeconds(promotion.site().heard())}. If it is lost, you can force a failover to this site:</p>
 <ul>
 @for(String sentence : promotion.missing())
 <li>${sentence}</li>

@@ -10,7 +10,7 @@
 <p>Every object was counted. The figures of ${Words.count(wrong.size(), "bucket")} were wrong and are corrected. <a href="/usage">Show the corrected totals</a></p>
 <ul>
 @for(var bucket : wrong)
-<li>${bucket.bucket()}: ${UsagePage.correction(bucket)}</li>
+<li>${bucket.bucket()}: ${UsagePage.describeCorrection(bucket)}</li>
 @endfor
 </ul>
 @endif

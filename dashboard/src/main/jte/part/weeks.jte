@@ -7,7 +7,7 @@
 <line x2="100%" y1="0.5" y2="0.5"></line><line x2="100%" y1="50%" y2="50%"></line>
 @for(var bar : forecast.bars())
 @for(var box : bar.boxes())
-<rect x="${bar.x()}" width="${bar.width()}" y="${box.y()}" height="${box.height()}" class="${(box.deleted() ? "deleted" : forecast.places().look(box.target())) + (box.expected() ? " expected" : "")}" fill="${box.deleted() ? null : forecast.places().pattern(box.target())}"><title>${box.words()}</title></rect>
+<rect x="${bar.x()}" width="${bar.width()}" y="${box.y()}" height="${box.height()}" class="${(box.deleted() ? "deleted" : forecast.places().cssClass(box.target())) + (box.expected() ? " expected" : "")}" fill="${box.deleted() ? null : forecast.places().stripePatternUrl(box.target())}"><title>${box.words()}</title></rect>
 @endfor
 @if(bar.torn())
 <rect x="${bar.x()}" width="${bar.width()}" y="24" height="5" class="tear"></rect>
@@ -38,7 +38,7 @@
 <thead><tr><th scope="col">When</th><th scope="col">Rule</th><th scope="col">What</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Size</th><th scope="col" class="n">Expected</th></tr></thead>
 <tbody>
 @for(var week : forecast.bill().weeks())
-<tr><td>${forecast.when(week)}</td><td>${week.rule()}</td><td>${Forecast.fate(week)}</td><td class="n">${Words.count(week.objects())}</td><td class="n">${Words.size(week.bytes())}</td><td class="n">${week.expected() == 0 ? "" : Words.size(week.expected())}</td></tr>
+<tr><td>${forecast.describeWeek(week)}</td><td>${week.rule()}</td><td>${Forecast.describeOutcome(week)}</td><td class="n">${Words.count(week.objects())}</td><td class="n">${Words.size(week.bytes())}</td><td class="n">${week.expected() == 0 ? "" : Words.size(week.expected())}</td></tr>
 @endfor
 </tbody>
 </table>

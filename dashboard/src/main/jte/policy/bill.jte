@@ -19,8 +19,8 @@
 <p>Nothing within a year: no rule moves or deletes any of ${Words.count(bill.objects(), "object")}. @template.part.caveats(figure = "moved", caveats = bill.caveats())@template.part.caveats(figure = "deleted", caveats = bill.caveats())</p>
 @else
 <dl class="stats">
-<div><dt>Moved</dt><dd>${Words.size(bill.moved().bytes())}</dd><dd class="muted">${Words.count(bill.moved().objects(), "object")}</dd><dd class="muted">${forecast.schedule(false)}</dd><dd class="muted">@template.part.caveats(figure = "moved", caveats = bill.caveats())</dd></div>
-<div class="${bill.deleted().objects() > 0 ? "alarm" : null}"><dt>Deleted</dt><dd>${Words.size(bill.deleted().bytes())}</dd><dd class="muted">${Words.count(bill.deleted().objects(), "object")}</dd><dd class="muted">${forecast.schedule(true)}</dd><dd class="muted">@template.part.caveats(figure = "deleted", caveats = bill.caveats())</dd></div>
+<div><dt>Moved</dt><dd>${Words.size(bill.moved().bytes())}</dd><dd class="muted">${Words.count(bill.moved().objects(), "object")}</dd><dd class="muted">${forecast.describeSchedule(false)}</dd><dd class="muted">@template.part.caveats(figure = "moved", caveats = bill.caveats())</dd></div>
+<div class="${bill.deleted().objects() > 0 ? "alarm" : null}"><dt>Deleted</dt><dd>${Words.size(bill.deleted().bytes())}</dd><dd class="muted">${Words.count(bill.deleted().objects(), "object")}</dd><dd class="muted">${forecast.describeSchedule(true)}</dd><dd class="muted">@template.part.caveats(figure = "deleted", caveats = bill.caveats())</dd></div>
 @if(forecast.hasPrices())
 <div><dt>Cost per month</dt><dd>${Words.money(bill.total().months().getLast(), bill.currency(), bill.total().complete())}</dd><dd class="muted">plus ${Words.money(bill.total().oneOff(), bill.currency(), bill.total().complete())} once</dd><dd class="muted">@template.part.caveats(figure = "cost", caveats = bill.caveats())</dd>@if(!bill.total().complete())<dd class="muted"><button type="button" class="quiet" data-prices>Enter prices</button></dd>@endif</div>
 @elseif(bill.moved().objects() > 0)
@@ -33,10 +33,10 @@
 <thead><tr><th scope="col">Rule</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Once</th><th scope="col" class="n">Per month</th></tr></thead>
 <tbody>
 @for(var rule : bill.rules())
-<tr><td>${rule.rule()}<br>@if(BillAnswer.deletes(rule.action()))<span class="badge bad">Deletes</span>@else<small>${rule.action()}</small>@endif</td><td class="n">${Words.count(rule.objects())}<br><small>${Words.size(rule.bytes())}</small></td><td class="n">${Words.cents(rule.oneOff(), rule.complete())}</td><td class="n">${Words.cents(rule.months().getLast(), rule.complete())}</td></tr>
+<tr><td>${rule.rule()}<br>@if(BillAnswer.deletes(rule.action()))<span class="badge bad">Deletes</span>@else<small>${rule.action()}</small>@endif</td><td class="n">${Words.count(rule.objects())}<br><small>${Words.size(rule.bytes())}</small></td><td class="n">${Words.formatWithCents(rule.oneOff(), rule.complete())}</td><td class="n">${Words.formatWithCents(rule.months().getLast(), rule.complete())}</td></tr>
 @endfor
 @for(var line : bill.upkeep())
-<tr><td>${line.rule()}<br><small>${line.action()}</small></td><td class="n"><small>${Words.count(line.requests(), "request")}</small></td><td></td><td class="n">${Words.cents(line.months().getLast(), line.complete())}</td></tr>
+<tr><td>${line.rule()}<br><small>${line.action()}</small></td><td class="n"><small>${Words.count(line.requests(), "request")}</small></td><td></td><td class="n">${Words.formatWithCents(line.months().getLast(), line.complete())}</td></tr>
 @endfor
 </tbody>
 </table>
@@ -48,7 +48,7 @@
 <thead><tr><th scope="col">Target</th><th scope="col">Cheapest class</th><th scope="col" class="n">First year, ${bill.currency()}</th></tr></thead>
 <tbody>
 @for(var offer : bill.comparison())
-<tr><td>${offer.target()}</td><td title="${offer.prices()}">${offer.place()}<br><small>reads ${offer.reads()}</small></td><td class="n">${Words.cents(offer.firstYear(), true)}</td></tr>
+<tr><td>${offer.target()}</td><td title="${offer.prices()}">${offer.place()}<br><small>reads ${offer.reads()}</small></td><td class="n">${Words.formatWithCents(offer.firstYear(), true)}</td></tr>
 @endfor
 </tbody>
 </table>
@@ -59,7 +59,7 @@
 <h3>${Words.count(bill.warnings().size(), "warning")}</h3>
 <ul>
 @for(var warning : bill.warnings())
-<li>${Remedies.forPage(Words.sentence(warning))}.</li>
+<li>${Remedies.forPage(Words.capitalize(warning))}.</li>
 @endfor
 </ul>
 @endif

@@ -5,7 +5,7 @@
 @param CheckAnswer check
 @if(check.accepted())
 <p class="notice good"><strong>The policy is valid.</strong> @if(check.rules().isEmpty())It protects, and has no rules.@else${Words.count(check.rules().size(), "rule")}: ${Words.list(check.rules())}.@endif</p>
-@if(visit.may("author"))
+@if(visit.hasRole("author"))
 <span hx-post="/editor/bill" hx-include="closest form" hx-trigger="load delay:400ms" hx-target="#bill"></span>
 <span hx-post="/editor/plan" hx-include="closest form" hx-trigger="load delay:700ms" hx-target="#plan"></span>
 @else
@@ -17,7 +17,7 @@
 @if(!check.problems().isEmpty())
 <ul class="findings">
 @for(var finding : check.problems())
-<li>@if(finding.line() > 0)<button type="button" class="quiet" data-line="${finding.line()}" data-column="${finding.column()}">Line ${finding.line()}</button> @endif${Words.sentence(finding.message())}@if(!finding.remedy().isEmpty()). ${Words.sentence(finding.remedy())}@endif</li>
+<li>@if(finding.line() > 0)<button type="button" class="quiet" data-line="${finding.line()}" data-column="${finding.column()}">Line ${finding.line()}</button> @endif${Words.capitalize(finding.message())}@if(!finding.remedy().isEmpty()). ${Words.capitalize(finding.remedy())}@endif</li>
 @endfor
 </ul>
 @endif

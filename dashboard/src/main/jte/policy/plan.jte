@@ -33,7 +33,7 @@
 @endfor
 @for(var caveat : plan.caveats())
 @if(!caveat.figure().equals("finish"))
-<li class="muted">${Words.sentence(caveat.text())}.</li>
+<li class="muted">${Words.capitalize(caveat.text())}.</li>
 @endif
 @endfor
 @if(!plan.gained().isEmpty())
@@ -49,7 +49,7 @@
 <li>${Words.count(plan.movesEnding().objects(), "move")} in progress will be cancelled</li>
 @endif
 @for(var warning : plan.warnings())
-<li>${Words.sentence(warning)}.</li>
+<li>${Words.capitalize(warning)}.</li>
 @endfor
 @for(var problem : plan.problems())
 <li class="alarm">${problem}</li>
@@ -66,7 +66,7 @@
 </ul>
 </details>
 @endif
-<p><button type="button" class="${EditorPage.question(plan) != null || plan.next() == null ? "main danger" : "main"}" hx-confirm="${EditorPage.question(plan)}" hx-post="/editor/plans/${plan.plan()}/apply${plan.irreversible().isPresent() ? "?confirmRetention=true" : ""}" hx-target="next .answer" hx-disabled-elt="this">${EditorPage.applyLabel(plan, price)}</button></p>
+<p><button type="button" class="${EditorPage.confirmationPrompt(plan) != null || plan.next() == null ? "main danger" : "main"}" hx-confirm="${EditorPage.confirmationPrompt(plan)}" hx-post="/editor/plans/${plan.plan()}/apply${plan.irreversible().isPresent() ? "?confirmRetention=true" : ""}" hx-target="next .answer" hx-disabled-elt="this">${EditorPage.applyLabel(plan, price)}</button></p>
 <div class="answer"></div>
 @endif
 </div>

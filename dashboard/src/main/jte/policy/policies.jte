@@ -18,7 +18,7 @@
 <thead><tr><th scope="col">Policy</th><th scope="col">State</th><th scope="col" class="wide">Buckets</th><th scope="col" class="wide">Last run</th><th scope="col">Next run</th></tr></thead>
 <tbody>
 @for(var policy : policies.policies())
-<tr><td><a href="/policies/${policy.policy()}">${policy.policy()}</a></td><td>@template.policy.state(state = policy.state())</td><td class="wide">${Words.list(policy.containers())}</td><td class="wide">@if(policy.last() == null)none yet@else@template.part.time(at = policy.last().asked()), ${PolicyPages.found(policy.last())}@endif</td><td>@template.part.time(at = policy.next())</td></tr>
+<tr><td><a href="/policies/${policy.policy()}">${policy.policy()}</a></td><td>@template.policy.state(state = policy.state())</td><td class="wide">${Words.list(policy.containers())}</td><td class="wide">@if(policy.last() == null)none yet@else@template.part.time(at = policy.last().asked()), ${PolicyPages.describeRunResult(policy.last())}@endif</td><td>@template.part.time(at = policy.next())</td></tr>
 @endfor
 </tbody>
 </table>
@@ -27,7 +27,7 @@
 <div class="title"><h2>Templates</h2><p>You see the effect and the cost before you apply.</p></div>
 <div class="templates">
 @for(var rule : RuleTemplate.ALL)
-<a href="/editor?template=${AdminClient.encode(rule.name())}"><strong>${Words.sentence(rule.name())}</strong>@if(rule.deletes()) <span class="badge bad">Deletes</span>@endif<p>${rule.description()}</p></a>
+<a href="/editor?template=${AdminClient.encode(rule.name())}"><strong>${Words.capitalize(rule.name())}</strong>@if(rule.deletes()) <span class="badge bad">Deletes</span>@endif<p>${rule.description()}</p></a>
 @endfor
 </div>
 </section>

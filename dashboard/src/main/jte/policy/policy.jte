@@ -22,7 +22,7 @@
 </div>
 <p class="muted">@template.policy.state(state = policy.state()) Version ${policy.version()}, applied @template.part.time(at = policy.since())</p>
 @if(inForce.runs().isEmpty() && policy.next() != null)
-<p class="notice">The first run is scheduled for ${Words.when(policy.next())}. You can also start it yourself and watch the moves.</p>
+<p class="notice">The first run is scheduled for ${Words.formatTime(policy.next())}. You can also start it yourself and watch the moves.</p>
 @endif
 <div class="answer card" id="plan" aria-live="polite"></div>
 <div class="columns">
@@ -46,7 +46,7 @@
 @if(promise != null)
 <section>
 <h2>Promised and actual</h2>
-<p class="muted">The promise is counted up to ${Words.when(promise.until())}.</p>
+<p class="muted">The promise is counted up to ${Words.formatTime(promise.until())}.</p>
 <table class="stack">
 <thead><tr><th scope="col">Since it was applied</th><th scope="col" class="n">Promised</th><th scope="col" class="n">Actual</th><th scope="col" class="n">Promised in 12 months</th></tr></thead>
 <tbody>
@@ -55,7 +55,7 @@
 @endfor
 </tbody>
 </table>
-<p>@if(promise.finishes() != null)The plan's finishing date: ${Words.when(promise.finishes())}. @endif@for(var note : promise.notes())<small>${Words.sentence(note)}.</small> @endfor</p>
+<p>@if(promise.finishes() != null)The plan's finishing date: ${Words.formatTime(promise.finishes())}. @endif@for(var note : promise.notes())<small>${Words.capitalize(note)}.</small> @endfor</p>
 </section>
 @endif
 <section>
@@ -67,7 +67,7 @@
 <thead><tr><th scope="col" class="n">Run</th><th scope="col">At</th><th scope="col" class="wide">Started by</th><th scope="col">State</th><th scope="col">Result</th></tr></thead>
 <tbody>
 @for(var run : inForce.runs())
-<tr><td class="n">${run.run()}</td><td>@template.part.time(at = run.asked())</td><td class="wide">${run.by()}</td><td>${run.state()}</td><td>${PolicyPages.found(run)}</td></tr>
+<tr><td class="n">${run.run()}</td><td>@template.part.time(at = run.asked())</td><td class="wide">${run.by()}</td><td>${run.state()}</td><td>${PolicyPages.describeRunResult(run)}</td></tr>
 @endfor
 </tbody>
 </table>
@@ -80,7 +80,7 @@
 <thead><tr><th scope="col" class="n">Version</th><th scope="col">Applied</th><th scope="col">Text</th></tr></thead>
 <tbody>
 @for(var version : inForce.versions())
-<tr><td class="n">${version.version()}</td><td>@template.part.time(at = version.since())</td><td>@if(version.version() == policy.version())active@else<a href="/editor?policy=${policy.policy()}&version=${version.version()}">View or roll back</a>@if(visit.may("author")) <button class="quiet" hx-post="/policies/${policy.policy()}/versions/${version.version()}/quote" hx-target="#way-back" hx-disabled-elt="this">Recall data…</button>@endif@endif</td></tr>
+<tr><td class="n">${version.version()}</td><td>@template.part.time(at = version.since())</td><td>@if(version.version() == policy.version())active@else<a href="/editor?policy=${policy.policy()}&version=${version.version()}">View or roll back</a>@if(visit.hasRole("author")) <button class="quiet" hx-post="/policies/${policy.policy()}/versions/${version.version()}/quote" hx-target="#way-back" hx-disabled-elt="this">Recall data…</button>@endif@endif</td></tr>
 @endfor
 </tbody>
 </table>

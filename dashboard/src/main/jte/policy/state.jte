@@ -1,3 +1,3 @@
 @import io.spillway.dashboard.Words
 @param String state
-<span class="badge ${state.equals("in force") ? "good" : state.equals("paused") ? "warn" : "bad"}">${state.equals("in force") ? "Active" : Words.sentence(state)}</span>
+<span class="badge ${state.equals("in force") ? "good" : state.equals("paused") ? "warn" : "bad"}">${state.equals("in force") ? "Active" : Words.capitalize(state)}</span>

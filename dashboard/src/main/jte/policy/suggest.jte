@@ -16,9 +16,9 @@
 <ul>@for(var reason : found.reasons())<li>${reason}</li>@endfor</ul>
 @for(var one : found.alternatives())
 <section>
-<div class="title"><h2>${Words.sentence(one.name())}</h2><a class="button" href="/editor?${query}&suggestion=${one.name()}">Edit the ${one.name()} policy</a></div>
+<div class="title"><h2>${Words.capitalize(one.name())}</h2><a class="button" href="/editor?${query}&suggestion=${one.name()}">Edit the ${one.name()} policy</a></div>
 <p>Moves objects to ${found.target()} when <code>${one.condition()}</code>. Idle for that long today: ${Words.size(one.idleBytes())}.</p>
-@if(visit.may("author"))<form hx-post="/editor/bill" hx-trigger="load" hx-swap="outerHTML"><input type="hidden" name="text" value="${one.text()}"><input type="hidden" name="readRate" value="${found.readRate()}"></form>@endif
+@if(visit.hasRole("author"))<form hx-post="/editor/bill" hx-trigger="load" hx-swap="outerHTML"><input type="hidden" name="text" value="${one.text()}"><input type="hidden" name="readRate" value="${found.readRate()}"></form>@endif
 </section>
 @endfor
 @endif

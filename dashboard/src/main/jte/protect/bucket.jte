@@ -21,21 +21,21 @@
 <h1 class="key">${bucket.bucket()}</h1>
 @endif
 @if(bucket.state().equals("deleted"))<p class="notice warn">This bucket was deleted. Browse it as of an earlier moment to restore it.</p>@endif
-@if(bucket.cause() != null)<p class="notice bad key">${bucket.state().equals("unknown") ? Words.sentence(bucket.cause()) : "Protection " + Words.timed(bucket.cause())}.</p>@endif
+@if(bucket.cause() != null)<p class="notice bad key">${bucket.state().equals("unknown") ? Words.capitalize(bucket.cause()) : "Protection " + Words.formatEmbeddedTimes(bucket.cause())}.</p>@endif
 @if(bucket.lost().versions() > 0)<p class="notice bad">Damaged, so that a restore would not bring them: ${Words.count(bucket.lost().versions(), "version")}@if(bucket.evidence() != null) (<span class="key">${String.join(", ", bucket.evidence().lostKeys())}</span>)@endif. See <code>spillway object lost</code>.</p>@endif
 @if(wave != null)
-<p class="notice bad key" id="wave"><strong>An unusual wave:</strong> ${ChangeChart.changes(wave.overwrites(), wave.deletes())} by access key <code>${wave.accessKey()}</code>, beginning at ${Words.second(wave.before())}. If it was not intended, revoke the key first. <a href="${new PastFolder(home, wave.before(), "").open("")}">Browse the bucket before the wave</a></p>
+<p class="notice bad key" id="wave"><strong>An unusual wave:</strong> ${ChangeChart.describeChanges(wave.overwrites(), wave.deletes())} by access key <code>${wave.accessKey()}</code>, beginning at ${Words.formatTimeWithSeconds(wave.before())}. If it was not intended, revoke the key first. <a href="${new PastFolder(home, wave.before(), "").open("")}">Browse the bucket before the wave</a></p>
 <div class="deeds"><button data-dialog="dismiss">Dismiss the wave…</button></div>
 @template.part.operatorDialog(visit = visit, id = "dismiss", title = "Dismiss the wave", action = home + "/dismiss", label = "These changes were intended", look = "main", content = @`
 <p>The alarm ends, and the start of the wave is forgotten. The history stays, so the bucket can still be rolled back.</p>
 `)
 @endif
 <div id="now" hx-get="${home}?refresh&range=${chart.range()}" hx-trigger="every 10s" hx-select="#now" hx-swap="outerHTML">
-<p>@template.protect.state(bucket = bucket) Losing this site now would lose: <strong>${Words.timed(bucket.wouldLose())}</strong>.</p>
-@if(bucket.evidence() != null)<p class="muted" id="evidence">Evidence: ${Words.timed(bucket.evidence().describe())}.</p>@endif
+<p>@template.protect.state(bucket = bucket) Losing this site now would lose: <strong>${Words.formatEmbeddedTimes(bucket.wouldLose())}</strong>.</p>
+@if(bucket.evidence() != null)<p class="muted" id="evidence">Evidence: ${Words.formatEmbeddedTimes(bucket.evidence().describe())}.</p>@endif
 <dl class="stats">
 <div><dt>Recovery point</dt>
-@if(bucket.recoveryPoint() != null)<dd>${Words.second(bucket.recoveryPoint())}</dd>@else<dd class="muted">${bucket.state().equals("unknown") ? "Unknown" : "None"}</dd>@endif
+@if(bucket.recoveryPoint() != null)<dd>${Words.formatTimeWithSeconds(bucket.recoveryPoint())}</dd>@else<dd class="muted">${bucket.state().equals("unknown") ? "Unknown" : "None"}</dd>@endif
 <dd class="muted">@if(bucket.target() != null)In target ${bucket.target()}@elseif(bucket.state().equals("unprotected"))<a href="/protection">Protect this bucket</a>@endif</dd></div>
 @if(bucket.target() != null)
 <div><dt>Not yet in the target</dt><dd>${Words.size(bucket.waiting().bytes() + bucket.held().bytes())}</dd><dd class="muted">${Words.count(bucket.waiting().versions(), "version")} waiting${bucket.held().versions() == 0 ? "" : ", " + Words.count(bucket.held().versions()) + " kept here by a hold"}</dd></div>

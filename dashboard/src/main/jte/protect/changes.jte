@@ -9,7 +9,7 @@
 <div class="title"><h2>Overwrites and deletes</h2>
 <nav class="segments" aria-label="Time range">
 @for(String range : ChangeChart.RANGES)
-<a href="${home}?range=${range}" aria-current="${range.equals(chart.range()) ? "true" : null}">${Words.sentence(range)}</a>
+<a href="${home}?range=${range}" aria-current="${range.equals(chart.range()) ? "true" : null}">${Words.capitalize(range)}</a>
 @endfor
 </nav></div>
 <p id="changes">${chart.summary()}</p>
@@ -24,7 +24,7 @@
 @endfor
 @if(wave >= 0)<line x1="${10 * wave - 2}" x2="${10 * wave - 2}" y1="0" y2="${peak}"></line>@endif
 </svg>
-<p class="ends"><span>${Words.when(chart.from())}</span><span>now</span></p>
+<p class="ends"><span>${Words.formatTime(chart.from())}</span><span>now</span></p>
 </div>
 <ul class="legend">
 <li><svg class="swatch" width="10" height="10" aria-hidden="true"><rect class="overwritten" width="10" height="10"></rect></svg> Overwrites</li>
@@ -36,7 +36,7 @@
 <thead><tr><th scope="col">Busiest periods</th><th scope="col">Access key</th><th scope="col" class="n">Overwrites</th><th scope="col" class="n">Deletes</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var row : chart.busiest())
-<tr><td>From ${Words.second(row.first())}</td><td class="key" data-name="Access key">${row.accessKey()}</td><td class="n" data-name="Overwrites">${Words.count(row.overwrites())}</td><td class="n" data-name="Deletes">${Words.count(row.deletes())}</td><td class="n"><a href="${new PastFolder(home, row.first().minusMillis(1), "").open("")}">Browse before this</a></td></tr>
+<tr><td>From ${Words.formatTimeWithSeconds(row.first())}</td><td class="key" data-name="Access key">${row.accessKey()}</td><td class="n" data-name="Overwrites">${Words.count(row.overwrites())}</td><td class="n" data-name="Deletes">${Words.count(row.deletes())}</td><td class="n"><a href="${new PastFolder(home, row.first().minusMillis(1), "").open("")}">Browse before this</a></td></tr>
 @endfor
 </tbody>
 </table>

@@ -11,7 +11,7 @@
 @template.layout(visit = visit, title = bucket + ": history", command = "spillway bucket history list " + Shell.quote(bucket) + " --as-of " + folder.asOf() + (folder.prefix().isEmpty() ? "" : " --prefix " + Shell.quote(folder.prefix())), content = @`
 <p class="path"><a href="/protection">Protection</a> / <a href="${folder.home()}">${bucket}</a> /</p>
 <div class="title"><h1 class="key">${bucket} as of ${PastFolder.exact(folder.asOf())}</h1>
-<form class="deeds" hx-post="${folder.restore(folder.prefix(), false)}" hx-target="#answer">@template.part.deed(visit = visit, needs = "operator", label = folder.prefix().isEmpty() ? "Restore the whole bucket…" : "Restore this folder…", look = "main")</form></div>
+<form class="deeds" hx-post="${folder.rollbackUrl(folder.prefix(), false)}" hx-target="#answer">@template.part.deed(visit = visit, needs = "operator", label = folder.prefix().isEmpty() ? "Restore the whole bucket…" : "Restore this folder…", look = "main")</form></div>
 <div class="answer" id="answer" aria-live="polite"></div>
 <section>
 @template.protect.moment(home = folder.home(), at = folder.asOf(), prefix = folder.prefix())
@@ -27,7 +27,7 @@
 <tr><td class="key">@template.part.icon(name = file ? "file" : "folder") @if(file)${PastFolder.name(entry.key())}@else<a href="${folder.open(entry.key())}">${PastFolder.name(entry.key())}</a>@endif</td>
 <td class="n wide">${file ? Words.size(entry.bytes()) : ""}</td><td class="wide">@if(entry.modified() != null)@template.part.time(at = entry.modified())@endif</td>
 <td>@if(entry.changed())<span class="badge warn">Changed</span>@elseif(file)<span class="muted">Unchanged</span>@endif</td>
-<td class="n">@if(visit.may("operator") && (!file || entry.changed()))<button class="quiet" hx-post="${folder.restore(entry.key(), file)}" hx-target="#answer" aria-label="Restore ${entry.key()}">Restore…</button>@endif</td></tr>
+<td class="n">@if(visit.hasRole("operator") && (!file || entry.changed()))<button class="quiet" hx-post="${folder.rollbackUrl(entry.key(), file)}" hx-target="#answer" aria-label="Restore ${entry.key()}">Restore…</button>@endif</td></tr>
 @endfor
 </tbody>
 </table>

@@ -13,8 +13,8 @@
 <div id="now" hx-get="${self}?refresh" hx-trigger="every ${busy ? "1s" : "300s"}" hx-select="#now" hx-swap="outerHTML" hx-disinherit="*">
 <p class="path"><a href="/protection">Protection</a> / <a href="${home}">${job.bucket()}</a> /</p>
 <h1>Rollback</h1>
-<p class="key"><span class="badge ${job.state().equals("done") ? "good" : job.state().equals("failed") ? "bad" : ""}">${Words.sentence(job.state())}</span> @if(job.prefix().isEmpty())The whole bucket@else${job.exact() ? "Key" : "Folder"} <code>${job.prefix()}</code>@endif to ${PastFolder.exact(job.to())}</p>
-@if(job.problem() != null)<p class="notice bad">${Words.sentence(job.problem())}.</p>@endif
+<p class="key"><span class="badge ${job.state().equals("done") ? "good" : job.state().equals("failed") ? "bad" : ""}">${Words.capitalize(job.state())}</span> @if(job.prefix().isEmpty())The whole bucket@else${job.exact() ? "Key" : "Folder"} <code>${job.prefix()}</code>@endif to ${PastFolder.exact(job.to())}</p>
+@if(job.problem() != null)<p class="notice bad">${Words.capitalize(job.problem())}.</p>@endif
 @if(job.undo() != null)
 <section>
 <h2>${over ? "Result" : "Progress"}</h2>
@@ -24,7 +24,7 @@
 @template.protect.keys(keys = done, count = done.skipped(), action = "skipped", label = "Not changed", meaning = "written again since the plan")
 </dl>
 <p>To undo it, roll back to ${PastFolder.exact(job.undo())}, just before it began.</p>
-@if(over)<form class="deeds" hx-post="${new PastFolder(home, job.undo(), "").restore(job.prefix(), job.exact())}" hx-target="#answer">@template.part.deed(visit = visit, needs = "operator", label = "Undo…")</form>@endif
+@if(over)<form class="deeds" hx-post="${new PastFolder(home, job.undo(), "").rollbackUrl(job.prefix(), job.exact())}" hx-target="#answer">@template.part.deed(visit = visit, needs = "operator", label = "Undo…")</form>@endif
 </section>
 @endif
 <section>
@@ -48,7 +48,7 @@
 @if(job.byVersions())<p class="notice warn">No history reaches that far, so this uses the bucket's versions. It cannot see versions that were permanently deleted, or changes of tags; an even older version may then become current.</p>@endif
 @endif
 </section>
-@if(!over && visit.may("operator"))
+@if(!over && visit.hasRole("operator"))
 <div class="deeds" hx-target="#answer">
 @if(!busy && (plan.changes() > 0 || job.deletedBucket()))<button class="main" hx-post="${self}/start">${job.state().equals("paused") ? "Resume" : "Roll back " + Words.count(plan.changes(), "key")}</button>@endif
 <button hx-post="${self}/cancel">${job.undo() == null ? "Discard the plan" : "Stop"}</button>

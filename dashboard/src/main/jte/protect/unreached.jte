@@ -10,7 +10,7 @@
 <p class="path"><a href="/protection">Protection</a> / <a href="${folder.home()}">${bucket}</a> /</p>
 <h1 class="key">${bucket} as of ${PastFolder.exact(folder.asOf())}</h1>
 <section>
-<p class="alarm" role="alert">${Words.sentence(problem)}</p>
+<p class="alarm" role="alert">${Words.capitalize(problem)}</p>
 @template.protect.moment(home = folder.home(), at = folder.asOf(), prefix = folder.prefix())
 </section>
 `)

@@ -5,7 +5,7 @@
 @template.layout(visit = visit, title = "Configuration", command = "spillway serve --config FILE --set KEY=VALUE", content = @`
 @template.settings.menu(visit = visit, here = "configuration")
 <section>
-    <div class="title"><h2>Configuration folder</h2>@if(visit.may("operator"))<a class="button" href="/settings/configuration/export">Export as ZIP</a>@else<p>The export needs the role operator.</p>@endif</div>
+    <div class="title"><h2>Configuration folder</h2>@if(visit.hasRole("operator"))<a class="button" href="/settings/configuration/export">Export as ZIP</a>@else<p>The export needs the role operator.</p>@endif</div>
     <p>The accounts, buckets, targets, prices, policies and alerts of all namespaces, as files for git and <code>spillway config apply</code>. It holds no secrets, keys, identities, functions or node settings.</p>
   </section>
   <h2 class="history">Node settings</h2>

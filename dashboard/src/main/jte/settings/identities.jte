@@ -21,21 +21,21 @@
 @for(var user : view.users())
 <tr><td class="key">${view.name(user)}@if(!user.groups().isEmpty())<br><small>Groups: ${Words.list(user.groups())}</small>@endif</td>
 <td class="key" data-name="Policies">
-@for(var policy : view.attached(user))
-<div>${policy.name()} @if(visit.may("operator"))<button class="quiet danger" name="arn" value="${policy.arn()}" hx-post="${view.path(user)}/detachments" hx-confirm="Detach ${policy.name()}? The permissions of ${view.name(user)} change at once.">Detach</button>@endif</div>
+@for(var policy : view.attachedPolicies(user))
+<div>${policy.name()} @if(visit.hasRole("operator"))<button class="quiet danger" name="arn" value="${policy.arn()}" hx-post="${view.path(user)}/detachments" hx-confirm="Detach ${policy.name()}? The permissions of ${view.name(user)} change at once.">Detach</button>@endif</div>
 @endfor
-@for(var policy : view.inline(user))<div>${policy} <span class="badge">Inline</span></div>@endfor
-@if(visit.may("operator"))
+@for(var policy : view.inlinePolicyNames(user))<div>${policy} <span class="badge">Inline</span></div>@endfor
+@if(visit.hasRole("operator"))
 <details><summary>Attach a policy</summary><form class="deeds" hx-post="${view.path(user)}/attachments"><select name="arn" aria-label="Policy">@for(var policy : view.policies())<option value="${policy.arn()}">${policy.name()}</option>@endfor</select><button>Attach policy</button></form></details>
 @endif
 </td>
 <td data-name="Active keys">
 @for(var key : user.activeKeys())
-<div><code>${key}</code> @if(visit.may("operator"))<button class="quiet danger" hx-post="${view.path(user)}/keys/${key}/delete" hx-confirm="Delete ${key}? Clients that use it lose access at once.">Delete key</button> <a href="/settings/keys/${key}/trace">Trace</a>@endif</div>
+<div><code>${key}</code> @if(visit.hasRole("operator"))<button class="quiet danger" hx-post="${view.path(user)}/keys/${key}/delete" hx-confirm="Delete ${key}? Clients that use it lose access at once.">Delete key</button> <a href="/settings/keys/${key}/trace">Trace</a>@endif</div>
 @endfor
-@if(visit.may("operator"))<button class="quiet" hx-post="${view.path(user)}/keys">Create key</button>@endif
+@if(visit.hasRole("operator"))<button class="quiet" hx-post="${view.path(user)}/keys">Create key</button>@endif
 </td>
-<td class="n">@if(visit.may("operator"))<button class="quiet danger" hx-post="${view.path(user)}/delete" hx-confirm="Delete ${view.name(user)} with all keys and inline policies? Objects stay. This cannot be undone.">Delete user</button>@endif</td></tr>
+<td class="n">@if(visit.hasRole("operator"))<button class="quiet danger" hx-post="${view.path(user)}/delete" hx-confirm="Delete ${view.name(user)} with all keys and inline policies? Objects stay. This cannot be undone.">Delete user</button>@endif</td></tr>
 @endfor
 </tbody>
 </table>
@@ -45,7 +45,7 @@
 <div class="title"><h2>Access policies</h2><button data-dialog="policy">Write policy</button></div>
 @for(var policy : view.policies())
 <details class="access-policy"><summary>${policy.name()} @if(policy.builtIn())<span class="badge">Built-in</span>@endif <small>${Words.count(policy.attachedTo().size(), "attachment")}</small></summary>
-@if(policy.builtIn() || !visit.may("operator"))
+@if(policy.builtIn() || !visit.hasRole("operator"))
 <pre tabindex="0">${policy.document()}</pre>
 @else
 <form hx-post="${view.path()}/policies" hx-target="next .answer">
@@ -66,7 +66,7 @@
 <tbody>
 @for(var identity : view.others())
 <tr><td><code>${identity.arn()}</code></td><td class="wide">${String.join(", ", identity.groups())}</td><td>${String.join(", ", identity.policies())}</td><td class="wide">${String.join(", ", identity.activeKeys())}</td><td>
-@if(visit.may("operator") && (identity.arn().contains(":role/") || !identity.activeKeys().isEmpty()))
+@if(visit.hasRole("operator") && (identity.arn().contains(":role/") || !identity.activeKeys().isEmpty()))
 <details class="more"><summary>Revoke<span class="unseen"> ${identity.arn()}</span></summary>
 <form class="deeds" hx-post="/settings/identities/revoke" hx-confirm="Revoke these credentials? Clients that use them lose access at once." hx-target="#answer">
 <input type="hidden" name="arn" value="${identity.arn()}">

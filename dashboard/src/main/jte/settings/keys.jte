@@ -13,7 +13,7 @@
 <tbody>
 @for(var key : keys.keys())
 <tr><td><code>${key.accessKeyId()}</code></td><td class="wide">${key.account()}</td><td>${key.rights()}${key.scanner() ? "; scanner" : ""}</td><td class="wide">${key.ends() == null ? "never" : key.ends()}</td><td><span class="badge ${key.works() ? "good" : "warn"}">${key.works() ? "Active" : "Inactive"}</span></td><td>
-@if(visit.may("operator"))
+@if(visit.hasRole("operator"))
 <details class="more"><summary>Change<span class="unseen"> ${key.accessKeyId()}</span></summary>
 <div class="deeds">
 <button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/rotate" hx-confirm="Rotate this key? The old one stops working in 7 days." hx-target="#answer">Rotate; the old one works 7 more days</button>

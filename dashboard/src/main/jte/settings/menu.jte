@@ -8,7 +8,7 @@
 <li><a href="/settings/identities" aria-current="${here.equals("identities") ? "page" : null}">Users and policies</a></li>
 <li><a href="/settings/sso" aria-current="${here.equals("sso") ? "page" : null}">Single sign-on</a></li>
 <li><a href="/settings/webhooks" aria-current="${here.equals("webhooks") ? "page" : null}">Webhooks</a></li>
-@if(visit.may("operator"))
+@if(visit.hasRole("operator"))
 <li><a href="/settings/administrators" aria-current="${here.equals("administrators") ? "page" : null}">Administrators</a></li>
 <li><a href="/settings/changes" aria-current="${here.equals("changes") ? "page" : null}">Audit log</a></li>
 @endif

@@ -21,7 +21,7 @@
 <thead><tr><th scope="col">Role</th><th scope="col">Groups</th><th scope="col">Setting</th></tr></thead>
 <tbody>
 @for(var role : java.util.List.of("operator", "author", "viewer"))
-<tr><td>${Words.sentence(role)}</td><td class="key">@for(var group : sso.groupsByRole().getOrDefault(role, java.util.List.of()))<span class="badge">${group}</span> @else<span class="muted">None</span>@endfor</td><td><code>sso.${role}s</code></td></tr>
+<tr><td>${Words.capitalize(role)}</td><td class="key">@for(var group : sso.groupsByRole().getOrDefault(role, java.util.List.of()))<span class="badge">${group}</span> @else<span class="muted">None</span>@endfor</td><td><code>sso.${role}s</code></td></tr>
 @endfor
 </tbody>
 </table>

@@ -43,7 +43,7 @@
 @endif
 <div class="deeds">
 <form hx-post="/settings/webhooks/${webhook.name()}/test" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Send a test event")</form>
-@if(visit.may("operator"))
+@if(visit.hasRole("operator"))
 <details class="more"><summary>Remove…<span class="unseen"> ${webhook.name()}</span></summary><button class="quiet" hx-post="/settings/webhooks/${webhook.name()}/remove" hx-confirm="Remove this webhook? It will get no more events." hx-target="next .answer">Stop sending events to ${webhook.name()}</button></details>
 @endif
 </div>

@@ -3,5 +3,5 @@
 @param List<String> warnings
 <p role="status"><span class="badge good">Confirmed</span> Your copy of the recovery key is correct.</p>
 @for(var warning : warnings)
-<p class="notice warn">${Words.sentence(warning)}</p>
+<p class="notice warn">${Words.capitalize(warning)}</p>
 @endfor

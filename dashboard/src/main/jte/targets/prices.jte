@@ -15,7 +15,7 @@
       <label>Download per GB <input name="download" inputmode="decimal" value="${entered.get("download")}"></label>
       <div class="deeds">
         @template.part.deed(visit = visit, needs = "operator", label = "Save prices", look = "main")
-        @if(!entered.isEmpty() && visit.may("operator"))<button type="button" class="danger" hx-post="/prices/${price.target()}/delete">Delete prices</button>@endif
+        @if(!entered.isEmpty() && visit.hasRole("operator"))<button type="button" class="danger" hx-post="/prices/${price.target()}/delete">Delete prices</button>@endif
       </div>
     </form>
     <div class="answer" aria-live="polite"></div>

@@ -15,9 +15,9 @@
 @else
 <div hx-get="/targets/retention-gaps" hx-trigger="load" aria-live="polite"></div>
 @for(var row : targets.rows())
-!{var name = row.target().name(); var holds = row.holds(); var hasKeys = !row.target().type().equals("directory") && visit.may("operator");}
+!{var name = row.target().name(); var holds = row.holds(); var hasKeys = !row.target().type().equals("directory") && visit.hasRole("operator");}
 <section class="target">
-<div class="title"><h2>@template.part.swatch(places = targets.places(), target = name) ${name} <span class="badge ${row.isInService() ? "good" : "bad"}">${row.isInService() ? Words.sentence(row.target().state()) : "Needs attention"}</span></h2><p class="key">${row.target().where()}</p></div>
+<div class="title"><h2>@template.part.swatch(places = targets.places(), target = name) ${name} <span class="badge ${row.isInService() ? "good" : "bad"}">${row.isInService() ? Words.capitalize(row.target().state()) : "Needs attention"}</span></h2><p class="key">${row.target().where()}</p></div>
 @template.part.alarms(alarms = row.alarms())
 @if(row.isContested())
 <div class="deeds">
@@ -27,7 +27,7 @@
 <div class="answer" aria-live="polite"></div>
 @endif
         @if(!row.isInService() && !holds.state().equals("alarm"))
-<p class="notice bad">Target ${name} ${Words.timed(row.target().state())}. It has the only copy of ${Words.size(holds.bytesOnlyThere())}.</p>
+<p class="notice bad">Target ${name} ${Words.formatEmbeddedTimes(row.target().state())}. It has the only copy of ${Words.size(holds.bytesOnlyThere())}.</p>
 @endif
 <dl class="stats">
 <div><dt>Stored</dt><dd>${Words.size(holds.bytes())}</dd><dd class="muted">${Words.count(holds.objects(), "object version")}</dd></div>

@@ -6,13 +6,13 @@
 @param Visit visit
 @param TransferPages.Shown shown
 !{var job = shown.job(); var plan = job.plan(); var busy = TransferPages.Shown.isBusy(job);}
-@template.layout(visit = visit, title = Words.sentence(job.kind()), command = "spillway job show " + job.transfer(), content = @`
+@template.layout(visit = visit, title = Words.capitalize(job.kind()), command = "spillway job show " + job.transfer(), content = @`
 <div id="now" hx-get="/transfers/${job.transfer()}?refresh" hx-trigger="every ${busy ? "1s" : "300s"}" hx-select="#now" hx-swap="outerHTML">
 <p class="path"><a href="/transfers">Import and export</a> /</p>
-<h1>${Words.sentence(job.kind())}</h1>
+<h1>${Words.capitalize(job.kind())}</h1>
 <p class="key">@template.transfer.state(job = job) From <code>${job.source()}</code> to <code>${job.destination()}</code></p>
 @if(job.problem() != null)
-<p class="notice bad">${Remedies.forPage(Words.sentence(job.problem()))}.</p>
+<p class="notice bad">${Remedies.forPage(Words.capitalize(job.problem()))}.</p>
 @endif
 @if(job.state().equals("running") || job.state().equals("paused"))
 <p><progress value="${job.progress().done().bytes()}" max="${Math.max(1, plan.bytes())}" aria-label="Bytes done"></progress> ${Words.count(job.progress().done().objects())} of ${Words.count(plan.objects(), "object")}; @if(job.report() != null)comparing the copy with its source.@elseif(busy && shown.activity().filter(one -> one.running()).isPresent())${shown.activity().get().progress()}.@else about ${Words.duration(Duration.ofSeconds(job.progress().secondsLeft()))} left.@endif</p>
@@ -23,7 +23,7 @@
 <p class="notice warn">${Remedies.forPage(warning)}</p>
 @endfor
 @endif
-@if(visit.may("operator") && !job.isOver())
+@if(visit.hasRole("operator") && !job.isOver())
 <div class="deeds">
 @if(job.state().equals("running"))
 <button hx-post="/transfers/${job.transfer()}/pause" hx-target="#answer">Pause</button>
@@ -36,7 +36,7 @@
 @if(job.report() != null && job.state().equals("done"))
 <section>
 <h2>Report</h2>
-<p class="notice ${job.problems() > 0 ? "bad" : "good"}">${job.problems() > 0 ? "The copy is incomplete; see the findings below." : Words.sentence(job.verdict()) + "."}</p>
+<p class="notice ${job.problems() > 0 ? "bad" : "good"}">${job.problems() > 0 ? "The copy is incomplete; see the findings below." : Words.capitalize(job.verdict()) + "."}</p>
 <dl class="facts">
 <div><dt>Copied</dt><dd>${job.progress().copied().toString()}</dd></div>
 @if(shown.activity().isPresent())<div><dt>Speed</dt><dd>${shown.activity().get().summary()}</dd></div>@endif
@@ -73,9 +73,9 @@
 @for(var count : job.findings())
 !{var names = shown.of(count);}
 @if(names.isEmpty())
-<p class="${count.problem() ? "alarm" : null}">${Words.sentence(count.outcome())} (${Words.count(count.count())})</p>
+<p class="${count.problem() ? "alarm" : null}">${Words.capitalize(count.outcome())} (${Words.count(count.count())})</p>
 @else
-<details><summary class="${count.problem() ? "alarm" : null}">${Words.sentence(count.outcome())} (${names.size() < count.count() ? "the first " + names.size() + " of " : ""}${Words.count(count.count())})</summary>
+<details><summary class="${count.problem() ? "alarm" : null}">${Words.capitalize(count.outcome())} (${names.size() < count.count() ? "the first " + names.size() + " of " : ""}${Words.count(count.count())})</summary>
 <ul>
 @for(var finding : names)
 <li class="key"><code>${finding.name()}</code> ${finding.detail()}</li>
@@ -86,7 +86,7 @@
 @endfor
 </section>
 @endif
-@if(visit.may("operator") && !job.isOver())
+@if(visit.hasRole("operator") && !job.isOver())
 <form id="rate" hx-preserve class="fields card" hx-post="/transfers/${job.transfer()}/rate" hx-target="#answer">
 <label>Rate limit per second <input name="rate" autocomplete="off" value="${job.rate() == 0 ? "" : job.rate() + "B"}" placeholder="none, or 50MB"></label>
 <div><button>Set limit</button></div>

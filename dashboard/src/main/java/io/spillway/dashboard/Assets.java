@@ -71,7 +71,7 @@ public class Assets {
 
     @Get("/{version}/{file}")
     @BeforeLogin
-    HttpResponse<byte[]> file(String version, String file) {
+    HttpResponse<byte[]> serveFile(String version, String file) {
         String type = TYPES.get(file);
         if (type == null || !version.equals(Version.TEXT)) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND, "there is no such file; load the page again");
@@ -82,33 +82,34 @@ public class Assets {
 
     private static byte[] read(String file) {
         String text = switch (file) {
-            case "htmx.js" -> webjar("htmx.org", "htmx.min.js");
-            case "uplot.js" -> webjar("uplot", "uPlot.iife.min.js");
-            case "style.css" -> webjar("uplot", "uPlot.min.css") + sources(".css").collect(Collectors.joining("\n"));
+            case "htmx.js" -> readWebjarFile("htmx.org", "htmx.min.js");
+            case "uplot.js" -> readWebjarFile("uplot", "uPlot.iife.min.js");
+            case "style.css" ->
+                readWebjarFile("uplot", "uPlot.min.css") + readSources(".css").collect(Collectors.joining("\n"));
             // A block gives each file its own names.
-            case "pages.js" -> sources(".js").collect(Collectors.joining("}\n{\n", "'use strict';\n{\n", "}\n"));
-            default -> resource(file);
+            case "pages.js" -> readSources(".js").collect(Collectors.joining("}\n{\n", "'use strict';\n{\n", "}\n"));
+            default -> readResource(file);
         };
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static Stream<String> sources(String extension) {
-        return SOURCES.stream().filter(file -> file.endsWith(extension)).map(Assets::resource);
+    private static Stream<String> readSources(String extension) {
+        return SOURCES.stream().filter(file -> file.endsWith(extension)).map(Assets::readResource);
     }
 
     /** The library's jar names its version, which is part of the path. */
-    private static String webjar(String library, String file) {
+    private static String readWebjarFile(String library, String file) {
         Properties properties = new Properties();
         try (InputStream stream = open("/META-INF/maven/org.webjars.npm/" + library + "/pom.properties")) {
             properties.load(stream);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return resource(
+        return readResource(
                 "/META-INF/resources/webjars/" + library + "/" + properties.getProperty("version") + "/dist/" + file);
     }
 
-    private static String resource(String path) {
+    private static String readResource(String path) {
         try (InputStream stream = open(path)) {
             return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

@@ -72,20 +72,22 @@ class ExternalLoginPages {
         }
         String attempt = sessions.randomCode();
         try {
-            return HttpResponse.seeOther(providers.redirect(attempt)).cookie(cookie(attempt).maxAge(LOGIN_TIMEOUT));
+            return HttpResponse.seeOther(providers.redirect(attempt))
+                    .cookie(loginAttemptCookie(attempt).maxAge(LOGIN_TIMEOUT));
         } catch (IamException e) {
-            return page(HttpStatus.BAD_GATEWAY, e.text());
+            return renderLoginPage(HttpStatus.BAD_GATEWAY, e.text());
         }
     }
 
     @Get("/oidc/callback")
     @PageAccess.BeforeLogin
-    HttpResponse<?> finish(HttpRequest<?> request, @Nullable @QueryValue String state,
+    HttpResponse<?> finishOidcLogin(HttpRequest<?> request, @Nullable @QueryValue String state,
             @Nullable @QueryValue String code) throws UnreachableException {
         if (!providers.offersRedirect()) {
             return notConfigured();
         }
-        Optional<String> attempt = request.getCookies().findCookie(cookie("").getName()).map(Cookie::getValue)
+        Optional<String> attempt = request.getCookies().findCookie(loginAttemptCookie("").getName())
+                .map(Cookie::getValue)
                 .filter(value -> !value.isEmpty());
         if (attempt.isEmpty() || state == null || code == null) {
             String error = request.getParameters().get("error");
@@ -93,15 +95,17 @@ class ExternalLoginPages {
                 LOG.info("the identity provider refused a login: {}", PrintableWriter
                         .line("%.50s: %.300s".formatted(error, request.getParameters().get("error_description"))));
             }
-            return page(HttpStatus.BAD_REQUEST,
+            return renderLoginPage(HttpStatus.BAD_REQUEST,
                     "The login was refused, took too long, or began at another address. Log in again.");
         }
-        return openSession(request, () -> providers.withCode(attempt.get(), state, code)).cookie(cookie("").maxAge(0));
+        return openSession(request, () -> providers.withCode(attempt.get(), state, code))
+                .cookie(loginAttemptCookie("").maxAge(0));
     }
 
     @Post("/ldap")
     @PageAccess.BeforeLogin
-    HttpResponse<?> password(HttpRequest<?> request, @Body Map<String, String> form) throws UnreachableException {
+    HttpResponse<?> logInWithPassword(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException {
         return providers.offersPassword()
                 ? openSession(request,
                         () -> providers.withPassword(form.getOrDefault("user", "").strip(),
@@ -114,7 +118,7 @@ class ExternalLoginPages {
         InetAddress client = request.getRemoteAddress().getAddress();
         Duration wait = throttle.remainingDelay(client);
         if (!wait.isZero()) {
-            return page(HttpStatus.TOO_MANY_REQUESTS,
+            return renderLoginPage(HttpStatus.TOO_MANY_REQUESTS,
                     "Too many logins from your address failed. Try again in " + (wait.toSeconds() + 1) + " s.");
         }
         try {
@@ -125,32 +129,32 @@ class ExternalLoginPages {
                     client.getHostAddress());
             // Browsers withhold a SameSite=Strict cookie from a redirect that began at the provider, so a page leads
             // on.
-            return Visit.show(out -> JteloggedinGenerated.render(out, null))
-                    .cookie(access.cookie(sessions.open(token, person.name(), person.role()).id()));
+            return Visit.renderHtml(out -> JteloggedinGenerated.render(out, null))
+                    .cookie(access.sessionCookie(sessions.open(token, person.name(), person.role()).id()));
         } catch (IamException e) {
             throttle.recordFailure(client);
             LOG.warn("a login to the dashboard from {} was refused: {}", client.getHostAddress(), e.text());
-            return page(e.code() == IamException.Code.PROVIDER_UNREACHABLE
+            return renderLoginPage(e.code() == IamException.Code.PROVIDER_UNREACHABLE
                     ? HttpStatus.BAD_GATEWAY
                     : HttpStatus.UNAUTHORIZED, e.text());
         } catch (RefusedException _) {
-            return page(HttpStatus.BAD_GATEWAY,
+            return renderLoginPage(HttpStatus.BAD_GATEWAY,
                     "The leader did not accept this login. All nodes need the same release and the same settings for"
                             + " single sign-on.");
         }
     }
 
     /** Lax, because the browser returns from another site. */
-    private Cookie cookie(String attempt) {
+    private Cookie loginAttemptCookie(String attempt) {
         return Cookie.of("spillway-login-" + api.address().getPort(), attempt).path("/login/oidc").httpOnly(true)
                 .sameSite(SameSite.Lax).secure("https".equals(api.address().getScheme()));
     }
 
     private MutableHttpResponse<String> notConfigured() {
-        return page(HttpStatus.BAD_REQUEST, "This kind of login is not configured. Log in with a token.");
+        return renderLoginPage(HttpStatus.BAD_REQUEST, "This kind of login is not configured. Log in with a token.");
     }
 
-    private MutableHttpResponse<String> page(HttpStatus status, String problem) {
-        return Visit.show(status, out -> JteloginGenerated.render(out, null, problem, providers));
+    private MutableHttpResponse<String> renderLoginPage(HttpStatus status, String problem) {
+        return Visit.renderHtml(status, out -> JteloginGenerated.render(out, null, problem, providers));
     }
 }

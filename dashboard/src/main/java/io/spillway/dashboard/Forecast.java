@@ -41,7 +41,7 @@ public record Forecast(BillAnswer bill, Places places) {
     public record Month(String until, String cost) {}
 
     /** Returns a placeholder for a forecast that the appliance could not compute. */
-    static Forecast refused(String why, Places places) {
+    static Forecast ofFailure(String why, Places places) {
         Line nothing = new Line(null, null, null, null, null, 0, 0, 0, null, 0, List.of(), 0, true, null, null, null,
                 null);
         return new Forecast(new BillAnswer(null, "failed", why, 0, 0, 0, Instant.now(), "USD", List.of(), nothing,
@@ -63,7 +63,8 @@ public record Forecast(BillAnswer bill, Places places) {
 
     /** The bytes at the top of the axis: twice a round size, so that the middle has a round label too. */
     public long scale() {
-        long most = IntStream.rangeClosed(1, WEEKS).mapToLong(week -> bytes(week, Forecast::all)).max().orElse(0);
+        long most = IntStream.rangeClosed(1, WEEKS).mapToLong(week -> sumBytesOfWeek(week, Forecast::totalBytes)).max()
+                .orElse(0);
         long now = dueNow();
         long half = Math.max(1, Math.ceilDiv(most > 0 && now > most * TRUNCATION_RATIO ? most : Math.max(most, now),
                 2));
@@ -73,7 +74,7 @@ public record Forecast(BillAnswer bill, Places places) {
     }
 
     public long dueNow() {
-        return bytes(0, Forecast::all);
+        return sumBytesOfWeek(0, Forecast::totalBytes);
     }
 
     public List<Bar> bars() {
@@ -82,13 +83,14 @@ public record Forecast(BillAnswer bill, Places places) {
         boolean torn = now > scale;
         List<Bar> bars = new ArrayList<>();
         for (int week = 0; week <= WEEKS; week++) {
-            bars.add(new Bar(percent((week + 0.15) * COLUMN_PERCENT), percent(COLUMN_PERCENT * 0.7), week == 0 && torn,
-                    boxes(week, week == 0 && torn ? now : scale)));
+            bars.add(new Bar(formatPercent((week + 0.15) * COLUMN_PERCENT), formatPercent(COLUMN_PERCENT * 0.7),
+                    week == 0 && torn,
+                    barSegmentsOfWeek(week, week == 0 && torn ? now : scale)));
         }
         return bars;
     }
 
-    private List<Box> boxes(int number, double scale) {
+    private List<Box> barSegmentsOfWeek(int number, double scale) {
         List<Box> boxes = new ArrayList<>();
         double top = HEIGHT;
         for (boolean expected : new boolean[]{false, true}) {
@@ -98,37 +100,38 @@ public record Forecast(BillAnswer bill, Places places) {
                     double height = Math.max(1, HEIGHT * bytes / scale);
                     top -= height;
                     boxes.add(
-                            new Box(pixels(top), pixels(height), place(week), expected, isDeleted(week),
-                                    words(week, bytes, expected)));
+                            new Box(formatPixels(top), formatPixels(height), destinationTarget(week), expected,
+                                    isDeleted(week),
+                                    describeSegment(week, bytes, expected)));
                 }
             }
         }
         return boxes;
     }
 
-    private static String percent(double part) {
+    private static String formatPercent(double part) {
         return Math.round(part * 100) / 100.0 + "%";
     }
 
-    private static String pixels(double length) {
+    private static String formatPixels(double length) {
         return Double.toString(Math.round(length * 10) / 10.0);
     }
 
-    private static long all(Week week) {
+    private static long totalBytes(Week week) {
         return week.bytes() + week.expected();
     }
 
-    private long bytes(int number, ToLongFunction<Week> of) {
+    private long sumBytesOfWeek(int number, ToLongFunction<Week> of) {
         return bill.weeks().stream().filter(week -> week.week() == number).mapToLong(of).sum();
     }
 
     /** Returns the destination target, or null for local storage. */
-    public static @Nullable String place(Week week) {
+    public static @Nullable String destinationTarget(Week week) {
         return isRecall(week) || week.target().isEmpty() ? null : week.target();
     }
 
     /** What happens to the bytes of a week: {@code to cold}, {@code to here} or {@code deleted}. */
-    public static String fate(Week week) {
+    public static String describeOutcome(Week week) {
         return isDeleted(week) ? "deleted" : "to " + (isRecall(week) ? "here" : week.target());
     }
 
@@ -145,30 +148,30 @@ public record Forecast(BillAnswer bill, Places places) {
         return week.action().equals("recall");
     }
 
-    private String words(Week week, long bytes, boolean expected) {
-        return Words.size(bytes) + (expected ? " expected" : "") + " " + fate(week) + " by rule \""
-                + week.rule() + "\", " + when(week);
+    private String describeSegment(Week week, long bytes, boolean expected) {
+        return Words.size(bytes) + (expected ? " expected" : "") + " " + describeOutcome(week) + " by rule \""
+                + week.rule() + "\", " + describeWeek(week);
     }
 
     /** {@code due now}, or the first and the last day. */
-    public String when(Week week) {
+    public String describeWeek(Week week) {
         if (week.week() == 0) {
             return "due now";
         }
-        return day(from(week.week())) + " to " + day(from(week.week() + 1).minus(Duration.ofDays(1)));
+        return formatDay(from(week.week())) + " to " + formatDay(from(week.week() + 1).minus(Duration.ofDays(1)));
     }
 
     private Instant from(int week) {
         return bill.from().plus(Duration.ofDays(7L * (week - 1)));
     }
 
-    private static String day(Instant instant) {
+    private static String formatDay(Instant instant) {
         return Words.day(LocalDate.ofInstant(instant, ZoneId.systemDefault()));
     }
 
     /** Returns the chart's destinations, with local storage first as an empty string. */
     public List<String> names() {
-        return bill.weeks().stream().filter(week -> !isDeleted(week)).map(Forecast::place)
+        return bill.weeks().stream().filter(week -> !isDeleted(week)).map(Forecast::destinationTarget)
                 .map(target -> target == null ? "" : target).distinct()
                 .sorted()
                 .toList();
@@ -194,18 +197,18 @@ public record Forecast(BillAnswer bill, Places places) {
                 .filter(part -> !part.isEmpty()).toList();
         return parts.isEmpty()
                 ? "No rule moves anything in the next 13 weeks."
-                : "By " + day(from(WEEKS + 1)) + ", " + Words.list(parts) + ".";
+                : "By " + formatDay(from(WEEKS + 1)) + ", " + Words.list(parts) + ".";
     }
 
     /** The three months that the weeks are in. */
     public List<Month> months() {
-        return IntStream.range(0, 3).mapToObj(month -> new Month(day(bill.from().atZone(ZoneId.systemDefault())
-                .plusMonths(month + 1L).toInstant()), Words.money(month(month), bill.currency(), isComplete())))
+        return IntStream.range(0, 3).mapToObj(month -> new Month(formatDay(bill.from().atZone(ZoneId.systemDefault())
+                .plusMonths(month + 1L).toInstant()), Words.money(costInMonth(month), bill.currency(), isComplete())))
                 .toList();
     }
 
     /** Returns a month's cost of moved data, plus that of already tiered data on the overview. */
-    private double month(int number) {
+    private double costInMonth(int number) {
         return (bill.room() == null ? 0 : currentMonthlyCost())
                 + (bill.total().months().isEmpty() ? 0 : bill.total().months().get(number));
     }
@@ -230,7 +233,7 @@ public record Forecast(BillAnswer bill, Places places) {
         String now = Words.money(currentMonthlyCost(), bill.currency(),
                 bill.targets().stream().allMatch(one -> one.month() != null));
         return "Tiered data costs " + now + " a month. In a year it is "
-                + Words.money(month(bill.total().months().size() - 1), bill.currency(), isComplete())
+                + Words.money(costInMonth(bill.total().months().size() - 1), bill.currency(), isComplete())
                 + " a month, and moving costs "
                 + Words.money(bill.total().oneOff(), bill.currency(), bill.total().complete()) + " until then.";
     }
@@ -241,19 +244,19 @@ public record Forecast(BillAnswer bill, Places places) {
         if (room == null || (room.weekly() == 0 && room.moving() == null)) {
             return "";
         }
-        String moving = room.moving() == null ? "not in these 13 weeks" : "on " + day(room.moving());
+        String moving = room.moving() == null ? "not in these 13 weeks" : "on " + formatDay(room.moving());
         if (room.staying() == null) {
             return room.moving() == null
                     ? "At the current growth rate, capacity lasts more than a year."
                     : "Recalled data fills the disks " + moving + ".";
         }
         return movesNothing()
-                ? "The disks are full on " + day(room.staying()) + " at the current growth rate."
-                : "Without moves the disks are full on " + day(room.staying()) + "; with them " + moving + ".";
+                ? "The disks are full on " + formatDay(room.staying()) + " at the current growth rate."
+                : "Without moves the disks are full on " + formatDay(room.staying()) + "; with them " + moving + ".";
     }
 
     /** Splits the year's moves or deletions into those that are due now, which a plan counts, and the rest. */
-    public String schedule(boolean deletions) {
+    public String describeSchedule(boolean deletions) {
         long all = (deletions ? bill.deleted() : bill.moved()).objects();
         long now = bill.weeks().stream()
                 .filter(week -> week.week() == 0 && BillAnswer.deletes(week.action()) == deletions)

@@ -27,8 +27,8 @@ public class LivePage {
 
     @Get
     @Produces(MediaType.TEXT_EVENT_STREAM)
-    Publisher<Event<String>> changes(HttpRequest<?> request) {
-        Visit visit = PageAccess.visit(request);
+    Publisher<Event<String>> streamStatusChanges(HttpRequest<?> request) {
+        Visit visit = PageAccess.currentVisit(request);
         return Flux.interval(POLL_INTERVAL, Schedulers.boundedElastic()).onBackpressureLatest()
                 .map(_ -> statusHash(visit))
                 .distinctUntilChanged().map(state -> Event.of(state).name("news"));

@@ -63,23 +63,23 @@ class LoginPages {
 
     @Get(PageAccess.LOGIN)
     @BeforeLogin
-    HttpResponse<?> ask(HttpRequest<?> request, @Nullable @QueryValue String once) throws UnreachableException {
+    HttpResponse<?> showLogin(HttpRequest<?> request, @Nullable @QueryValue String once) throws UnreachableException {
         if (once == null) {
-            return access.isLoggedIn(request) ? redirectToOverview() : page(HttpStatus.OK, "");
+            return access.isLoggedIn(request) ? redirectToOverview() : renderLoginPage(HttpStatus.OK, "");
         }
-        Optional<String> token = sessions.redeem(once);
+        Optional<String> token = sessions.redeemLoginCode(once);
         return token.isPresent()
                 ? openSession(request, token.get())
-                : page(HttpStatus.UNAUTHORIZED,
+                : renderLoginPage(HttpStatus.UNAUTHORIZED,
                         "This link was used already, or is older than 15 minutes. Log in with a token.");
     }
 
     @Post(PageAccess.LOGIN)
     @BeforeLogin
-    HttpResponse<?> enter(HttpRequest<?> request, @Body Map<String, String> form) throws UnreachableException {
+    HttpResponse<?> logIn(HttpRequest<?> request, @Body Map<String, String> form) throws UnreachableException {
         String token = form.getOrDefault("token", "").strip();
         if (token.isEmpty()) {
-            return page(HttpStatus.BAD_REQUEST, "The token is missing. Paste it into the field.");
+            return renderLoginPage(HttpStatus.BAD_REQUEST, "The token is missing. Paste it into the field.");
         }
         InetAddress client = request.getRemoteAddress().getAddress();
         Duration wait = throttle.remainingDelay(client);
@@ -96,7 +96,7 @@ class LoginPages {
         String id = form.getOrDefault("accessKey", "").strip();
         String secret = form.getOrDefault("secretKey", "").strip();
         if (!KEY_PART.matcher(id).matches() || id.contains(":") || !KEY_PART.matcher(secret).matches()) {
-            return page(HttpStatus.BAD_REQUEST, "Enter the access key ID and its secret key.");
+            return renderLoginPage(HttpStatus.BAD_REQUEST, "Enter the access key ID and its secret key.");
         }
         InetAddress client = request.getRemoteAddress().getAddress();
         Duration wait = throttle.remainingDelay(client);
@@ -113,25 +113,26 @@ class LoginPages {
             }
             throttle.recordFailure(client);
             LOG.warn("a login to the dashboard from {} was refused", client.getHostAddress());
-            return page(HttpStatus.UNAUTHORIZED, "This access key is wrong, disabled or expired.");
+            return renderLoginPage(HttpStatus.UNAUTHORIZED, "This access key is wrong, disabled or expired.");
         }
         // Success does not reset the brake, or any tenant could guess an administrator's password at full speed.
         LOG.info("{} logged in to the dashboard from {}", id, client.getHostAddress());
-        return redirectToOverview().cookie(access.cookie(sessions.open(token, id, Session.TENANT, account).id()));
+        return redirectToOverview()
+                .cookie(access.sessionCookie(sessions.open(token, id, Session.TENANT, account).id()));
     }
 
     private HttpResponse<?> tooManyAttempts(Duration wait, String what) {
         long seconds = wait.toSeconds() + 1;
-        return page(HttpStatus.TOO_MANY_REQUESTS,
+        return renderLoginPage(HttpStatus.TOO_MANY_REQUESTS,
                 "Too many wrong " + what + " came from your address. Try again in " + seconds + " s.")
                 .header(HttpHeaders.RETRY_AFTER, Long.toString(seconds));
     }
 
     @Post("/logout")
     @PageAccess.ForTenants
-    HttpResponse<?> leave(HttpRequest<?> request) {
-        sessions.close(PageAccess.visit(request).session().id());
-        return HttpResponse.noContent().header("HX-Redirect", PageAccess.LOGIN).cookie(access.cookie(""));
+    HttpResponse<?> logOut(HttpRequest<?> request) {
+        sessions.close(PageAccess.currentVisit(request).session().id());
+        return HttpResponse.noContent().header("HX-Redirect", PageAccess.LOGIN).cookie(access.sessionCookie(""));
     }
 
     private HttpResponse<?> openSession(HttpRequest<?> request, String token) throws UnreachableException {
@@ -144,11 +145,11 @@ class LoginPages {
             throttle.recordSuccess(client);
             Session session = sessions.open(token, key.name(), key.role());
             LOG.info("{} logged in to the dashboard from {}", key.name(), client.getHostAddress());
-            return redirectToOverview().cookie(access.cookie(session.id()));
+            return redirectToOverview().cookie(access.sessionCookie(session.id()));
         } catch (RefusedException _) {
             throttle.recordFailure(client);
             LOG.warn("a login to the dashboard from {} was refused", client.getHostAddress());
-            return page(HttpStatus.UNAUTHORIZED,
+            return renderLoginPage(HttpStatus.UNAUTHORIZED,
                     "No key has this token. Look for spaces or missing letters at its ends.");
         }
     }
@@ -157,7 +158,7 @@ class LoginPages {
         return HttpResponse.status(HttpStatus.SEE_OTHER).header(HttpHeaders.LOCATION, "/");
     }
 
-    private MutableHttpResponse<String> page(HttpStatus status, String problem) {
-        return Visit.show(status, out -> JteloginGenerated.render(out, null, problem, providers));
+    private MutableHttpResponse<String> renderLoginPage(HttpStatus status, String problem) {
+        return Visit.renderHtml(status, out -> JteloginGenerated.render(out, null, problem, providers));
     }
 }

@@ -34,13 +34,13 @@ final class LoginThrottle {
 
     /** How long this client has to wait before it may try again; zero if it need not. */
     synchronized Duration remainingDelay(InetAddress client) {
-        Failures known = failures.get(network(client));
+        Failures known = failures.get(networkPrefix(client));
         Duration left = known == null ? Duration.ZERO : Duration.between(clock.instant(), known.until());
         return left.isNegative() ? Duration.ZERO : left;
     }
 
     synchronized void recordFailure(InetAddress client) {
-        ByteBuffer network = network(client);
+        ByteBuffer network = networkPrefix(client);
         Failures before = failures.remove(network);
         int count = before == null ? 1 : before.count() + 1;
         Duration wait = count <= FAILURES_WITHOUT_DELAY
@@ -54,10 +54,10 @@ final class LoginThrottle {
     }
 
     synchronized void recordSuccess(InetAddress client) {
-        failures.remove(network(client));
+        failures.remove(networkPrefix(client));
     }
 
-    private static ByteBuffer network(InetAddress client) {
+    private static ByteBuffer networkPrefix(InetAddress client) {
         byte[] address = client.getAddress();
         return ByteBuffer.wrap(address, 0, Math.min(address.length, NETWORK_BYTES));
     }

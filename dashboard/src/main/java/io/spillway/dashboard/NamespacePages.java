@@ -38,9 +38,9 @@ public class NamespacePages {
 
     @Get
     HttpResponse<String> namespaces(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         NamespaceAnswer[] namespaces = visit.call(NamespaceCalls.list());
-        return Visit.show(out -> JtenamespacesGenerated.render(out, null, visit, namespaces));
+        return Visit.renderHtml(out -> JtenamespacesGenerated.render(out, null, visit, namespaces));
     }
 
     @Post
@@ -49,7 +49,7 @@ public class NamespacePages {
         Map<String, Object> fields = new HashMap<>(
                 Visit.nonBlankFields(form, "name", "region", "domain", "storagePolicy", "slots"));
         fields.computeIfPresent("slots", (_, slots) -> List.of(slots.toString().split("[, ]+")));
-        PageAccess.visit(request).execute(NamespaceCalls.create(fields));
+        PageAccess.currentVisit(request).execute(NamespaceCalls.create(fields));
         return Visit.reloadPage();
     }
 
@@ -66,7 +66,7 @@ public class NamespacePages {
     @Post("/{name}/remove")
     HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(NamespaceCalls.remove(name));
+        PageAccess.currentVisit(request).execute(NamespaceCalls.remove(name));
         return Visit.reloadPage();
     }
 }

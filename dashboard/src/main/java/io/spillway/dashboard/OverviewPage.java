@@ -34,20 +34,20 @@ public class OverviewPage {
     @Get
     HttpResponse<String> overview(HttpRequest<?> request, @QueryValue(defaultValue = "hour") String range)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         Overview overview = new Overview(visit.call(ClusterCalls.status()),
                 List.of(visit.call(PolicyCalls.list())),
                 List.of(visit.call(AccountCalls.usage())), visit.call(ClusterCalls.statistics(range)));
         Forecast forecast = forecast(visit, overview.places());
-        return Visit.show(out -> JteoverviewGenerated.render(out, null, visit, overview, forecast));
+        return Visit.renderHtml(out -> JteoverviewGenerated.render(out, null, visit, overview, forecast));
     }
 
     /** Serves the forecast, which the page polls while the scan runs. */
     @Get("/forecast")
     HttpResponse<String> forecast(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         Forecast forecast = forecast(visit, Places.of(visit));
-        return Visit.show(out -> JteforecastGenerated.render(out, null, forecast));
+        return Visit.renderHtml(out -> JteforecastGenerated.render(out, null, forecast));
     }
 
     /** Returns the forecast, or a placeholder so that the rest of the page still renders. */
@@ -55,7 +55,7 @@ public class OverviewPage {
         try {
             return new Forecast(visit.call(PolicyCalls.outlook()), places);
         } catch (RefusedException e) {
-            return Forecast.refused(String.valueOf(e.getMessage()), places);
+            return Forecast.ofFailure(String.valueOf(e.getMessage()), places);
         }
     }
 
@@ -81,7 +81,7 @@ public class OverviewPage {
         }
 
         public List<TimeChart> charts() {
-            return TimeChart.all(history, places());
+            return TimeChart.allCharts(history, places());
         }
 
         /** The totals of the Usage page. */
@@ -121,9 +121,9 @@ public class OverviewPage {
                     .filter(Objects::nonNull).min(Comparator.naturalOrder());
             boolean all = status.targets().stream().allMatch(target -> target.lastBackup() != null);
             return all && oldest.isPresent()
-                    ? "Last metadata backup to all targets: " + Words.when(oldest.get()) + "."
+                    ? "Last metadata backup to all targets: " + Words.formatTime(oldest.get()) + "."
                     : "A target has no metadata backup yet. Next backup: " + status.targets().stream()
-                            .map(StatusAnswer.Target::nextBackup).min(Comparator.naturalOrder()).map(Words::when)
+                            .map(StatusAnswer.Target::nextBackup).min(Comparator.naturalOrder()).map(Words::formatTime)
                             .orElse("an unknown time") + ".";
         }
 

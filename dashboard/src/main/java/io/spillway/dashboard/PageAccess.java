@@ -92,7 +92,7 @@ public final class PageAccess implements Ordered {
     }
 
     public boolean isLoggedIn(HttpRequest<?> request) {
-        return session(request, false).isPresent();
+        return findSession(request, false).isPresent();
     }
 
     @RequestFilter
@@ -103,7 +103,8 @@ public final class PageAccess implements Ordered {
         }
         boolean change = isChange(request);
         if (change && !isSameOrigin(request)) {
-            return refusal("another site sent this request, so nothing was done; use the page of the appliance itself");
+            return forbiddenResponse(
+                    "another site sent this request, so nothing was done; use the page of the appliance itself");
         }
         if (isBeforeLogin(request)) {
             // These routes are unauthenticated, and request bodies are held in memory.
@@ -111,13 +112,13 @@ public final class PageAccess implements Ordered {
                     ? HttpResponse.status(HttpStatus.REQUEST_ENTITY_TOO_LARGE)
                     : null;
         }
-        Optional<Session> session = session(request, !request.getParameters().contains(REFRESH_PARAMETER));
+        Optional<Session> session = findSession(request, !request.getParameters().contains(REFRESH_PARAMETER));
         if (session.isEmpty()) {
             return redirectToLogin(request);
         }
         String proof = request.getHeaders().get(CSRF_HEADER);
         if (change && (proof == null || !Sessions.constantTimeEquals(session.get().csrfToken(), proof))) {
-            return refusal("the request has no valid CSRF token; reload the page");
+            return forbiddenResponse("the request has no valid CSRF token; reload the page");
         }
         Visit visit = new Visit(session.get(), namespace(request), request.getPath(),
                 request.getRemoteAddress().getAddress(), api);
@@ -126,11 +127,11 @@ public final class PageAccess implements Ordered {
                 .filter(route -> route.getAnnotationMetadata().hasAnnotation(ForTenants.class)).isEmpty()) {
             return request.getPath().equals("/")
                     ? HttpResponse.seeOther(URI.create("/objects"))
-                    : Visit.show(HttpStatus.FORBIDDEN, out -> JteproblemGenerated.render(out, null, visit,
+                    : Visit.renderHtml(HttpStatus.FORBIDDEN, out -> JteproblemGenerated.render(out, null, visit,
                             "an access key opens only its buckets; log in as an administrator for this page"));
         }
         return isUnknownPage(request)
-                ? Visit.show(HttpStatus.NOT_FOUND, out -> JteproblemGenerated.render(out, null, visit,
+                ? Visit.renderHtml(HttpStatus.NOT_FOUND, out -> JteproblemGenerated.render(out, null, visit,
                         "there is no page at " + request.getPath() + "; use the menu"))
                 : null;
     }
@@ -146,7 +147,7 @@ public final class PageAccess implements Ordered {
     }
 
     /** Returns the user context of an authenticated request. */
-    public static Visit visit(HttpRequest<?> request) {
+    public static Visit currentVisit(HttpRequest<?> request) {
         return request.getAttribute(VISIT_ATTRIBUTE, Visit.class)
                 .orElseThrow(() -> new IllegalStateException(request.getPath() + " was reached without a session"));
     }
@@ -165,13 +166,13 @@ public final class PageAccess implements Ordered {
     }
 
     /** The cookie of a session; an empty id takes it away. Two appliances on one machine share no cookie. */
-    Cookie cookie(String id) {
+    Cookie sessionCookie(String id) {
         Cookie cookie = Cookie.of(cookieName(), id).path("/").httpOnly(true).sameSite(SameSite.Strict)
                 .secure("https".equals(api.address().getScheme()));
         return id.isEmpty() ? cookie.maxAge(0) : cookie;
     }
 
-    Optional<Session> session(HttpRequest<?> request, boolean userInitiated) {
+    Optional<Session> findSession(HttpRequest<?> request, boolean userInitiated) {
         return request.getCookies().findCookie(cookieName())
                 .flatMap(cookie -> sessions.find(cookie.getValue(), userInitiated));
     }
@@ -206,7 +207,7 @@ public final class PageAccess implements Ordered {
                 : site.equals("same-origin") || site.equals("none");
     }
 
-    private static HttpResponse<?> refusal(String why) {
+    private static HttpResponse<?> forbiddenResponse(String why) {
         return HttpResponse.status(HttpStatus.FORBIDDEN).contentType("text/plain").body(why);
     }
 

@@ -26,9 +26,9 @@ class PageErrors {
 
     /** Shows an API error. A 401, as after the key is deleted, ends the session. */
     @Error(global = true)
-    HttpResponse<?> refused(HttpRequest<?> request, RefusedException e) {
+    HttpResponse<?> onRefused(HttpRequest<?> request, RefusedException e) {
         if (e.status() == HttpStatus.UNAUTHORIZED.getCode()) {
-            sessions.close(PageAccess.visit(request).session().id());
+            sessions.close(PageAccess.currentVisit(request).session().id());
             return PageAccess.redirectToLogin(request);
         }
         return show(request, e.status() < HttpStatus.BAD_REQUEST.getCode()
@@ -37,17 +37,17 @@ class PageErrors {
     }
 
     @Error(global = true)
-    HttpResponse<?> unreachable(HttpRequest<?> request, UnreachableException e) {
+    HttpResponse<?> onUnreachable(HttpRequest<?> request, UnreachableException e) {
         return show(request, HttpStatus.BAD_GATEWAY, String.valueOf(e.getMessage()));
     }
 
     private HttpResponse<?> show(HttpRequest<?> request, HttpStatus status, String message) {
         if (request.getHeaders().contains("HX-Request")) {
-            return Visit.show(status, out -> JterefusalGenerated.render(out, null, message));
+            return Visit.renderHtml(status, out -> JterefusalGenerated.render(out, null, message));
         }
         return PageAccess.isBeforeLogin(request)
-                ? Visit.show(status, out -> JteloginGenerated.render(out, null, message, providers))
-                : Visit.show(status,
-                        out -> JteproblemGenerated.render(out, null, PageAccess.visit(request), message));
+                ? Visit.renderHtml(status, out -> JteloginGenerated.render(out, null, message, providers))
+                : Visit.renderHtml(status,
+                        out -> JteproblemGenerated.render(out, null, PageAccess.currentVisit(request), message));
     }
 }

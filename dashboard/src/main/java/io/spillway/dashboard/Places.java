@@ -33,29 +33,29 @@ public final class Places {
     }
 
     /** Returns the CSS class of a target's colour; null means local storage. */
-    public String look(@Nullable String target) {
-        int number = number(target);
+    public String cssClass(@Nullable String target) {
+        int number = targetNumber(target);
         return number <= COLOURS ? "place-" + number : "striped";
     }
 
     /** The CSS variable of a line, which has no stripes. */
-    String colour(String target) {
-        return "place-" + (Math.floorMod(number(target) - 1, COLOURS) + 1);
+    String colourClass(String target) {
+        return "place-" + (Math.floorMod(targetNumber(target) - 1, COLOURS) + 1);
     }
 
     /** The targets that a place is made of: itself, or both of a pair. */
-    public static List<String> members(String target) {
+    public static List<String> pairMembers(String target) {
         return List.of(target.split("\\+", -1));
     }
 
     /** A pair of targets looks like its first one. */
-    private int number(@Nullable String target) {
-        return target == null ? 0 : targets.indexOf(members(target).getFirst()) + 1;
+    private int targetNumber(@Nullable String target) {
+        return target == null ? 0 : targets.indexOf(pairMembers(target).getFirst()) + 1;
     }
 
     /** The pattern that fills a striped place; null for all others. */
-    public @Nullable String pattern(@Nullable String target) {
-        int number = number(target);
+    public @Nullable String stripePatternUrl(@Nullable String target) {
+        int number = targetNumber(target);
         return number <= COLOURS ? null : "url(#stripes-" + ((number - 1) % COLOURS + 1) + ")";
     }
 
@@ -68,13 +68,13 @@ public final class Places {
         double from = 0;
         for (Part part : shown) {
             double width = 100 * Math.max(MIN_WIDTH_PERCENT, 100 * part.bytes() / all) / sum;
-            stripes.add(new Stripe(part, percent(from), percent(width)));
+            stripes.add(new Stripe(part, formatPercent(from), formatPercent(width)));
             from += width;
         }
         return new Band(this, stripes, parts);
     }
 
-    private static String percent(double share) {
+    private static String formatPercent(double share) {
         return Math.round(share * 100) / 100.0 + "%";
     }
 
@@ -85,7 +85,7 @@ public final class Places {
      */
     public record Part(@Nullable String target, long bytes) {
         public String name() {
-            return target == null ? "Local" : Words.list(members(target));
+            return target == null ? "Local" : Words.list(pairMembers(target));
         }
     }
 

@@ -33,8 +33,8 @@ public final class Sessions {
     private final Clock clock;
     private final SecureRandom random = new SecureRandom();
     /** The sessions, least recently used first. */
-    private final Map<String, SessionEntry> open = new LinkedHashMap<>();
-    private @Nullable LoginLink link;
+    private final Map<String, SessionEntry> openSessions = new LinkedHashMap<>();
+    private @Nullable LoginLink loginLink;
 
     Sessions(Clock clock) {
         this.clock = clock;
@@ -70,21 +70,23 @@ public final class Sessions {
     /** @param owner a tenant's account. At the limit, the owner with the most sessions loses one. */
     synchronized Session open(String token, String user, String role, String owner) {
         Session session = new Session(randomCode(), randomCode(), token, user, role);
-        List<String> own = open.values().stream().map(SessionEntry::session).filter(one -> one.user().equals(user))
+        List<String> own = openSessions.values().stream().map(SessionEntry::session)
+                .filter(one -> one.user().equals(user))
                 .map(Session::id).toList();
         if (own.size() >= MAX_SESSIONS_PER_USER) {
-            open.remove(own.getFirst());
+            openSessions.remove(own.getFirst());
         }
-        open.put(session.id(), new SessionEntry(session, owner, clock.instant()));
+        openSessions.put(session.id(), new SessionEntry(session, owner, clock.instant()));
         // Tenants and administrators are counted apart, so that tenants cannot log an administrator out.
-        List<SessionEntry> peers = open.values().stream().filter(one -> one.session().isTenant() == session.isTenant())
+        List<SessionEntry> peers = openSessions.values().stream()
+                .filter(one -> one.session().isTenant() == session.isTenant())
                 .toList();
         if (peers.size() > MAX_SESSIONS) {
             Map<String, Long> held = peers.stream().collect(Collectors.groupingBy(SessionEntry::owner,
                     Collectors.counting()));
             long most = Collections.max(held.values());
             peers.stream().filter(one -> held.getOrDefault(one.owner(), 0L) == most).findFirst()
-                    .ifPresent(idlest -> open.remove(idlest.session().id()));
+                    .ifPresent(idlest -> openSessions.remove(idlest.session().id()));
         }
         return session;
     }
@@ -95,38 +97,38 @@ public final class Sessions {
      * @param userInitiated true for a user's action, which extends the session, and false for an automatic refresh
      */
     synchronized Optional<Session> find(String id, boolean userInitiated) {
-        SessionEntry known = open.get(id);
+        SessionEntry known = openSessions.get(id);
         if (known == null) {
             return Optional.empty();
         }
         if (known.seen().plus(IDLE_TIMEOUT).isBefore(clock.instant())) {
-            open.remove(id);
+            openSessions.remove(id);
             return Optional.empty();
         }
         if (userInitiated) {
-            open.remove(id);
-            open.put(id, new SessionEntry(known.session(), known.owner(), clock.instant()));
+            openSessions.remove(id);
+            openSessions.put(id, new SessionEntry(known.session(), known.owner(), clock.instant()));
         }
         return Optional.of(known.session());
     }
 
     synchronized void close(String id) {
-        open.remove(id);
+        openSessions.remove(id);
     }
 
     /** Creates a single-use login code for the token's owner, valid for 15 minutes. It replaces the previous code. */
     public synchronized String linkFor(String token) {
-        link = new LoginLink(randomCode(), token, clock.instant().plus(LINK_LIFETIME));
-        return link.randomCode();
+        loginLink = new LoginLink(randomCode(), token, clock.instant().plus(LINK_LIFETIME));
+        return loginLink.randomCode();
     }
 
     /** Consumes a one-time code and returns its token. */
-    synchronized Optional<String> redeem(String code) {
-        LoginLink known = link;
+    synchronized Optional<String> redeemLoginCode(String code) {
+        LoginLink known = loginLink;
         if (known == null || !constantTimeEquals(known.randomCode(), code)) {
             return Optional.empty();
         }
-        link = null;
+        loginLink = null;
         return clock.instant().isBefore(known.end()) ? Optional.of(known.token()) : Optional.empty();
     }
 

@@ -47,9 +47,9 @@ public class SettingsPages {
 
     @Get
     HttpResponse<String> keys(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         Keys keys = new Keys(List.of(visit.call(AccessCalls.keys())));
-        return Visit.show(out -> JtekeysGenerated.render(out, null, visit, keys));
+        return Visit.renderHtml(out -> JtekeysGenerated.render(out, null, visit, keys));
     }
 
     @Post("/keys")
@@ -61,94 +61,97 @@ public class SettingsPages {
         if (form.containsKey("scanner")) {
             key.put("scanner", true);
         }
-        return show(PageAccess.visit(request).call(AccessCalls.createKey(key)));
+        return renderNewKey(PageAccess.currentVisit(request).call(AccessCalls.createKey(key)));
     }
 
     @Post("/keys/{id}/rotate")
     HttpResponse<String> rotateKey(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        return show(
-                PageAccess.visit(request).call(AccessCalls.rotateKey(id, "7d")));
+        return renderNewKey(
+                PageAccess.currentVisit(request).call(AccessCalls.rotateKey(id, "7d")));
     }
 
     @Post("/keys/{id}/disable")
     HttpResponse<String> disableKey(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(AccessCalls.disableKey(id));
+        PageAccess.currentVisit(request).execute(AccessCalls.disableKey(id));
         return Visit.reloadPage();
     }
 
     @Post("/keys/{id}/mark")
     HttpResponse<String> markScanner(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(AccessCalls.markScanner(id));
+        PageAccess.currentVisit(request).execute(AccessCalls.markScanner(id));
         return Visit.reloadPage();
     }
 
     @Post("/keys/{id}/unmark")
     HttpResponse<String> unmarkScanner(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(AccessCalls.unmarkScanner(id));
+        PageAccess.currentVisit(request).execute(AccessCalls.unmarkScanner(id));
         return Visit.reloadPage();
     }
 
     @Post("/keys/{id}/enable")
     HttpResponse<String> enableKey(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(AccessCalls.enableKey(id));
+        PageAccess.currentVisit(request).execute(AccessCalls.enableKey(id));
         return Visit.reloadPage();
     }
 
     @Post("/keys/{id}/delete")
     HttpResponse<String> deleteKey(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(AccessCalls.deleteKey(id));
+        PageAccess.currentVisit(request).execute(AccessCalls.deleteKey(id));
         return Visit.reloadPage();
     }
 
     @Get("/administrators")
     HttpResponse<String> administrators(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         Administrators keys = new Administrators(List.of(visit.call(AccessCalls.adminKeys())));
-        return Visit.show(out -> JteadministratorsGenerated.render(out, null, visit, keys));
+        return Visit.renderHtml(out -> JteadministratorsGenerated.render(out, null, visit, keys));
     }
 
     @Post("/administrators")
     HttpResponse<String> makeAdministrator(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        NewAdminKeyAnswer key = PageAccess.visit(request)
+        NewAdminKeyAnswer key = PageAccess.currentVisit(request)
                 .call(AccessCalls.createAdminKey(Visit.nonBlankFields(form, "name", "role")));
-        return Visit.show(out -> JtesecretGenerated.render(out, null, "Key " + key.name() + ", " + key.role(), "Token",
-                key.token())).header("HX-Trigger", "keys-changed");
+        return Visit.renderHtml(
+                out -> JtesecretGenerated.render(out, null, "Key " + key.name() + ", " + key.role(), "Token",
+                        key.token()))
+                .header("HX-Trigger", "keys-changed");
     }
 
     @Post("/administrators/{name}/delete")
     HttpResponse<String> deleteAdministrator(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(AccessCalls.deleteAdminKey(name));
+        PageAccess.currentVisit(request).execute(AccessCalls.deleteAdminKey(name));
         return Visit.reloadPage();
     }
 
     @Get("/changes")
-    HttpResponse<String> changes(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+    HttpResponse<String> showAuditLog(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.currentVisit(request);
         String search = request.getParameters().getFirst("search").orElse("").strip();
         AuditAnswer audit = visit.call(ClusterCalls.auditLog(search.isEmpty() ? Map.of() : Map.of("search", search)));
-        return Visit.show(out -> JtechangesGenerated.render(out, null, visit, audit, search));
+        return Visit.renderHtml(out -> JtechangesGenerated.render(out, null, visit, audit, search));
     }
 
     @Get("/configuration")
     HttpResponse<String> configuration(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         ConfigurationAnswer configuration = visit.call(ClusterCalls.configuration());
-        return Visit.show(out -> JteconfigurationGenerated.render(out, null, visit, configuration));
+        return Visit.renderHtml(out -> JteconfigurationGenerated.render(out, null, visit, configuration));
     }
 
     @Get("/configuration/export")
-    HttpResponse<byte[]> export(HttpRequest<?> request) throws UnreachableException, RefusedException, IOException {
+    HttpResponse<byte[]> exportConfiguration(HttpRequest<?> request)
+            throws UnreachableException, RefusedException, IOException {
         var bytes = new ByteArrayOutputStream();
         try (var zip = new ZipOutputStream(bytes)) {
-            for (var file : PageAccess.visit(request).call(ResourceCalls.files()).files().entrySet()) {
+            for (var file : PageAccess.currentVisit(request).call(ResourceCalls.files()).files().entrySet()) {
                 zip.putNextEntry(new ZipEntry("appliance/" + file.getKey()));
                 zip.write(file.getValue().getBytes(StandardCharsets.UTF_8));
             }
@@ -157,8 +160,8 @@ public class SettingsPages {
                 "attachment; filename=appliance.zip");
     }
 
-    private static HttpResponse<String> show(NewKeyAnswer key) {
-        return Visit.show(out -> JtesecretGenerated.render(out, null,
+    private static HttpResponse<String> renderNewKey(NewKeyAnswer key) {
+        return Visit.renderHtml(out -> JtesecretGenerated.render(out, null,
                 "Key " + key.accessKeyId() + " of account " + key.account(), "Secret access key",
                 key.secretAccessKey()));
     }

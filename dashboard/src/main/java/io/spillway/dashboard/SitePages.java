@@ -44,21 +44,22 @@ public class SitePages {
 
     @Get
     HttpResponse<String> sites(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         SiteAnswer site = visit.call(SiteCalls.status());
         Sites sites = new Sites(site,
                 site.name() == null
                         ? new SiteSettingsAnswer(false, List.of(), List.of())
                         : visit.call(SiteCalls.settings(false)),
-                visit.call(SiteCalls.history()), TimeChart.lag(visit.call(ClusterCalls.statistics("hour"))),
+                visit.call(SiteCalls.history()),
+                TimeChart.replicationLagChart(visit.call(ClusterCalls.statistics("hour"))),
                 Instant.now());
-        return Visit.show(out -> JtesitesGenerated.render(out, null, visit, sites));
+        return Visit.renderHtml(out -> JtesitesGenerated.render(out, null, visit, sites));
     }
 
     @Post("/invite")
     HttpResponse<String> invite(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        String token = PageAccess.visit(request).call(SiteCalls.invite()).token();
-        return Visit.show(out -> JteinvitationGenerated.render(out, null,
+        String token = PageAccess.currentVisit(request).call(SiteCalls.invite()).token();
+        return Visit.renderHtml(out -> JteinvitationGenerated.render(out, null,
                 "Enter this on the primary's Sites page, with this site's S3 endpoint.", token));
     }
 
@@ -66,7 +67,7 @@ public class SitePages {
     HttpResponse<String> pair(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         String pattern = form.getOrDefault("buckets", "").strip();
-        PageAccess.visit(request)
+        PageAccess.currentVisit(request)
                 .execute(SiteCalls.add(form.getOrDefault("name", ""), form.getOrDefault("endpoint", "").strip(),
                         form.getOrDefault("token", "").strip(), form.getOrDefault("self", ""),
                         form.containsKey("share"), pattern.isEmpty() ? List.of() : List.of(pattern)));
@@ -77,54 +78,54 @@ public class SitePages {
     @Post("/buckets")
     HttpResponse<String> replicate(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         visit.execute(SiteCalls.replicate(Stream.concat(visit.call(SiteCalls.status()).patterns().stream(),
                 Stream.of(form.getOrDefault("pattern", "").strip())).distinct().toList()));
         return Visit.reloadPage();
     }
 
     @Post("/credentials")
-    HttpResponse<String> credentials(HttpRequest<?> request, @Body Map<String, String> form)
+    HttpResponse<String> setCredentialSharing(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(SiteCalls.shareCredentials("yes".equals(form.get("share"))));
+        PageAccess.currentVisit(request).execute(SiteCalls.shareCredentials("yes".equals(form.get("share"))));
         return Visit.reloadPage();
     }
 
     @Post("/resolve")
-    HttpResponse<String> resolve(HttpRequest<?> request, @Body Map<String, String> form)
+    HttpResponse<String> resolveSettingConflict(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request)
+        PageAccess.currentVisit(request)
                 .execute(SiteCalls.resolve(form.getOrDefault("setting", ""), form.getOrDefault("keep", "")));
         return Visit.reloadPage();
     }
 
     /** Compares the two sites, and reloads the page when done. */
     @Post("/compare")
-    HttpResponse<String> compare(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(SiteCalls.verify());
+    HttpResponse<String> verifyReplication(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        PageAccess.currentVisit(request).execute(SiteCalls.verify());
         return Visit.reloadPage();
     }
 
     /** Tests whether the secondary is ready for failover. */
     @Post("/drill")
-    HttpResponse<String> drill(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(SiteCalls.drill());
+    HttpResponse<String> runFailoverDrill(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        PageAccess.currentVisit(request).execute(SiteCalls.drill());
         return Visit.reloadPage();
     }
 
     /** Previews the consequences of promoting this site. */
     @Post("/promotion")
-    HttpResponse<String> promotion(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+    HttpResponse<String> showPromotionForm(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.currentVisit(request);
         Promotion promotion = new Promotion(visit.call(SiteCalls.status()), Instant.now());
-        return Visit.show(out -> JtepromotionGenerated.render(out, null, visit, promotion));
+        return Visit.renderHtml(out -> JtepromotionGenerated.render(out, null, visit, promotion));
     }
 
     /** Promotes this site to primary, in the mode that the user confirmed. */
     @Post("/promote")
     HttpResponse<String> promote(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(SiteCalls.promote("yes".equals(form.get("lost"))));
+        PageAccess.currentVisit(request).execute(SiteCalls.promote("yes".equals(form.get("lost"))));
         return Visit.reloadPage();
     }
 
@@ -193,7 +194,7 @@ public class SitePages {
     public record Late(String bucket, LateAnswer object) {}
 
     /** Returns the label for a bucket's replication state. */
-    public static String state(BucketAnswer bucket) {
+    public static String describeReplicationState(BucketAnswer bucket) {
         return !bucket.whole()
                 ? "syncing"
                 : bucket.lagMillis() > 1000
@@ -201,22 +202,22 @@ public class SitePages {
                         : "up to date";
     }
 
-    public static long slots(ProofAnswer proof) {
+    public static long totalVerifiedSlots(ProofAnswer proof) {
         return proof.buckets().stream().mapToLong(ProvenAnswer::slots).sum();
     }
 
-    public static long bytes(ProofAnswer proof) {
+    public static long totalVerifiedBytes(ProofAnswer proof) {
         return proof.buckets().stream().mapToLong(ProvenAnswer::bytes).sum();
     }
 
     /** Describes how many versions differed, as an upper bound, since sites compare a thousand versions at a time. */
-    public static String mended(ProofAnswer proof) {
+    public static String describeRepairs(ProofAnswer proof) {
         long stretches = proof.buckets().stream().mapToLong(ProvenAnswer::mended).sum();
         return stretches == 0 ? "nothing" : "up to " + Words.count(1000 * stretches, "version");
     }
 
     /** Returns a failover drill's first finding, or says that the site is ready. */
-    public static String result(DrillAnswer drill) {
+    public static String describeDrillResult(DrillAnswer drill) {
         return drill.ready()
                 ? "ready for failover"
                 : drill.findings().stream().findFirst()
@@ -248,17 +249,19 @@ public class SitePages {
             List<String> unfinished = site.buckets().stream()
                     .filter(bucket -> !bucket.whole() && "FOLLOWS".equals(site.role())).map(BucketAnswer::name)
                     .toList();
-            return Stream.of("Writes that site " + site.name() + " accepted after " + Words.second(site.complete())
-                    + " are missing here.",
-                    late == 0
-                            ? null
-                            : Words.count(late, "object") + (late == 1 ? " has" : " have")
-                                    + " not been fully replicated, and cannot be read.",
-                    unfinished.isEmpty()
-                            ? null
-                            : "These buckets were not fully replicated, and are read-only until the other"
-                                    + " site is back: "
-                                    + Words.list(unfinished) + ".")
+            return Stream
+                    .of("Writes that site " + site.name() + " accepted after "
+                            + Words.formatTimeWithSeconds(site.complete())
+                            + " are missing here.",
+                            late == 0
+                                    ? null
+                                    : Words.count(late, "object") + (late == 1 ? " has" : " have")
+                                            + " not been fully replicated, and cannot be read.",
+                            unfinished.isEmpty()
+                                    ? null
+                                    : "These buckets were not fully replicated, and are read-only until the other"
+                                            + " site is back: "
+                                            + Words.list(unfinished) + ".")
                     .filter(Objects::nonNull).toList();
         }
     }

@@ -18,7 +18,7 @@ public record TimeChart(StatisticsAnswer history, String title, String unit, Lis
     /** @param colour the name of a CSS variable */
     public record Line(String label, String colour, Function<Point, @Nullable Number> value) {}
 
-    static List<TimeChart> all(StatisticsAnswer history, Places places) {
+    static List<TimeChart> allCharts(StatisticsAnswer history, Places places) {
         List<TimeChart> charts = new ArrayList<>(List.of(
                 new TimeChart(history, "Requests", "/s", List.of(new Line("Reads", "series-1", Point::reads),
                         new Line("Writes", "series-2", Point::writes))),
@@ -31,26 +31,26 @@ public record TimeChart(StatisticsAnswer history, String title, String unit, Lis
                 new TimeChart(history, "Import and tiering", "B/s",
                         List.of(new Line("Imported", "series-2", Point::importedBytes),
                                 new Line("Tiered", "series-1", Point::tieredBytes))),
-                stored(history, places)));
+                storedBytesChart(history, places)));
         if (history.cost() != null) {
             charts.add(new TimeChart(history, "Storage cost per month", history.cost().currency(),
                     List.of(new Line("All targets", "series-1", Point::monthlyCost))));
         }
         if (history.paired()) {
-            charts.add(lag(history));
+            charts.add(replicationLagChart(history));
         }
         return charts;
     }
 
-    private static TimeChart stored(StatisticsAnswer history, Places places) {
+    private static TimeChart storedBytesChart(StatisticsAnswer history, Places places) {
         List<Line> lines = new ArrayList<>(List.of(new Line("Local", "place-0", Point::localBytes)));
         history.points().stream().flatMap(point -> point.targetBytes().keySet().stream()).distinct().sorted()
-                .forEach(target -> lines.add(new Line(target, places.colour(target),
+                .forEach(target -> lines.add(new Line(target, places.colourClass(target),
                         point -> point.localBytes() == null ? null : point.targetBytes().getOrDefault(target, 0L))));
         return new TimeChart(history, "Stored data", "B", lines);
     }
 
-    public static TimeChart lag(StatisticsAnswer history) {
+    public static TimeChart replicationLagChart(StatisticsAnswer history) {
         return new TimeChart(history, "Replication lag", "s", List.of(new Line("Lag", "series-1", Point::lagSeconds),
                 new Line("RPO", "limit", _ -> history.rpoSeconds())));
     }
@@ -61,7 +61,7 @@ public record TimeChart(StatisticsAnswer history, String title, String unit, Lis
     }
 
     /** Returns the values of a series as a JSON array. */
-    public String values(Line line) {
+    public String valuesAsJson(Line line) {
         StringJoiner values = new StringJoiner(",", "[", "]");
         for (Point point : history.points()) {
             Number value = line.value().apply(point);

@@ -41,39 +41,39 @@ public class UsagePage {
     @Get
     HttpResponse<String> usage(HttpRequest<?> request, @Nullable @QueryValue String after)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         List<UsageAnswer> held = List.of(visit.call(AccountCalls.usage()));
         BucketsAnswer page = visit.call(ObjectCalls.buckets(after == null ? Map.of() : Map.of("after", after)));
         Usage usage = Usage.of(held, List.of(visit.call(AccountCalls.list())), page,
                 Places.of(visit));
-        return Visit.show(out -> JteusageGenerated.render(out, null, visit, usage));
+        return Visit.renderHtml(out -> JteusageGenerated.render(out, null, visit, usage));
     }
 
     @Post("/recount")
     HttpResponse<String> recount(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        List<UsageAnswer> wrong = List.of(PageAccess.visit(request).call(AccountCalls.recount()));
-        return Visit.show(out -> JterecountGenerated.render(out, null, wrong));
+        List<UsageAnswer> wrong = List.of(PageAccess.currentVisit(request).call(AccountCalls.recount()));
+        return Visit.renderHtml(out -> JterecountGenerated.render(out, null, wrong));
     }
 
     /** Changes the limits that were filled in. */
     @Post("/account")
     HttpResponse<String> limitAccount(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(AccountCalls.setQuota(form.getOrDefault("account", ""),
-                limits(form, "buckets", "objects", "bytes", "uploads")));
+        PageAccess.currentVisit(request).execute(AccountCalls.setQuota(form.getOrDefault("account", ""),
+                parseLimits(form, "buckets", "objects", "bytes", "uploads")));
         return Visit.reloadPage();
     }
 
     @Post("/bucket")
     HttpResponse<String> limitBucket(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(
-                AccountCalls.setBucketQuota(form.getOrDefault("bucket", ""), limits(form, "objects", "bytes")));
+        PageAccess.currentVisit(request).execute(
+                AccountCalls.setBucketQuota(form.getOrDefault("bucket", ""), parseLimits(form, "objects", "bytes")));
         return Visit.reloadPage();
     }
 
     /** People write 5 TiB; the API wants the number. */
-    private static Map<String, String> limits(Map<String, String> form, String... names) throws RefusedException {
+    private static Map<String, String> parseLimits(Map<String, String> form, String... names) throws RefusedException {
         Map<String, String> limits = Visit.nonBlankFields(form, names);
         String bytes = limits.getOrDefault("bytes", "");
         if (bytes.matches("\\d.*")) {
@@ -90,10 +90,10 @@ public class UsagePage {
     }
 
     /** Describes the correction made to a bucket's usage figures. */
-    public static String correction(UsageAnswer wrong) {
+    public static String describeCorrection(UsageAnswer wrong) {
         return Words.list(Stream.of(formatDifference(wrong.objects(), "object"), formatDifference(wrong.oldVersions(),
                 "old version"),
-                size(wrong.bytes() + wrong.oldBytes())).filter(text -> !text.isEmpty()).toList());
+                formatSizeDifference(wrong.bytes() + wrong.oldBytes())).filter(text -> !text.isEmpty()).toList());
     }
 
     private static String formatDifference(long number, String thing) {
@@ -102,7 +102,7 @@ public class UsagePage {
                 : String.format(Locale.ROOT, "%+,d %s%s", number, thing, Math.abs(number) == 1 ? "" : "s");
     }
 
-    private static String size(long bytes) {
+    private static String formatSizeDifference(long bytes) {
         return bytes == 0 ? "" : (bytes < 0 ? "-" : "+") + Words.size(Math.abs(bytes));
     }
 
@@ -173,22 +173,24 @@ public class UsagePage {
     }
 
     /** Describes an account's quotas, or returns an empty string if it has none. */
-    public static String may(AccountAnswer account) {
-        return may(account.bytes().may(), account.objects().may(), Stream.of(
-                limit(account.buckets().may(), "bucket"), limit(account.uploads().may(), "open upload")));
+    public static String describeQuota(AccountAnswer account) {
+        return describeQuota(account.bytes().may(), account.objects().may(), Stream.of(
+                formatLimit(account.buckets().may(), "bucket"),
+                formatLimit(account.uploads().may(), "open upload")));
     }
 
     /** Describes a bucket's quotas, or returns an empty string if it has none. */
-    public static String may(BucketsAnswer.Bucket bucket) {
-        return may(bucket.mostBytes(), bucket.mostObjects(), Stream.of());
+    public static String describeQuota(BucketsAnswer.Bucket bucket) {
+        return describeQuota(bucket.mostBytes(), bucket.mostObjects(), Stream.of());
     }
 
-    private static String may(@Nullable Long bytes, @Nullable Long objects, Stream<String> more) {
-        return Words.list(Stream.concat(Stream.of(bytes == null ? "" : Words.size(bytes), limit(objects, "object")),
-                more).filter(text -> !text.isEmpty()).toList());
+    private static String describeQuota(@Nullable Long bytes, @Nullable Long objects, Stream<String> more) {
+        return Words
+                .list(Stream.concat(Stream.of(bytes == null ? "" : Words.size(bytes), formatLimit(objects, "object")),
+                        more).filter(text -> !text.isEmpty()).toList());
     }
 
-    private static String limit(@Nullable Long most, String thing) {
+    private static String formatLimit(@Nullable Long most, String thing) {
         return most == null ? "" : Words.count(most, thing);
     }
 }

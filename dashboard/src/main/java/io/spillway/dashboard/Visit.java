@@ -49,7 +49,7 @@ public final class Visit {
     }
 
     /** Returns this request in another namespace, for a page whose URL names one. */
-    public Visit in(NamespaceName other) {
+    public Visit inNamespace(NamespaceName other) {
         return new Visit(session, other, path, browser, api);
     }
 
@@ -62,7 +62,7 @@ public final class Visit {
     }
 
     /** Whether this person may do what needs that role. The API decides; this only tells what to offer. */
-    public boolean may(String role) {
+    public boolean hasRole(String role) {
         return ROLES.indexOf(session.role()) >= ROLES.indexOf(role);
     }
 
@@ -73,7 +73,7 @@ public final class Visit {
 
     /** Whether to offer S3 operations. The gateway decides on each. */
     public boolean mayUseS3() {
-        return isTenant() || may("operator");
+        return isTenant() || hasRole("operator");
     }
 
     /** Whether the page is in this part of the menu. */
@@ -118,14 +118,14 @@ public final class Visit {
         void write(HtmlTemplateOutput out);
     }
 
-    public static MutableHttpResponse<String> show(HttpStatus status, Template template) {
+    public static MutableHttpResponse<String> renderHtml(HttpStatus status, Template template) {
         StringOutput text = new StringOutput();
         template.write(new OwaspHtmlTemplateOutput(text));
         return HttpResponse.<String>status(status).contentType(HTML).body(text.toString());
     }
 
-    public static MutableHttpResponse<String> show(Template template) {
-        return show(HttpStatus.OK, template);
+    public static MutableHttpResponse<String> renderHtml(Template template) {
+        return renderHtml(HttpStatus.OK, template);
     }
 
     /** Redirects the browser to a page after an action. */

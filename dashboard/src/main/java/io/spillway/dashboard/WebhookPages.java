@@ -36,12 +36,12 @@ public class WebhookPages {
 
     @Get
     HttpResponse<String> webhooks(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         List<Row> rows = new ArrayList<>();
         for (WebhookAnswer webhook : visit.call(WebhookCalls.list())) {
             rows.add(new Row(webhook, List.of(visit.call(WebhookCalls.failures(webhook.name())))));
         }
-        return Visit.show(out -> JtewebhooksGenerated.render(out, null, visit, new Webhooks(rows)));
+        return Visit.renderHtml(out -> JtewebhooksGenerated.render(out, null, visit, new Webhooks(rows)));
     }
 
     @Post
@@ -49,22 +49,22 @@ public class WebhookPages {
             throws UnreachableException, RefusedException {
         Map<String, Object> webhook = new HashMap<>(Visit.nonBlankFields(form, "name", "url", "account", "token"));
         webhook.put("inside", form.containsKey("inside"));
-        PageAccess.visit(request).execute(WebhookCalls.add(webhook));
+        PageAccess.currentVisit(request).execute(WebhookCalls.add(webhook));
         return Visit.reloadPage();
     }
 
     @Post("/{name}/test")
     HttpResponse<String> test(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(WebhookCalls.test(name));
-        return Visit.show(out -> JtenoteGenerated.render(out, null,
+        PageAccess.currentVisit(request).execute(WebhookCalls.test(name));
+        return Visit.renderHtml(out -> JtenoteGenerated.render(out, null,
                 "It accepted a test event, and its alarms are cleared.", "/settings/webhooks", "Show its status"));
     }
 
     @Post("/{name}/remove")
     HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(WebhookCalls.remove(name));
+        PageAccess.currentVisit(request).execute(WebhookCalls.remove(name));
         return Visit.reloadPage();
     }
 

@@ -58,11 +58,11 @@ public final class Words {
     }
 
     /** Formats a time such as {@code 14:02}, with the date unless it is today. */
-    public static String when(@Nullable Instant at) {
-        return at == null ? "never" : when(at, ZonedDateTime.now(ZoneId.systemDefault()));
+    public static String formatTime(@Nullable Instant at) {
+        return at == null ? "never" : formatTime(at, ZonedDateTime.now(ZoneId.systemDefault()));
     }
 
-    static String when(Instant at, ZonedDateTime now) {
+    static String formatTime(Instant at, ZonedDateTime now) {
         if (at.equals(Instant.EPOCH)) {
             return "always";
         }
@@ -84,12 +84,14 @@ public final class Words {
     }
 
     /** Formats a time, with seconds if it is today. */
-    public static String second(@Nullable Instant at) {
+    public static String formatTimeWithSeconds(@Nullable Instant at) {
         if (at == null || at.equals(Instant.EPOCH)) {
             return "not yet";
         }
         ZonedDateTime there = at.atZone(ZoneId.systemDefault());
-        return there.toLocalDate().equals(LocalDate.now(ZoneId.systemDefault())) ? SECOND.format(there) : when(at);
+        return there.toLocalDate().equals(LocalDate.now(ZoneId.systemDefault()))
+                ? SECOND.format(there)
+                : formatTime(at);
     }
 
     /**
@@ -110,12 +112,12 @@ public final class Words {
 
     /** {@code 3 days ago (4 May, 14:02)}. */
     public static String ago(Instant at) {
-        return duration(Duration.between(at, Instant.now())) + " ago (" + when(at) + ")";
+        return duration(Duration.between(at, Instant.now())) + " ago (" + formatTime(at) + ")";
     }
 
     /** Replaces the ISO instants in an API message with readable times. */
-    public static String timed(String text) {
-        return INSTANT.matcher(text).replaceAll(instant -> when(Instant.parse(instant.group())));
+    public static String formatEmbeddedTimes(String text) {
+        return INSTANT.matcher(text).replaceAll(instant -> formatTime(Instant.parse(instant.group())));
     }
 
     /** A day of this year without the year. */
@@ -131,7 +133,7 @@ public final class Words {
     }
 
     /** Formats an amount with cents, for tables. */
-    public static String cents(double amount, boolean complete) {
+    public static String formatWithCents(double amount, boolean complete) {
         return new Money(amount, complete).formatWithCents();
     }
 
@@ -143,7 +145,7 @@ public final class Words {
     }
 
     /** Capitalizes the first letter of a message. */
-    public static String sentence(String text) {
+    public static String capitalize(String text) {
         return text.isEmpty() ? text : text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
     }
 }

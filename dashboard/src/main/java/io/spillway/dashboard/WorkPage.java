@@ -35,7 +35,7 @@ public class WorkPage {
 
     @Get
     HttpResponse<String> work(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         StatusAnswer status = visit.call(ClusterCalls.status());
         List<PolicyAnswer> policies = List.of(visit.call(PolicyCalls.list()));
         boolean moving = status.recalling()
@@ -50,12 +50,12 @@ public class WorkPage {
             }
         }
         Work work = new Work(status, policies, moves, List.of(visit.call(TargetCalls.backups())),
-                shown(List.of(visit.call(TransferCalls.activity()))));
-        return Visit.show(out -> JteworkGenerated.render(out, null, visit, work));
+                selectVisibleActivities(List.of(visit.call(TransferCalls.activity()))));
+        return Visit.renderHtml(out -> JteworkGenerated.render(out, null, visit, work));
     }
 
     /** Returns the running transfers and the last few others. Finished backups have their own table. */
-    private static List<ActivityAnswer> shown(List<ActivityAnswer> all) {
+    private static List<ActivityAnswer> selectVisibleActivities(List<ActivityAnswer> all) {
         return Stream.concat(all.stream().filter(ActivityAnswer::running),
                 all.stream().filter(one -> !one.running() && !one.kind().equals("backup")).limit(MAX_FINISHED_SHOWN))
                 .toList();

@@ -107,7 +107,7 @@ class HostileNamesTest {
                 new SiteHistoryAnswer(List.of(), List.of(new SiteAnswer.ProofAnswer(now, name, true, name, List.of())),
                         List.of(new SiteAnswer.DrillAnswer(now, false, now, 1, 1, List
                                 .of(new SiteAnswer.DrilledAnswer(name, true, 1, 1, List.of(name))), List.of(name)))),
-                TimeChart.lag(new StatisticsAnswer("hour", 10, List.of(), null, true, null, 300)),
+                TimeChart.replicationLagChart(new StatisticsAnswer("hour", 10, List.of(), null, true, null, 300)),
                 now)));
         String promotion = page(out -> JtepromotionGenerated.render(out, null, VISIT, new SitePages.Promotion(site,
                 now)));
@@ -126,6 +126,6 @@ class HostileNamesTest {
     }
 
     static String page(Template template) {
-        return Visit.show(template).body();
+        return Visit.renderHtml(template).body();
     }
 }

@@ -51,12 +51,12 @@ class SessionsTest {
     @Test
     void aLinkWorksOnceAndNotForLong() {
         String code = sessions.linkFor("token");
-        assertThat(sessions.redeem(code + "x")).isEmpty();
-        assertThat(sessions.redeem(code)).contains("token");
-        assertThat(sessions.redeem(code)).isEmpty();
+        assertThat(sessions.redeemLoginCode(code + "x")).isEmpty();
+        assertThat(sessions.redeemLoginCode(code)).contains("token");
+        assertThat(sessions.redeemLoginCode(code)).isEmpty();
         String late = sessions.linkFor("token");
         clock.pass(Sessions.LINK_LIFETIME);
-        assertThat(sessions.redeem(late)).isEmpty();
+        assertThat(sessions.redeemLoginCode(late)).isEmpty();
     }
 
     @Test

@@ -39,7 +39,9 @@ class SitePagesTest {
             String page = HostileNamesTest.page(out -> JtesitesGenerated.render(out, null, HostileNamesTest.VISIT,
                     new Sites(site, new SiteAnswer.SiteSettingsAnswer(false, List.of(), List.of()),
                             new SiteHistoryAnswer(List.of(), List.of(), List.of()),
-                            TimeChart.lag(new StatisticsAnswer("hour", 10, List.of(), null, true, null, 300)), NOW)));
+                            TimeChart.replicationLagChart(
+                                    new StatisticsAnswer("hour", 10, List.of(), null, true, null, 300)),
+                            NOW)));
             assertThat(page.contains("3 changes of the former primary did not replicate before the failover"))
                     .isEqualTo(left == 3);
         }

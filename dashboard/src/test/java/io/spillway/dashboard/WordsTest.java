@@ -43,7 +43,7 @@ class WordsTest {
             1970-01-01T00:00:00Z | always
             """)
     void timesNameTheDayOnlyIfItIsNotToday(Instant at, String text) {
-        assertThat(Words.when(at, NOW)).isEqualTo(text);
+        assertThat(Words.formatTime(at, NOW)).isEqualTo(text);
     }
 
     @ParameterizedTest
@@ -57,10 +57,11 @@ class WordsTest {
     void instantsOfTheApiAreSaidForPeople() {
         // Pages show the day in the node's time zone.
         Instant midday = LocalDateTime.parse("2047-10-18T12:53:06.674").atZone(ZoneId.systemDefault()).toInstant();
-        assertThat(Words.timed("legal hold, governance until " + midday))
+        assertThat(Words.formatEmbeddedTimes("legal hold, governance until " + midday))
                 .isEqualTo("legal hold, governance until 18 October 2047");
-        assertThat(Words.timed("is being restored")).isEqualTo("is being restored");
-        assertThat(Words.timed("rollback photos --to 2047-10-18T12:53:06.674Z")).as("a command must still run")
+        assertThat(Words.formatEmbeddedTimes("is being restored")).isEqualTo("is being restored");
+        assertThat(Words.formatEmbeddedTimes("rollback photos --to 2047-10-18T12:53:06.674Z"))
+                .as("a command must still run")
                 .endsWith("--to 2047-10-18T12:53:06.674Z");
     }
 
@@ -77,11 +78,11 @@ class WordsTest {
     @Test
     void coloursComeAgainStriped() {
         Places places = new Places(List.of("a", "b", "c", "d", "e"));
-        assertThat(places.look(null)).isEqualTo("place-0");
-        assertThat(places.look("d")).isEqualTo("place-4");
-        assertThat(places.pattern("d")).isNull();
-        assertThat(places.look("e")).isEqualTo("striped");
-        assertThat(places.pattern("e")).isEqualTo("url(#stripes-1)");
+        assertThat(places.cssClass(null)).isEqualTo("place-0");
+        assertThat(places.cssClass("d")).isEqualTo("place-4");
+        assertThat(places.stripePatternUrl("d")).isNull();
+        assertThat(places.cssClass("e")).isEqualTo("striped");
+        assertThat(places.stripePatternUrl("e")).isEqualTo("url(#stripes-1)");
     }
 
     @ParameterizedTest

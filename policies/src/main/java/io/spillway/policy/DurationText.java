@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 
 /** Durations as people write and read them: {@code 7d} in a file or on a command line, {@code 7 days} in an answer. */
 public final class DurationText {
-    public static final String SYNTAX_HINT =
-            "write a whole number and s, m, h, d or y, as in 30m, 12h, 7d or 1y, up to 100y";
+    public static final String SYNTAX_HINT = "write a whole number and s, m, h, d or y, as in 30m, 12h, 7d or"
+            + " 1y, up to 100y";
     /** Longer than any retention, and far from overflow. */
     static final Duration MAX_DURATION = Duration.ofDays(36_500);
     private static final Pattern DURATION_PATTERN = Pattern.compile("([0-9]{1,9})([smhdy])");

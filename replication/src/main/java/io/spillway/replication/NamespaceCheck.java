@@ -12,16 +12,19 @@ import io.spillway.replication.site.SiteContext;
 final class NamespaceCheck {
     private NamespaceCheck() {}
 
-    static boolean allows(SiteContext site, Message.Said request) {
+    static boolean allows(SiteContext site, Message.SiteRequest request) {
         return switch (request) {
             case Message.Accounts accounts -> allows(site, accounts);
-            case Message.OfContainer one -> !site.isForeign(one.container());
-            case Message.ReadLeft read ->
+            case Message.ContainerRequest one -> !site.isForeign(one.container());
+            case Message.ReadDivergent read ->
                 !site.isForeign(read.container()) && site.namespace().contains(read.bucket().value());
             // Their handlers select by the namespace's accounts.
-            case Message.Functions _,Message.Settings _,Message.TargetKeys _,Message.ListLeft _,Message.ListChanges _ ->
+            // spotless:off
+            case Message.Functions _, Message.Settings _, Message.TargetKeys _, Message.ListDivergent _,
+                    Message.ListChanges _ ->
                 true;
-            case Message.Beat _,Message.Offer _,Message.BeginDrill _,Message.StartFetching _ -> true;
+            // spotless:on
+            case Message.Heartbeat _,Message.OfferPrimaryRole _,Message.BeginDrill _,Message.StartFetching _ -> true;
         };
     }
 

@@ -32,8 +32,8 @@ import io.spillway.replication.failover.SiteTimeline;
 import io.spillway.replication.failover.SwitchoverCheck;
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
-import io.spillway.replication.protocol.Message.Answered;
-import io.spillway.replication.protocol.Message.Said;
+import io.spillway.replication.protocol.Message.Response;
+import io.spillway.replication.protocol.Message.SiteRequest;
 import io.spillway.replication.protocol.MessageFormat;
 import io.spillway.replication.protocol.MessageFormat.Numbered;
 import io.spillway.replication.settings.SettingsReplica;
@@ -100,7 +100,7 @@ final class ReplicationSession implements AutoCloseable {
     private final AtomicLong polledRequests = new AtomicLong();
     private volatile @Nullable String problem;
     private Instant lastBeat = Instant.EPOCH;
-    private Message.Age accountsAsOf = new Message.Age(0, 0);
+    private Message.AccountsVersion accountsAsOf = new Message.AccountsVersion(0, 0);
     private Predicate<AccountName> replicatedAccounts = _ -> false;
 
     /** @param confirmationTimeout how long the stored roles count as unconfirmed */
@@ -155,18 +155,18 @@ final class ReplicationSession implements AutoCloseable {
         return roles;
     }
 
-    private Answered call(Said said, Duration timeout) throws IOException {
-        Answered answer = MessageFormat.decode(
+    private Response call(SiteRequest said, Duration timeout) throws IOException {
+        Response answer = MessageFormat.decode(
                 peerClient.orElseThrow().call(PeerCall.path(REQUEST_PATH, siteContext.namespace()), timeout,
                         MessageFormat.encode(said)),
-                Answered.class);
+                Response.class);
         roles.recordContact();
         return answer;
     }
 
     /** A function that the former primary had not sent may mask the objects that it had not sent. */
-    private Answered sendAfterSettings(Said said) throws IOException {
-        if (said instanceof Message.ReadLeft && !settings.hasCompared(roles.site())) {
+    private Response sendAfterSettings(SiteRequest said) throws IOException {
+        if (said instanceof Message.ReadDivergent && !settings.hasCompared(roles.site())) {
             changeSettings(SettingsSync::compare);
         }
         return link.send(said);
@@ -219,8 +219,8 @@ final class ReplicationSession implements AutoCloseable {
     private boolean runPrimaryRound(Link link) throws IOException, ObjectStoreException {
         Instant now = siteContext.clock().instant();
         if (lastBeat.plus(Intervals.HEARTBEAT).isBefore(now)) {
-            Optional<Message.Finding> finding = switchoverCheck.finding();
-            Message.Heard other = roles.handle(link.send(roles.newHeartbeat(finding)));
+            Optional<Message.SwitchoverVerdict> finding = switchoverCheck.finding();
+            Message.SiteState other = roles.handle(link.send(roles.newHeartbeat(finding)));
             timeline.ifPeerReverted(() -> {
                 replicator.resendLost();
                 roles.setRecoveryPoint(Instant.EPOCH);
@@ -253,18 +253,18 @@ final class ReplicationSession implements AutoCloseable {
         }
         roles.recordContact();
         return switch (PeerCall.operation(path)) {
-            case REQUEST_PATH -> MessageFormat.encode(handleRequest(MessageFormat.decode(message, Said.class)));
+            case REQUEST_PATH -> MessageFormat.encode(handleRequest(MessageFormat.decode(message, SiteRequest.class)));
             case BULK_POLL_PATH -> bulk.handlePoll(message);
             case POLL_PATH -> {
                 roles.markPeerSecondary();
-                yield MessageFormat.encode(awaited.handlePoll(MessageFormat.decodeNumbered(message, Answered.class)));
+                yield MessageFormat.encode(awaited.handlePoll(MessageFormat.decodeNumbered(message, Response.class)));
             }
             default -> throw new IOException("the other site asks for " + path + ", which this release does not know");
         };
     }
 
     private void pollForRequests() {
-        Optional<Numbered<Answered>> reply = Optional.empty();
+        Optional<Numbered<Response>> reply = Optional.empty();
         long awaited = 0;
         while (!threads.isShutdown()) {
             try {
@@ -273,10 +273,10 @@ final class ReplicationSession implements AutoCloseable {
                     ByteBuffer[] last = MessageFormat
                             .encode(System.nanoTime() - awaited < 0 ? reply : Optional.empty());
                     long before = polledRequests.get();
-                    Optional<Numbered<Said>> heard = MessageFormat
+                    Optional<Numbered<SiteRequest>> heard = MessageFormat
                             .decodeNumbered(peerClient.orElseThrow().call(PeerCall.path(POLL_PATH,
                                     siteContext.namespace()),
-                                    RESPONSE_TIMEOUT, last), Said.class);
+                                    RESPONSE_TIMEOUT, last), SiteRequest.class);
                     roles.recordContact();
                     if (heard.isPresent()) {
                         polledRequests.incrementAndGet();
@@ -299,14 +299,14 @@ final class ReplicationSession implements AutoCloseable {
         }
     }
 
-    private Answered handleRequest(Said said) {
+    private Response handleRequest(SiteRequest said) {
         try {
             return switch (said) {
-                case Message.Beat beat -> roles.handle(beat);
-                case Message.Offer offer -> roles.handle(offer);
-                case Said _ when roles.site().role() != Role.FOLLOWS -> new Message.Failed(
+                case Message.Heartbeat beat -> roles.handle(beat);
+                case Message.OfferPrimaryRole offer -> roles.handle(offer);
+                case SiteRequest _ when roles.site().role() != Role.FOLLOWS -> new Message.Failed(
                         "the other site is also a primary, in epoch " + roles.site().epoch());
-                case Said _ when !NamespaceCheck.allows(siteContext, said) ->
+                case SiteRequest _ when !NamespaceCheck.allows(siteContext, said) ->
                     new Message.Failed("the sites are paired for namespace " + siteContext.namespace() + " only");
                 case Message.Accounts accounts -> {
                     leftBehind.changes().settleKnown(accounts.containers());
@@ -314,20 +314,20 @@ final class ReplicationSession implements AutoCloseable {
                 }
                 case Message.Functions functions -> applyUpdate(functions);
                 case Message.Settings(var request) -> new Message.Settings(replica.handle(request));
-                case Message.Where(ContainerRef container) -> receiver.reportState(container);
-                case Message.Take(ContainerRef container, var section, var targets) -> {
-                    Answered stands = receiver.receive(container, section, targets);
+                case Message.GetContainerState(ContainerRef container) -> receiver.reportState(container);
+                case Message.ApplySection(ContainerRef container, var section, var targets) -> {
+                    Response stands = receiver.receive(container, section, targets);
                     leftBehind.recount(container);
                     yield stands;
                 }
-                case Message.Places places -> receiver.receive(places);
+                case Message.RemoteLocations places -> receiver.receive(places);
                 case Message.TargetKeys(String keys) -> {
                     siteContext.targets().importKeys(keys, receiver.followingAccounts(List.of()));
-                    yield new Message.Here(0);
+                    yield new Message.Ack(0);
                 }
                 case Message.Compare(ContainerRef container, var check) -> receiver.compare(container, check);
-                case Message.GoBack(ContainerRef container, long position) -> {
-                    Answered stands = receiver.rollBackTo(container, position);
+                case Message.RollBack(ContainerRef container, long position) -> {
+                    Response stands = receiver.rollBackTo(container, position);
                     leftBehind.count(container);
                     yield stands;
                 }
@@ -336,21 +336,22 @@ final class ReplicationSession implements AutoCloseable {
                 case Message.Preview preview -> receiver.preview(preview);
                 case Message.StartFetching _ -> {
                     pollers.ifPresent(BulkPollers::start);
-                    yield new Message.Here(0);
+                    yield new Message.Ack(0);
                 }
-                case Message.Lend wanted -> receiver.readForBackfill(wanted);
-                case Message.LendBytes wanted when receiver.isShared(wanted.container()) -> replicator.readForBackfill(
-                        wanted);
-                case Message.LendBytes _ -> new Message.Failed("the bucket is not shared");
-                case Message.BeginDrill(long number) -> new Message.Drilled(drill.startOrPoll(number,
+                case Message.FetchLateVersion wanted -> receiver.readForBackfill(wanted);
+                case Message.FetchLateBytes wanted when receiver.isShared(wanted.container()) ->
+                    replicator.readForBackfill(
+                            wanted);
+                case Message.FetchLateBytes _ -> new Message.Failed("the bucket is not shared");
+                case Message.BeginDrill(long number) -> new Message.DrillResult(drill.startOrPoll(number,
                         roles.recoveryPoint()));
-                case Message.LookAtCopies asked -> copies.verifyReplicas(asked);
-                case Message.ListLeft wanted -> leftBehind.handle(wanted);
+                case Message.VerifySiteReplicas asked -> copies.verifyReplicas(asked);
+                case Message.ListDivergent wanted -> leftBehind.handle(wanted);
                 case Message.ListChanges(var wanted, var after) ->
                     new Message.ChangePage(leftBehind.changes().page(wanted, after));
-                case Message.SettleChanges request -> leftBehind.changes().settle(request);
-                case Message.ReadLeft wanted -> leftBehind.handle(wanted);
-                case Message.DropLeft wanted -> leftBehind.handle(wanted);
+                case Message.ResolveChanges request -> leftBehind.changes().settle(request);
+                case Message.ReadDivergent wanted -> leftBehind.handle(wanted);
+                case Message.DropDivergent wanted -> leftBehind.handle(wanted);
             };
         } catch (IOException | ObjectStoreException | RuntimeException e) {
             LOG.warn("a request of the other site failed", e);
@@ -362,7 +363,7 @@ final class ReplicationSession implements AutoCloseable {
      * Applies the primary's accounts. A delayed message is rejected, because it would restore what has been removed
      * since.
      */
-    private synchronized Answered applyUpdate(Message.Accounts accounts) throws IOException, ObjectStoreException {
+    private synchronized Response applyUpdate(Message.Accounts accounts) throws IOException, ObjectStoreException {
         // Settle the roles first, so that an unreplicated bucket is not mistaken for one that the primary deleted.
         roles.applyRole();
         if (accounts.as().isBefore(accountsAsOf)) {
@@ -376,7 +377,7 @@ final class ReplicationSession implements AutoCloseable {
         sites.update(same -> same.buckets().equals(accounts.patterns()) && same.strict().equals(accounts.strict())
                 ? same
                 : same.withBuckets(accounts.patterns()).withStrictOrder(accounts.strict()));
-        Answered adopted = receiver.receive(accounts);
+        Response adopted = receiver.receive(accounts);
         if (accounts.identities().isPresent()) {
             replicatedAccounts = receiver.followingAccounts(accounts.containers());
             siteContext.identities().replaceDocuments(accounts.identities().get(), replicatedAccounts);
@@ -384,7 +385,7 @@ final class ReplicationSession implements AutoCloseable {
         return adopted;
     }
 
-    private synchronized Answered applyUpdate(Message.Functions functions) throws ObjectStoreException {
+    private synchronized Response applyUpdate(Message.Functions functions) throws ObjectStoreException {
         return functions.as().equals(accountsAsOf)
                 ? FunctionSync.receive(siteContext.functions(), functions, replicatedAccounts)
                 : new Message.Failed("the standby needs the accounts first");
@@ -473,7 +474,7 @@ final class ReplicationSession implements AutoCloseable {
     /** What may be sent depends on the other site's format level, which a session that has just begun does not know. */
     private void exchangeHeartbeat() throws IOException {
         try {
-            Message.Heard _ = roles.handle(link.send(roles.newHeartbeat(Optional.empty())));
+            Message.SiteState _ = roles.handle(link.send(roles.newHeartbeat(Optional.empty())));
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -543,16 +544,16 @@ final class ReplicationSession implements AutoCloseable {
         long number = siteContext.random().nextLong();
         while (true) {
             switch (link.send(new Message.BeginDrill(number))) {
-                case Message.Drilled(Optional<DrillReport> certificate) when certificate.isPresent() -> {
+                case Message.DrillResult(Optional<DrillReport> certificate) when certificate.isPresent() -> {
                     return certificate.get();
                 }
-                case Message.Drilled _ -> {
+                case Message.DrillResult _ -> {
                     if (!Waits.sleep(Intervals.POLL)) {
                         throw new IOException("the appliance is shutting down");
                     }
                 }
                 case Message.Failed(String reason) -> throw new IOException(reason);
-                case Answered other -> throw new IOException("the other site answered " + other);
+                case Response other -> throw new IOException("the other site answered " + other);
             }
         }
     }

@@ -94,15 +94,15 @@ final class RetainedReplicas {
         List<Optional<CopyClaim>> claims = new ArrayList<>();
         for (Generation version : versions) {
             // A delete marker has nothing that could be lost.
-            claims.add(directory.marker(container, version.key(), Optional.of(version.version())).isPresent()
+            claims.add(directory.findDeleteMarker(container, version.key(), Optional.of(version.version())).isPresent()
                     ? Optional.empty()
                     : Optional.of(new CopyClaim(version, directory.findIncludingExpired(container, version.key(),
                             version.version())
                             .map(ObjectVersion::modified).orElse(Instant.EPOCH))));
         }
         List<CopyClaim> asked = claims.stream().flatMap(Optional::stream).toList();
-        if (!(link.send(new Message.LookAtCopies(container, asked,
-                read)) instanceof Message.Copies(List<Copy> found, long more))) {
+        if (!(link.send(new Message.VerifySiteReplicas(container, asked,
+                read)) instanceof Message.SiteReplicaVerdicts(List<Copy> found, long more))) {
             return new Answer.Wait("the other site does not know yet that the bucket is no longer replicated");
         }
         List<Copy> copies = new ArrayList<>();
@@ -117,10 +117,10 @@ final class RetainedReplicas {
     }
 
     /** Runs at the secondary: verifies replicas in order for a few seconds, resuming the first at its last offset. */
-    Message.Answered verifyReplicas(Message.LookAtCopies asked) throws ObjectStoreException {
+    Message.Response verifyReplicas(Message.VerifySiteReplicas asked) throws ObjectStoreException {
         Optional<ContainerEntry> container = directory.findContainer(asked.container());
         if (container.isEmpty()) {
-            return new Message.Copies(asked.versions().stream().map(_ -> Copy.MISSING).toList(), 0);
+            return new Message.SiteReplicaVerdicts(asked.versions().stream().map(_ -> Copy.MISSING).toList(), 0);
         }
         if (!directory.stream().isReplicaRetained(asked.container(), ChangeSender.FOLLOWER)) {
             return new Message.Failed("the bucket may still receive replicated changes");
@@ -139,7 +139,7 @@ final class RetainedReplicas {
                 try {
                     read = read(container.get().name(), claim.version(), read, end);
                     if (read < claim.version().length()) {
-                        return new Message.Copies(copies, read);
+                        return new Message.SiteReplicaVerdicts(copies, read);
                     }
                 } catch (IOException | ObjectStoreException e) {
                     copy = Copy.UNREADABLE;
@@ -156,12 +156,12 @@ final class RetainedReplicas {
         if (!damaged && copies.contains(Copy.WHOLE)) {
             siteContext.alarms().clear(subject);
         }
-        return new Message.Copies(copies, 0);
+        return new Message.SiteReplicaVerdicts(copies, 0);
     }
 
     private Copy replicaState(ContainerRef container, CopyClaim claim) throws ObjectStoreException {
         Generation wanted = claim.version();
-        Optional<ObjectVersion> found = directory.exact(container, wanted.key(), wanted.version()).filter(
+        Optional<ObjectVersion> found = directory.findVersionById(container, wanted.key(), wanted.version()).filter(
                 version -> version.head().size() == wanted.length() && version.digest().equals(wanted.digest()));
         if (found.isEmpty()) {
             return Copy.MISSING;

@@ -182,7 +182,7 @@ class FormatLevelsOfSitesTest extends TwoSites {
     private static void awaitObject(SiteOnDisk site, ObjectHead head) throws Exception {
         SiteOnDisk.await("the object",
                 () -> site.node().directory().findContainer(new ContainerName(BUCKET)).isPresent()
-                        && site.node().directory().exact(ref(site), head.key(), VersionId.NULL)
+                        && site.node().directory().findVersionById(ref(site), head.key(), VersionId.NULL)
                                 .filter(found -> found.head().equals(head)).isPresent());
     }
 

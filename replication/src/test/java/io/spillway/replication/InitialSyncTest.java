@@ -47,7 +47,7 @@ class InitialSyncTest extends TwoSites {
         var entry = a.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow();
         bucket = entry.ref();
         var _ = b.node().directory().adoptContainer(entry).applied();
-        a.node().directory().stream().follow(bucket, Section.SITE);
+        a.node().directory().stream().addFollower(bucket, Section.SITE);
         return take(next(b.node().directory().stream().replicationState(bucket)));
     }
 

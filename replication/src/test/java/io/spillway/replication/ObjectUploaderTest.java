@@ -201,7 +201,7 @@ class ObjectUploaderTest extends TwoSites {
             assertThat(new ChangeReceiver(NamespaceName.DEFAULT, b.node(), b.keys(),
                     new PointerVerifier(RemoteChunks.NONE, threads), new NoTargets())
                     .receive(bucket(), section, Set.of()))
-                    .isInstanceOf(Message.Stands.class);
+                    .isInstanceOf(Message.ContainerState.class);
         }
         assertThat(b.contents(BUCKET)).isEqualTo(a.contents(BUCKET));
     }

@@ -62,7 +62,7 @@ final class SiteOfNodes implements AutoCloseable {
             server = new NodeServer(self.address(), certificates, call -> service.get().serve(call));
             if (!first) {
                 Files.copy(folder.resolve("node-0").resolve("master.key"), own.resolve("master.key"));
-                NodeAdmission.copy(own.resolve("directory"), self, addresses());
+                NodeAdmission.copyMetadata(own.resolve("directory"), self, addresses());
             }
             site = new SiteOnDisk(own, new VolumeOwner(cluster, id, Set.of()), this);
         }

@@ -53,7 +53,7 @@ final class Administration implements AutoCloseable {
     }
 
     TargetAnswer addTarget(String name, DemoCloud cloud) throws UnreachableException, RefusedException {
-        return client.call(TargetCalls.add(cloud.request(name)));
+        return client.call(TargetCalls.add(cloud.toTargetRequest(name)));
     }
 
     /** Plans the policy change and waits for the complete plan. */

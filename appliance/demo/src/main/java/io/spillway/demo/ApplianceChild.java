@@ -67,7 +67,7 @@ final class ApplianceChild implements AutoCloseable {
      */
     record Launch(Path data, Path log, Path credentials, String s3, String admin, List<Object> extraArguments) {
         /** Uses the default ports, or any free ports if those are taken. */
-        static Launch on(DemoFolder folder) {
+        static Launch forFolder(DemoFolder folder) {
             return ofNode(1, folder.appliance(), folder.log(), folder.credentials());
         }
 
@@ -80,7 +80,7 @@ final class ApplianceChild implements AutoCloseable {
         }
 
         /** Sets extra arguments, which apply to the first start only. */
-        Launch with(List<Object> words) {
+        Launch withArguments(List<Object> words) {
             return new Launch(data, log, credentials, s3, admin, words);
         }
 
@@ -97,7 +97,7 @@ final class ApplianceChild implements AutoCloseable {
             return arguments;
         }
 
-        private ProcessBuilder process(List<String> javaOptions) {
+        private ProcessBuilder toProcessBuilder(List<String> javaOptions) {
             List<String> command = new ArrayList<>();
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
             // The inherited options come last, so that SPILLWAY_JAVA_OPTS overrides the demo's choice.
@@ -134,7 +134,7 @@ final class ApplianceChild implements AutoCloseable {
         try {
             List<ChildProcess> processes = new ArrayList<>();
             for (Launch launch : launches) {
-                processes.add(children.start(launch.process(children.javaOptions())));
+                processes.add(children.start(launch.toProcessBuilder(children.javaOptions())));
             }
             List<ApplianceChild> serving = new ArrayList<>();
             for (int i = 0; i < launches.size(); i++) {
@@ -178,15 +178,16 @@ final class ApplianceChild implements AutoCloseable {
 
     /** Prints the command, sends SIGKILL, and returns when the process is gone. */
     void kill(Narration narration) throws InterruptedException {
-        narration.command("kill -9 " + child.process().pid());
+        narration.printCommand("kill -9 " + child.process().pid());
         child.kill();
     }
 
     /** Restarts a stopped node with the same data directory and addresses. */
     ApplianceChild restart(Children children) throws DemoException, CredentialsException, InterruptedException {
         close();
-        return start(children, new Launch(launch.data(), launch.log(), launch.credentials(), address(s3Address),
-                address(adminAddress), List.of()));
+        return start(children,
+                new Launch(launch.data(), launch.log(), launch.credentials(), formatHostAndPort(s3Address),
+                        formatHostAndPort(adminAddress), List.of()));
     }
 
     /** Closes the clients and leaves the appliance running. */
@@ -196,13 +197,14 @@ final class ApplianceChild implements AutoCloseable {
         administration.close();
     }
 
-    private static String address(URI endpoint) {
+    private static String formatHostAndPort(URI endpoint) {
         return endpoint.getHost() + ":" + endpoint.getPort();
     }
 
     void printAddresses(Narration narration, CommandText commands) throws DemoException, InterruptedException {
-        narration.line("\nDashboard    %s\nS3 endpoint  %s\nCredentials  %s".formatted(readDashboardLink(), s3Address,
-                commands.shorten(launch.credentials())));
+        narration.printLine(
+                "\nDashboard    %s\nS3 endpoint  %s\nCredentials  %s".formatted(readDashboardLink(), s3Address,
+                        commands.shortenPath(launch.credentials())));
     }
 
     /** Returns the dashboard's sign-in link from the second line of output. Call it only once. */

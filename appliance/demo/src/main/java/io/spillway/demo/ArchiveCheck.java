@@ -118,19 +118,20 @@ record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, lon
     }
 
     private interface Comparison {
-        boolean agrees(ObjectName name, ObjectSummary seen) throws DemoException, MissingObjectException, IOException;
+        boolean matchesSource(ObjectName name, ObjectSummary seen)
+                throws DemoException, MissingObjectException, IOException;
     }
 
     /** Compares every object, and fails at the first difference or if the count is wrong. */
     private void compareAll(String what, Comparison comparison) throws DemoException {
         LongAdder listed = new LongAdder();
-        try (Narration.Count count = narration.count(what, objects)) {
+        try (Narration.ProgressCounter count = narration.startCounter(what, objects)) {
             s3.eachPage(DemoPolicy.BUCKET, page -> {
                 listed.add(page.size());
                 try {
                     ParallelTasks.forEach(page.entrySet(), object -> {
-                        compare(comparison, object);
-                        count.step();
+                        requireMatch(comparison, object);
+                        count.runStep();
                     });
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
@@ -143,10 +144,10 @@ record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, lon
         }
     }
 
-    private static void compare(Comparison comparison, Map.Entry<ObjectName, ObjectSummary> object)
+    private static void requireMatch(Comparison comparison, Map.Entry<ObjectName, ObjectSummary> object)
             throws DemoException {
         try {
-            if (!comparison.agrees(object.getKey(), object.getValue())) {
+            if (!comparison.matchesSource(object.getKey(), object.getValue())) {
                 throw new DemoException(object.getKey() + " differs from its source file");
             }
         } catch (MissingObjectException | IOException e) {

@@ -26,24 +26,24 @@ record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPo
     @Override
     public String run() throws Exception {
         Narration narration = terminal.narration();
-        narration.step("Start a node", () -> node.start());
-        long objects = narration.step("Import the files", () -> importFolder(terminal, source));
-        Volume due = narration.step("See the bill before anything moves", this::estimate);
-        narration.step("Add an encrypted target, and apply the policy", () -> {
+        narration.runStep("Start a node", () -> node.start());
+        long objects = narration.runStep("Import the files", () -> importFolder(terminal, source));
+        Volume due = narration.runStep("See the bill before anything moves", this::estimate);
+        narration.runStep("Add an encrypted target, and apply the policy", () -> {
             node.addEncryptedTarget();
             terminal.showQuietly("policy", "apply", terminal.folder().policy(), "--yes");
         });
-        narration.step("Start tiering, and kill the node in the middle of the run",
+        narration.runStep("Start tiering, and kill the node in the middle of the run",
                 () -> new KilledRun(terminal, node).perform(due));
-        narration.step("Finish the run", () -> finishRun(due));
-        narration.step("Read every file back over S3", () -> narration.printParagraph(check(objects)
+        narration.runStep("Finish the run", () -> finishRun(due));
+        narration.runStep("Read every file back over S3", () -> narration.printParagraph(newArchiveCheck(objects)
                 .readBack(Set.of())));
-        narration.step("Protect the files that stayed local", this::protect);
-        narration.step("Lose the node, with its disk and its keys", node::destroy);
-        narration.step("Restore it from the target and the recovery key", node::restore);
-        narration.step("Export the bucket, and compare every file with its original", () -> {
-            terminal.show("bucket", "export", DemoPolicy.BUCKET, terminal.folder().exported(), "--wait");
-            narration.printParagraph(check(objects).compareWith(terminal.folder().exported()));
+        narration.runStep("Protect the files that stayed local", this::protect);
+        narration.runStep("Lose the node, with its disk and its keys", node::destroy);
+        narration.runStep("Restore it from the target and the recovery key", node::restore);
+        narration.runStep("Export the bucket, and compare every file with its original", () -> {
+            terminal.printAndRun("bucket", "export", DemoPolicy.BUCKET, terminal.folder().exported(), "--wait");
+            narration.printParagraph(newArchiveCheck(objects).compareWith(terminal.folder().exported()));
         });
         return "Every imported file survived a crash and the loss of the node.";
     }
@@ -55,7 +55,7 @@ record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPo
         if (own.startsWith(source.root())) {
             words.addAll(List.of("--exclude", "/" + source.root().relativize(own)));
         }
-        terminal.show(words.toArray());
+        terminal.printAndRun(words.toArray());
         return AdminClient.read(terminal.run("transfers", "list", "--json"), TransferAnswer[].class)[0].progress()
                 .copied().objects();
     }
@@ -69,8 +69,8 @@ record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPo
                 "--target", DemoPolicy.TARGET + "=" + place, "--read-rate", READ_PERCENT + "%");
         printOffers("These files", bill);
         printOffers("SCALED to " + SCALED_SIZE + " of such files",
-                new ScaledEstimate(policy, place, READ_PERCENT / 100.0).price(source, SCALED_SIZE));
-        narration.line("\n");
+                new ScaledEstimate(policy, place, READ_PERCENT / 100.0).estimateBill(source, SCALED_SIZE));
+        narration.printLine("\n");
         narration.printParagraph("These are each provider's cheapest classes if " + READ_PERCENT
                 + "% of the data is read each"
                 + " month, without tax, audits, backups and protection. Prices: "
@@ -85,7 +85,7 @@ record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPo
         TextTable table = new TextTable("PROVIDER:REGION:CLASS", "UPLOAD", "FIRST YEAR", "READS");
         bill.comparison().forEach(offer -> table.add(offer.place(), Money.of(offer.oneOff()).format(bill.currency()),
                 Money.of(offer.firstYear()).format(bill.currency()), offer.reads()));
-        terminal.narration().line("\n%s: the policy moves %s.\n%s".formatted(subject,
+        terminal.narration().printLine("\n%s: the policy moves %s.\n%s".formatted(subject,
                 new DataSize(bill.moved().bytes()), table));
     }
 
@@ -96,7 +96,7 @@ record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPo
             throw new DemoException("the estimate said " + due + ", but " + tiered + " were tiered; see "
                     + terminal.folder().log());
         }
-        terminal.narration().line("""
+        terminal.narration().printLine("""
                 Due, by the estimate     %s
                 Tiered, by S3 listing    %s
                 Stored in the target     %s, compressed, with metadata backups""".formatted(due, tiered,
@@ -109,10 +109,10 @@ record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPo
         terminal.showQuietly("policy", "apply", terminal.folder().policy(), "--yes");
         node.awaitProtection(DemoPolicy.BUCKET, "a recovery point",
                 bucket -> bucket.recoveryPoint() != null && bucket.recoveryPoint().isAfter(begun));
-        terminal.show("bucket", "protection", DemoPolicy.BUCKET);
+        terminal.printAndRun("bucket", "protection", DemoPolicy.BUCKET);
     }
 
-    private ArchiveCheck check(long objects) {
+    private ArchiveCheck newArchiveCheck(long objects) {
         return new ArchiveCheck(appliance().s3(), source, terminal.narration(), objects);
     }
 
@@ -124,7 +124,7 @@ record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPo
     @Override
     public void printNextSteps() throws DemoException, InterruptedException {
         appliance().printAddresses(terminal.narration(), terminal.commands());
-        terminal.narration().line("\nThree things to try, from this folder in another terminal:");
+        terminal.narration().printLine("\nThree things to try, from this folder in another terminal:");
         printSuggestions();
     }
 
@@ -132,19 +132,20 @@ record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPo
     public void printRestartSteps() throws DemoException {
         // A simulated cloud ends with the demo, and takes the tiered data with it.
         if (node.cloud().isFolder()) {
-            terminal.narration().line("\nTo start the restored node again and get a link to its dashboard:");
-            terminal.narration().command(terminal.commands().spillway("serve", "--data", terminal.data(), "--s3",
-                    ApplianceChild.ANY_PORT, "--admin", ApplianceChild.ANY_PORT));
-            terminal.narration().line("\nThen three things to try, from this folder in another terminal:");
+            terminal.narration().printLine("\nTo start the restored node again and get a link to its dashboard:");
+            terminal.narration()
+                    .printCommand(terminal.commands().formatSpillwayCommand("serve", "--data", terminal.data(), "--s3",
+                            ApplianceChild.ANY_PORT, "--admin", ApplianceChild.ANY_PORT));
+            terminal.narration().printLine("\nThen three things to try, from this folder in another terminal:");
             printSuggestions();
         }
     }
 
     private void printSuggestions() throws DemoException {
         String example = ArchiveCheck.findTiered(appliance().s3()).toString();
-        terminal.suggest("See where a file is stored, and why.", "object", "explain", example);
-        terminal.suggest("Bring it back to the local disk.", "object", "recall", example, "--wait");
-        terminal.suggest("Verify what the target holds.", "target", "audit", DemoPolicy.TARGET);
+        terminal.suggestCommand("See where a file is stored, and why.", "object", "explain", example);
+        terminal.suggestCommand("Bring it back to the local disk.", "object", "recall", example, "--wait");
+        terminal.suggestCommand("Verify what the target holds.", "target", "audit", DemoPolicy.TARGET);
     }
 
     @Override

@@ -16,8 +16,8 @@ final class Children implements AutoCloseable {
     private final Deque<ChildProcess> running = new ArrayDeque<>();
     private final List<String> javaOptions;
     private boolean closed;
-    private volatile boolean signalled;
-    private volatile boolean staying;
+    private volatile boolean signalReceived;
+    private volatile boolean awaitingUserStop;
 
     private Children(List<String> javaOptions) {
         this.javaOptions = List.copyOf(javaOptions);
@@ -46,16 +46,16 @@ final class Children implements AutoCloseable {
 
     /** Blocks until the user stops the demo, which counts as success, or until the child exits. */
     void awaitExitOrSignal(ChildProcess child) throws InterruptedException {
-        staying = true;
+        awaitingUserStop = true;
         child.process().waitFor();
         TimeUnit.MILLISECONDS.sleep(SIGNAL_MILLIS);
         awaitEndIfSignalled();
-        staying = false;
+        awaitingUserStop = false;
     }
 
     /** Blocks forever after a signal, so that failures caused by the shutdown are not reported. */
     void awaitEndIfSignalled() throws InterruptedException {
-        if (signalled) {
+        if (signalReceived) {
             new CountDownLatch(1).await();
         }
     }
@@ -71,11 +71,11 @@ final class Children implements AutoCloseable {
 
     /** Java would end with 130 or 143 after a signal, and the end of a demo that only stays up is no failure. */
     private void onShutdown() {
-        signalled = true;
+        signalReceived = true;
         try {
             close();
         } finally {
-            if (staying) {
+            if (awaitingUserStop) {
                 Runtime.getRuntime().halt(0);
             }
         }

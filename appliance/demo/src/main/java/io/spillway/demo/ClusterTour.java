@@ -48,9 +48,9 @@ abstract class ClusterTour implements Tour {
         String address = "127.0.0.1:" + freePorts();
         List<Object> words = new ArrayList<>(List.of("--set", "cluster.address=" + address));
         words.addAll(more);
-        Launch launch = Launch.ofNode(number, folder.node(number), folder.nodeLog(number),
-                folder.node(1).resolve("credentials")).with(words);
-        narration.command(commands.spillway(launch.arguments().toArray()));
+        Launch launch = Launch.ofNode(number, folder.nodeFolder(number), folder.nodeLog(number),
+                folder.nodeFolder(1).resolve("credentials")).withArguments(words);
+        narration.printCommand(commands.formatSpillwayCommand(launch.arguments().toArray()));
         ApplianceChild node = ApplianceChild.start(children, launch);
         nodes.add(node);
         addresses.add(address);
@@ -67,8 +67,8 @@ abstract class ClusterTour implements Tour {
         }
     }
 
-    void join(String... how) throws Exception {
-        narration.command(commands.spillway(commandArguments(how)));
+    void joinNode(String... how) throws Exception {
+        narration.printCommand(commands.formatSpillwayCommand(commandArguments(how)));
         String token = nodes.getFirst().administration()
                 .inviteNode(how.length > 1 ? Map.of("replaces", how[1]) : Map.of());
         ApplianceChild _ = start(List.of("--join", token));
@@ -77,7 +77,7 @@ abstract class ClusterTour implements Tour {
     Object[] commandArguments(String... how) {
         List<Object> words = new ArrayList<>(List.of(how[0].matches("invite|replace|remove") ? "node" : "cluster"));
         words.addAll(List.of(how));
-        words.addAll(List.of("--data", folder.node(1)));
+        words.addAll(List.of("--data", folder.nodeFolder(1)));
         return words.toArray();
     }
 
@@ -104,18 +104,20 @@ abstract class ClusterTour implements Tour {
                 .orElseThrow(() -> new DemoException("no node is at " + address));
     }
 
-    boolean compare(String howMany) throws Exception {
+    boolean verifyAtEveryNode(String howMany) throws Exception {
         for (int number : running()) {
             List<ReadBack.Difference> differences;
-            try (Narration.Count count = narration.count("Reading objects at node " + number, acknowledged.size())) {
-                differences = new ReadBack(nodes.get(number - 1).s3()).differences(acknowledged, _ -> count.step());
+            try (Narration.ProgressCounter count = narration.startCounter("Reading objects at node " + number,
+                    acknowledged.size())) {
+                differences = new ReadBack(nodes.get(number - 1).s3()).findDifferences(acknowledged,
+                        _ -> count.runStep());
             }
             if (!differences.isEmpty()) {
                 throw new DemoException("node " + number + " has " + differences.size()
                         + " missing or changed objects: " + differences.stream().limit(5).toList());
             }
         }
-        narration.line("%,d objects on %s nodes, 0 missing, 0 changed".formatted(acknowledged.size(), howMany));
+        narration.printLine("%,d objects on %s nodes, 0 missing, 0 changed".formatted(acknowledged.size(), howMany));
         return true;
     }
 
@@ -139,10 +141,10 @@ abstract class ClusterTour implements Tour {
     @Override
     public void printNextSteps() throws DemoException, InterruptedException {
         for (int number : running()) {
-            narration.line("\nNode " + number);
+            narration.printLine("\nNode " + number);
             nodes.get(number - 1).printAddresses(narration, commands);
         }
-        narration.line("\nAny node serves any request. Try this in another terminal:");
-        narration.command(commands.spillway(commandArguments("status")));
+        narration.printLine("\nAny node serves any request. Try this in another terminal:");
+        narration.printCommand(commands.formatSpillwayCommand(commandArguments("status")));
     }
 }

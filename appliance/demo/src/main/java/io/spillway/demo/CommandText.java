@@ -22,22 +22,22 @@ final class CommandText {
     CommandText(Path here, Optional<Path> home) {
         this.here = here;
         this.launcher = home.map(path -> {
-            String shown = shorten(path.resolve("spillway"));
+            String shown = shortenPath(path.resolve("spillway"));
             return shown.contains("/") ? shown : "./" + shown;
         }).orElse("spillway");
     }
 
     /** Formats a {@code spillway} command. */
-    String spillway(Object... arguments) {
+    String formatSpillwayCommand(Object... arguments) {
         List<Object> all = new ArrayList<>(List.of(launcher));
         all.addAll(Arrays.asList(arguments));
-        return command(all.toArray());
+        return formatCommand(all.toArray());
     }
 
     /** Shortens paths, quotes words for the shell, and continues a long command on the next line before an option. */
-    String command(Object... words) {
+    String formatCommand(Object... words) {
         String joined = Arrays.stream(words).map(word -> {
-            String quoted = Shell.quote(word instanceof Path path ? shorten(path) : word.toString());
+            String quoted = Shell.quote(word instanceof Path path ? shortenPath(path) : word.toString());
             return (quoted.startsWith("--") ? OPTION_MARK : " ") + quoted;
         }).collect(Collectors.joining()).substring(1);
         StringBuilder text = new StringBuilder();
@@ -51,7 +51,7 @@ final class CommandText {
     }
 
     /** Makes a path relative if it is below the current folder. */
-    String shorten(Path path) {
+    String shortenPath(Path path) {
         return path.startsWith(here) && !path.equals(here) ? here.relativize(path).toString() : path.toString();
     }
 }

@@ -153,7 +153,7 @@ public final class Demo implements Callable<Integer> {
     }
 
     private Tour prepareTourOf(SourceTree source, Children children) throws Exception {
-        if (source.bytes(_ -> true) == 0) {
+        if (source.sumFileSizes(_ -> true) == 0) {
             throw new DemoException(source.root() + " holds no data; name another folder with --from");
         }
         narration.printParagraph("The files are those in %s, which the demo only reads.".formatted(source.root()));
@@ -167,14 +167,14 @@ public final class Demo implements Callable<Integer> {
 
     private void run(Tour tour, Children children) throws Exception {
         String verified = tour.run();
-        narration.line("\n");
+        narration.printLine("\n");
         narration.printParagraph("The tour took %s. %s".formatted(narration.elapsed(), verified));
         if (exit) {
             tour.printRestartSteps();
             return;
         }
         tour.printNextSteps();
-        narration.line("\nThe demo stays up until Ctrl-C.");
+        narration.printLine("\nThe demo stays up until Ctrl-C.");
         children.awaitExitOrSignal(tour.appliance().process());
         throw new DemoException("a node has stopped unexpectedly; see the logs in " + data);
     }
@@ -185,7 +185,7 @@ public final class Demo implements Callable<Integer> {
 
     private SourceFiles selectFiles(Limits limits) throws DemoException {
         Path source = (from.isPresent() ? from.get() : checkout()).toAbsolutePath().normalize();
-        SourceFiles files = SourceFiles.under(source, limits);
+        SourceFiles files = SourceFiles.scanFolder(source, limits);
         if (files.files().isEmpty()) {
             throw new DemoException("there is no file to upload under " + source + "; name another folder with --from");
         }
@@ -197,7 +197,8 @@ public final class Demo implements Callable<Integer> {
 
     private Terminal openFolder() throws DemoException {
         DemoFolder folder = DemoFolder.prepare(data.toAbsolutePath().normalize());
-        narration.printParagraph("The demo keeps its data and logs in %s.".formatted(commands.shorten(folder.path())));
+        narration.printParagraph(
+                "The demo keeps its data and logs in %s.".formatted(commands.shortenPath(folder.path())));
         return new Terminal(narration, commands, folder);
     }
 
@@ -205,12 +206,12 @@ public final class Demo implements Callable<Integer> {
         DemoFolder folder = terminal.folder();
         return new SingleNode(terminal, children, switch (cloud) {
             case DIRECTORY -> DemoCloud.inFolder(folder);
-            case LOCALSTACK -> narration.step("Start LocalStack (the first use installs it, in about a minute)",
+            case LOCALSTACK -> narration.runStep("Start LocalStack (the first use installs it, in about a minute)",
                     () -> DemoCloud.localStack(children, folder, home));
-            case B2 -> narration.step("Start the Backblaze B2 simulator (the first use installs it)",
+            case B2 -> narration.runStep("Start the Backblaze B2 simulator (the first use installs it)",
                     () -> DemoCloud.b2(children, folder, home));
-            case AZURE -> narration.step("Start Azurite, the Azure emulator (the first use installs it)",
-                    () -> DemoCloud.azure(children, folder, home));
+            case AZURE -> narration.runStep("Start Azurite, the Azure emulator (the first use installs it)",
+                    () -> DemoCloud.startAzurite(children, folder, home));
         });
     }
 }

@@ -75,7 +75,7 @@ final class DemoCloud {
         // LocalStack accepts any credentials.
         Map<String, String> credentials = Map.of("aws_access_key_id", KEY_ID, "aws_secret_access_key", KEY);
         Server server = Server.start(children, folder, home, "localstack", "/_localstack/health");
-        try (S3Client client = S3Connection.client(server.endpoint(), credentials)) {
+        try (S3Client client = S3Connection.buildClient(server.endpoint(), credentials)) {
             client.createBucket(request -> request.bucket(BUCKET));
             client.putBucketVersioning(request -> request.bucket(BUCKET)
                     .versioningConfiguration(versioning -> versioning.status(BucketVersioningStatus.ENABLED)));
@@ -98,7 +98,7 @@ final class DemoCloud {
     }
 
     /** Starts Azurite, which the first time is installed, with a container. */
-    static DemoCloud azure(Children children, DemoFolder folder, Optional<Path> home)
+    static DemoCloud startAzurite(Children children, DemoFolder folder, Optional<Path> home)
             throws DemoException, InterruptedException, InvalidTargetException {
         String connection = Server.start(children, folder, home, "azurite", "", BUCKET).announcement();
         Map<String, String> secrets = Map.of("connection_string", connection);
@@ -147,7 +147,7 @@ final class DemoCloud {
     }
 
     /** Returns the admin API request that adds this target. */
-    Map<String, Object> request(String name) {
+    Map<String, Object> toTargetRequest(String name) {
         Map<String, String> given = new HashMap<>();
         settings.forEach(setting -> given.put(setting.getKey(), setting.getValue().toString()));
         given.remove("credentials");
@@ -161,7 +161,7 @@ final class DemoCloud {
     private static long countBytes(Path folder) throws DemoException {
         try {
             // See docs/internals/formats/directory-target.md for the suffix.
-            return new SourceTree(folder).bytes(file -> file.toString().endsWith(".object"));
+            return new SourceTree(folder).sumFileSizes(file -> file.toString().endsWith(".object"));
         } catch (IOException e) {
             throw new DemoException("the folder " + folder + " cannot be read: " + e, e);
         }

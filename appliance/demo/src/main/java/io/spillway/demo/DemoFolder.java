@@ -23,7 +23,7 @@ record DemoFolder(Path path) {
     static final String FIRST_SITE = "paris";
     static final String SECOND_SITE = "lyon";
     /** The number of nodes in the largest tour. */
-    private static final int NODES = 6;
+    private static final int MAX_NODES = 6;
 
     /**
      * Makes the folder ready for a new tour.
@@ -68,7 +68,7 @@ record DemoFolder(Path path) {
     }
 
     /** The data directory of a site. */
-    Path site(String name) {
+    Path siteFolder(String name) {
         return path.resolve(name);
     }
 
@@ -77,7 +77,7 @@ record DemoFolder(Path path) {
     }
 
     /** The data directory of one of several nodes, from 1. */
-    Path node(int number) {
+    Path nodeFolder(int number) {
         return path.resolve("node-" + number);
     }
 
@@ -119,9 +119,10 @@ record DemoFolder(Path path) {
     private List<Path> generatedPaths() {
         List<Path> made = new ArrayList<>(List.of(appliance(), cloud(), sample(), exported(), policy(), recoveryKey(),
                 log(), cloudLog("localstack"), cloudLog("b2_simulator"), cloudLog("azurite"),
-                cloudCredentials(), site(FIRST_SITE), siteLog(FIRST_SITE), site(SECOND_SITE), siteLog(SECOND_SITE)));
-        for (int number = 1; number <= NODES; number++) {
-            made.addAll(List.of(node(number), nodeLog(number)));
+                cloudCredentials(), siteFolder(FIRST_SITE), siteLog(FIRST_SITE), siteFolder(SECOND_SITE),
+                siteLog(SECOND_SITE)));
+        for (int number = 1; number <= MAX_NODES; number++) {
+            made.addAll(List.of(nodeFolder(number), nodeLog(number)));
         }
         return made;
     }
@@ -144,7 +145,8 @@ record DemoFolder(Path path) {
     }
 
     private void refuseInUse() throws DemoException, IOException {
-        for (Path data : List.of(appliance(), site(FIRST_SITE), site(SECOND_SITE), node(1), node(2))) {
+        for (Path data : List.of(appliance(), siteFolder(FIRST_SITE), siteFolder(SECOND_SITE), nodeFolder(1),
+                nodeFolder(2))) {
             if (DataDirectory.isComplete(data)) {
                 try {
                     DataDirectory.claim(data).close();

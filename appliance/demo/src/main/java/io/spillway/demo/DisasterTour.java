@@ -28,7 +28,7 @@ final class DisasterTour implements Tour {
     private final DemoFolder folder;
     private final Children children;
     private final SourceTree source;
-    private final List<ApplianceChild> started = new ArrayList<>();
+    private final List<ApplianceChild> startedAppliances = new ArrayList<>();
 
     DisasterTour(Terminal terminal, Children children, SourceTree source) {
         this.narration = terminal.narration();
@@ -40,51 +40,53 @@ final class DisasterTour implements Tour {
 
     @Override
     public String run() throws Exception {
-        started.addAll(TwoSites.startSites(narration, commands, folder, children));
-        ApplianceChild paris = started.getFirst();
-        ApplianceChild lyon = started.getLast();
-        narration.step("Give paris a target and a policy, and pair the sites", () -> setUp(lyon));
-        long objects = narration.step("Import the folder at paris", () -> {
-            long copied = ArchiveTour.importFolder(at(PARIS), source);
+        startedAppliances.addAll(TwoSites.startSites(narration, commands, folder, children));
+        ApplianceChild paris = startedAppliances.getFirst();
+        ApplianceChild lyon = startedAppliances.getLast();
+        narration.runStep("Give paris a target and a policy, and pair the sites", () -> setUp(lyon));
+        long objects = narration.runStep("Import the folder at paris", () -> {
+            long copied = ArchiveTour.importFolder(terminalForSite(PARIS), source);
             TwoSites.awaitReplication(paris, Instant.now(), 0);
             return copied;
         });
-        Set<String> tiered = narration.step("Tier the files", () -> tier(PARIS, paris));
-        narration.step("Lose paris, and promote lyon", () -> {
+        Set<String> tiered = narration.runStep("Tier the files", () -> runTieringPolicy(PARIS, paris));
+        narration.runStep("Lose paris, and promote lyon", () -> {
             TwoSites.awaitReplication(paris, Instant.now(), 0);
             paris.kill(narration);
-            at(LYON).show("site", "promote", "--lost", "--yes");
+            terminalForSite(LYON).printAndRun("site", "promote", "--lost", "--yes");
         });
-        narration.step("Continue tiering at lyon, with the replicated settings", () -> {
-            Set<String> there = tier(LYON, lyon);
+        narration.runStep("Continue tiering at lyon, with the replicated settings", () -> {
+            Set<String> there = runTieringPolicy(LYON, lyon);
             if (!there.containsAll(tiered)) {
                 throw new DemoException("lyon did not tier all that paris had; its log is " + folder.siteLog(LYON));
             }
             tiered.addAll(there);
-            at(LYON).show("backup", "create", "--to", DemoPolicy.TARGET);
+            terminalForSite(LYON).printAndRun("backup", "create", "--to", DemoPolicy.TARGET);
         });
-        ApplianceChild restored = narration.step("Lose lyon too, and restore from the target", () -> restore(lyon));
-        narration.step("Compare every file", () -> compare(restored, objects, tiered));
+        ApplianceChild restored = narration.runStep("Lose lyon too, and restore from the target",
+                () -> killAndRestoreSite(lyon));
+        narration.runStep("Compare every file", () -> verifyRestoredObjects(restored, objects, tiered));
         return "Every tiered file survived the loss of both sites.";
     }
 
     private void setUp(ApplianceChild lyon) throws Exception {
-        at(PARIS).show(withTarget("target", "add", DemoPolicy.TARGET));
-        at(PARIS).writePolicy(DemoPolicy.olderThan(AGE).text());
-        at(PARIS).show("policy", "apply", folder.policy(), "--yes");
-        narration.command(commands.spillway("site", "invite", "--data", folder.site(LYON)));
-        at(PARIS).show("site", "add", LYON, "--endpoint", lyon.s3Address(), "--invitation",
+        terminalForSite(PARIS).printAndRun(withTarget("target", "add", DemoPolicy.TARGET));
+        terminalForSite(PARIS).writePolicy(DemoPolicy.olderThan(AGE).text());
+        terminalForSite(PARIS).printAndRun("policy", "apply", folder.policy(), "--yes");
+        narration.printCommand(commands.formatSpillwayCommand("site", "invite", "--data", folder.siteFolder(LYON)));
+        terminalForSite(PARIS).printAndRun("site", "add", LYON, "--endpoint", lyon.s3Address(), "--invitation",
                 lyon.administration().inviteSite(), "--as", PARIS, "--share-credentials");
-        at(PARIS).show("site", "replicate", "--buckets", "*");
+        terminalForSite(PARIS).printAndRun("site", "replicate", "--buckets", "*");
     }
 
     /** Returns the keys that the site lists as tiered. */
-    private Set<String> tier(String name, ApplianceChild site) throws Exception {
+    private Set<String> runTieringPolicy(String name, ApplianceChild site) throws Exception {
         if (source.ageThreshold().isPresent()) {
-            at(name).show("policy", "run", DemoPolicy.NAME, "--wait");
+            terminalForSite(name).printAndRun("policy", "run", DemoPolicy.NAME, "--wait");
         } else {
-            narration.line("No file is old enough yet, so the policy runs as of next month.");
-            at(name).show("policy", "run", DemoPolicy.NAME, "--wait", "--at", "+" + (AGE.toDays() + 1) + "d");
+            narration.printLine("No file is old enough yet, so the policy runs as of next month.");
+            terminalForSite(name).printAndRun("policy", "run", DemoPolicy.NAME, "--wait", "--at",
+                    "+" + (AGE.toDays() + 1) + "d");
         }
         Set<String> tiered = new HashSet<>();
         site.s3().eachPage(DemoPolicy.BUCKET, page -> page.forEach((object, seen) -> {
@@ -92,26 +94,26 @@ final class DisasterTour implements Tour {
                 tiered.add(object.key());
             }
         }));
-        narration.line("Tiered at %s: %s".formatted(name, Plural.count(tiered.size(), "object")));
+        narration.printLine("Tiered at %s: %s".formatted(name, Plural.count(tiered.size(), "object")));
         return tiered;
     }
 
-    private ApplianceChild restore(ApplianceChild lyon) throws Exception {
+    private ApplianceChild killAndRestoreSite(ApplianceChild lyon) throws Exception {
         lyon.kill(narration);
         narration.printParagraph("The restore uses only the target and lyon's master key.");
         Terminal terminal = new Terminal(narration, commands, folder);
         terminal.printDataVariable();
-        terminal.show(withTarget("backup", "restore", "--yes", "--master-key",
-                folder.site(LYON).resolve("master.key"), "--from", DemoPolicy.TARGET));
-        Launch launch = Launch.on(folder);
-        narration.command(commands.spillway(launch.arguments().toArray()));
-        started.add(ApplianceChild.start(children, launch));
-        terminal.show("site", "remove", "--yes");
-        return started.getLast();
+        terminal.printAndRun(withTarget("backup", "restore", "--yes", "--master-key",
+                folder.siteFolder(LYON).resolve("master.key"), "--from", DemoPolicy.TARGET));
+        Launch launch = Launch.forFolder(folder);
+        narration.printCommand(commands.formatSpillwayCommand(launch.arguments().toArray()));
+        startedAppliances.add(ApplianceChild.start(children, launch));
+        terminal.printAndRun("site", "remove", "--yes");
+        return startedAppliances.getLast();
     }
 
-    private void compare(ApplianceChild restored, long objects, Set<String> tiered) throws Exception {
-        narration.command(commands.spillway("object", "lost", "--data", folder.appliance()));
+    private void verifyRestoredObjects(ApplianceChild restored, long objects, Set<String> tiered) throws Exception {
+        narration.printCommand(commands.formatSpillwayCommand("object", "lost", "--data", folder.appliance()));
         Set<String> lost = new TreeSet<>();
         for (LostAnswer.Lost object : AdminClient.read(
                 new Terminal(narration, commands, folder).run("object", "lost", "--json"),
@@ -121,21 +123,22 @@ final class DisasterTour implements Tour {
             }
             lost.add(object.key());
         }
-        lost.forEach(key -> narration.line("Never tiered, and lost with the sites: " + key.replaceAll("\\p{Cc}", "?")));
-        narration.line(new ArchiveCheck(restored.s3(), source, narration, objects).readBack(lost));
+        lost.forEach(
+                key -> narration.printLine("Never tiered, and lost with the sites: " + key.replaceAll("\\p{Cc}", "?")));
+        narration.printLine(new ArchiveCheck(restored.s3(), source, narration, objects).readBack(lost));
     }
 
     private Object[] withTarget(Object... words) {
         return DemoCloud.inFolder(folder).withOptions(words);
     }
 
-    private Terminal at(String site) {
-        return new Terminal(narration, commands, folder, folder.site(site));
+    private Terminal terminalForSite(String site) {
+        return new Terminal(narration, commands, folder, folder.siteFolder(site));
     }
 
     @Override
     public ApplianceChild appliance() {
-        return started.getLast();
+        return startedAppliances.getLast();
     }
 
     @Override
@@ -145,6 +148,6 @@ final class DisasterTour implements Tour {
 
     @Override
     public void close() {
-        started.forEach(ApplianceChild::close);
+        startedAppliances.forEach(ApplianceChild::close);
     }
 }

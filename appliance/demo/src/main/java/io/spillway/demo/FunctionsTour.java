@@ -26,19 +26,19 @@ record FunctionsTour(Terminal terminal, SingleNode node, Path examples) implemen
     @Override
     public String run() throws Exception {
         Narration narration = terminal.narration();
-        narration.step("Start a node", () -> node.start("--set", "prices.disks=20"));
-        try (S3Client s3 = S3Connection.client(appliance().s3Address(),
+        narration.runStep("Start a node", () -> node.start("--set", "prices.disks=20"));
+        try (S3Client s3 = S3Connection.buildClient(appliance().s3Address(),
                 CredentialsFile.read(terminal.folder().credentials()))) {
             s3.createBucket(request -> request.bucket(BUCKET));
-            narration.step("Deploy two functions", () -> {
+            narration.runStep("Deploy two functions", () -> {
                 deploy("thumbnail", "created:" + BUCKET + "/inbox/");
                 deploy("tagger", "created:" + BUCKET + "/inbox/");
             });
-            narration.step("Upload pictures and a note, without file extensions", () -> upload(s3));
-            narration.step("Check the thumbnails and tags", () -> results(s3));
-            narration.step("Tier by tag", () -> tier(s3));
-            narration.step("Deploy a function that writes a chargeback report", () -> report(s3));
-            narration.step("Show the usage of each function", () -> terminal.show("function", "list"));
+            narration.runStep("Upload pictures and a note, without file extensions", () -> uploadSamples(s3));
+            narration.runStep("Check the thumbnails and tags", () -> verifyThumbnails(s3));
+            narration.runStep("Tier by tag", () -> tierOriginals(s3));
+            narration.runStep("Deploy a function that writes a chargeback report", () -> showChargebackReport(s3));
+            narration.runStep("Show the usage of each function", () -> terminal.printAndRun("function", "list"));
         }
         return "The functions produced thumbnails, tags and a report, and the tiered pictures are intact.";
     }
@@ -59,20 +59,20 @@ record FunctionsTour(Terminal terminal, SingleNode node, Path examples) implemen
     }
 
     private void deploy(String name, String trigger, String... options) throws DemoException {
-        terminal.show(Stream.concat(
+        terminal.printAndRun(Stream.concat(
                 Stream.of("function", "deploy", examples.resolve(name + ".wasm"), "--name", name, "--on", trigger),
                 Stream.of(options)).toArray());
     }
 
-    private void upload(S3Client s3) throws IOException {
+    private void uploadSamples(S3Client s3) throws IOException {
         put(s3, "inbox/file-0", RequestBody.fromString("Six Julia sets, 800 by 600 pixels.\n"));
         for (int number = 1; number <= PICTURES; number++) {
             put(s3, "inbox/file-" + number, RequestBody.fromBytes(juliaSet(number)));
         }
-        terminal.narration().line("%d objects under %s/inbox/".formatted(PICTURES + 1, BUCKET));
+        terminal.narration().printLine("%d objects under %s/inbox/".formatted(PICTURES + 1, BUCKET));
     }
 
-    private void results(S3Client s3) throws Exception {
+    private void verifyThumbnails(S3Client s3) throws Exception {
         await("the thumbnails", () -> list(s3, "thumbnails/").size() == PICTURES);
         for (S3Object object : list(s3, "thumbnails/")) {
             BufferedImage image = ImageIO.read(get(s3, object).asInputStream());
@@ -80,15 +80,15 @@ record FunctionsTour(Terminal terminal, SingleNode node, Path examples) implemen
                 throw new DemoException(object.key() + " is not a picture that is 128 pixels wide");
             }
             terminal.narration()
-                    .line("%s  %d x %d pixels".formatted(object.key(), image.getWidth(), image.getHeight()));
+                    .printLine("%s  %d x %d pixels".formatted(object.key(), image.getWidth(), image.getHeight()));
         }
         await("the tags", () -> list(s3, "inbox/").stream()
                 .noneMatch(object -> s3.getObjectTagging(request -> request.bucket(BUCKET).key(object.key())).tagSet()
                         .isEmpty()));
-        terminal.show("object", "search", BUCKET, "tag:kind=image");
+        terminal.printAndRun("object", "search", BUCKET, "tag:kind=image");
     }
 
-    private void tier(S3Client s3) throws Exception {
+    private void tierOriginals(S3Client s3) throws Exception {
         String policy = """
                 apiVersion: spillway/v1
                 policy: originals
@@ -99,10 +99,10 @@ record FunctionsTour(Terminal terminal, SingleNode node, Path examples) implemen
                     then: { tier: %s }
                 """.formatted(BUCKET, DemoPolicy.TARGET);
         terminal.writePolicy(policy);
-        terminal.show(node.cloud().withOptions("target", "add", DemoPolicy.TARGET));
-        terminal.show("policy", "apply", terminal.folder().policy(), "--yes");
-        terminal.show("policy", "run", "originals", "--wait");
-        terminal.show("object", "search", BUCKET, "file");
+        terminal.printAndRun(node.cloud().withOptions("target", "add", DemoPolicy.TARGET));
+        terminal.printAndRun("policy", "apply", terminal.folder().policy(), "--yes");
+        terminal.printAndRun("policy", "run", "originals", "--wait");
+        terminal.printAndRun("object", "search", BUCKET, "file");
         long tiered = list(s3, "").stream().filter(object -> !object.storageClassAsString().equals("STANDARD")).count();
         if (tiered != PICTURES) {
             throw new DemoException(tiered + " objects were tiered instead of the " + PICTURES + " pictures");
@@ -114,7 +114,7 @@ record FunctionsTour(Terminal terminal, SingleNode node, Path examples) implemen
         }
     }
 
-    private void report(S3Client s3) throws Exception {
+    private void showChargebackReport(S3Client s3) throws Exception {
         deploy("chargeback", "schedule:0 1 1 * *", "--on", "created:" + BUCKET + "/report-now", "--env",
                 "BUCKET=" + BUCKET);
         // Requests are metered every ten seconds, in a line without a place.
@@ -125,7 +125,7 @@ record FunctionsTour(Terminal terminal, SingleNode node, Path examples) implemen
         });
         S3Object report = list(s3, "chargeback/").getFirst();
         terminal.narration()
-                .line("Uploading report-now produced " + report.key() + ":\n" + get(s3, report).asUtf8String());
+                .printLine("Uploading report-now produced " + report.key() + ":\n" + get(s3, report).asUtf8String());
     }
 
     private static void put(S3Client s3, String key, RequestBody body) {

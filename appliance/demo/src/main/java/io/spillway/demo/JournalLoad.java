@@ -24,7 +24,7 @@ final class JournalLoad implements AutoCloseable {
 
     private final String bucket;
     /** The index is the write's number. Read only after the writer has ended. */
-    private final List<Instant> acknowledged = new ArrayList<>();
+    private final List<Instant> acknowledgementTimes = new ArrayList<>();
     private Optional<Thread> writer = Optional.empty();
     private volatile Optional<DemoException> failure = Optional.empty();
     private volatile boolean stopped;
@@ -34,7 +34,7 @@ final class JournalLoad implements AutoCloseable {
     }
 
     /** Returns pseudorandom bytes seeded by the number. */
-    static byte[] noise(int number) {
+    static byte[] randomBytes(int number) {
         byte[] bytes = new byte[SIZE];
         new SplittableRandom(number).nextBytes(bytes);
         return bytes;
@@ -42,7 +42,7 @@ final class JournalLoad implements AutoCloseable {
 
     /** Returns a moment before which some writes were acknowledged. */
     Instant start(S3Connection s3) throws DemoException {
-        while (acknowledged.size() < WARM_UP) {
+        while (acknowledgementTimes.size() < WARM_UP) {
             write(s3);
         }
         writer = Optional.of(Thread.ofVirtual().start(() -> {
@@ -59,11 +59,11 @@ final class JournalLoad implements AutoCloseable {
     }
 
     private void write(S3Connection s3) throws DemoException {
-        s3.put(name(acknowledged.size()), noise(acknowledged.size()));
-        acknowledged.add(Instant.now());
+        s3.put(objectNameOfWrite(acknowledgementTimes.size()), randomBytes(acknowledgementTimes.size()));
+        acknowledgementTimes.add(Instant.now());
     }
 
-    private ObjectName name(int write) {
+    private ObjectName objectNameOfWrite(int write) {
         return new ObjectName(bucket, "load/%05d".formatted(write / WRITES_PER_KEY));
     }
 
@@ -75,26 +75,29 @@ final class JournalLoad implements AutoCloseable {
 
     /** Each key must hold its last write that was acknowledged before the point, or a later acknowledged one. */
     String verify(ObjectReader reader, Instant point) throws DemoException, IOException {
-        int before = (int) acknowledged.stream().takeWhile(point::isAfter).count();
+        int before = (int) acknowledgementTimes.stream().takeWhile(point::isAfter).count();
         for (int first = 0; first < before; first += WRITES_PER_KEY) {
             int end = first + WRITES_PER_KEY;
             List<Fingerprint> allowed = new ArrayList<>();
-            for (int write = Math.min(end, before) - 1; write < Math.min(end, acknowledged.size()); write++) {
-                allowed.add(Fingerprint.of(new ByteArrayInputStream(noise(write)), SIZE));
+            for (int write = Math.min(end, before) - 1; write < Math.min(end, acknowledgementTimes.size()); write++) {
+                allowed.add(Fingerprint.of(new ByteArrayInputStream(randomBytes(write)), SIZE));
             }
             try {
-                if (!allowed.contains(reader.readWhole(name(first), SIZE))) {
-                    throw new DemoException(name(first) + " lacks a write from before the recovery point " + point);
+                if (!allowed.contains(reader.readWhole(objectNameOfWrite(first), SIZE))) {
+                    throw new DemoException(
+                            objectNameOfWrite(first) + " lacks a write from before the recovery point " + point);
                 }
             } catch (MissingObjectException e) {
                 throw new DemoException(
-                        name(first) + " was written before the recovery point " + point + ", and is missing", e);
+                        objectNameOfWrite(first) + " was written before the recovery point " + point
+                                + ", and is missing",
+                        e);
             }
         }
         return ("Recovery point: %s\n%,d writes were acknowledged before it: 0 lost\n"
                 + "%,d writes followed in the next %.1f s; protection does not cover them").formatted(point, before,
-                        acknowledged.size() - before,
-                        Math.max(0, Duration.between(point, acknowledged.getLast()).toMillis()) / 1000.0);
+                        acknowledgementTimes.size() - before,
+                        Math.max(0, Duration.between(point, acknowledgementTimes.getLast()).toMillis()) / 1000.0);
     }
 
     @Override

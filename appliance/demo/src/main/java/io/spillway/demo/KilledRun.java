@@ -21,7 +21,7 @@ record KilledRun(Terminal terminal, SingleNode node) {
         Narration narration = terminal.narration();
         narration.printParagraph("A rate limit keeps the run going long enough to kill it.");
         // The limit on requests also holds back a run that has only a few bytes to move.
-        limit("512KiB/s", "1");
+        setTargetRateLimit("512KiB/s", "1");
         RunAnswer run = terminal.showAndRead(RunAnswer.class, "policy", "run", DemoPolicy.NAME);
         long moved = awaitProgress(run, Math.clamp(due.bytes() / 2, 1, BYTES_BEFORE_KILL));
         narration.printParagraph("The run has transferred %s of %s.".formatted(new DataSize(moved),
@@ -35,10 +35,10 @@ record KilledRun(Terminal terminal, SingleNode node) {
         }
         narration.printParagraph("The kill interrupted the run: the journal shows %,d of %,d moves unfinished."
                 .formatted(due.objects() - moves.released(), due.objects()));
-        limit("none", "none");
+        setTargetRateLimit("none", "none");
     }
 
-    private void limit(String bandwidth, String calls) throws DemoException {
+    private void setTargetRateLimit(String bandwidth, String calls) throws DemoException {
         terminal.showQuietly("target", "limit", DemoPolicy.TARGET, "--bandwidth", bandwidth, "--calls", calls);
     }
 

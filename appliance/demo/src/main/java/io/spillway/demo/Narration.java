@@ -13,34 +13,34 @@ final class Narration {
 
     private final PrintWriter out;
     private final PrintWriter err;
-    private final long beginning = System.nanoTime();
-    private int steps;
+    private final long startNanos = System.nanoTime();
+    private int stepCount;
 
     Narration(PrintWriter out, PrintWriter err) {
         this.out = out;
         this.err = err;
     }
 
-    interface Work {
+    interface StepAction {
         void run() throws Exception;
     }
 
-    void step(String title, Work work) throws Exception {
-        step(title, () -> {
+    void runStep(String title, StepAction work) throws Exception {
+        runStep(title, () -> {
             work.run();
             return title;
         });
     }
 
     /** Runs a step, and prints its duration if it succeeds. */
-    <T> T step(String title, Callable<T> work) throws Exception {
-        steps++;
+    <T> T runStep(String title, Callable<T> work) throws Exception {
+        stepCount++;
         long begun = System.nanoTime();
         out.println();
-        out.println(steps + ". " + title);
+        out.println(stepCount + ". " + title);
         out.flush();
         T result = work.call();
-        line("(" + since(begun) + ")");
+        printLine("(" + formatElapsed(begun) + ")");
         return result;
     }
 
@@ -50,14 +50,14 @@ final class Narration {
     }
 
     String elapsed() {
-        return since(beginning);
+        return formatElapsed(startNanos);
     }
 
-    private static String since(long begun) {
+    private static String formatElapsed(long begun) {
         return "%.1f s".formatted(Duration.ofNanos(System.nanoTime() - begun).toMillis() / 1000.0);
     }
 
-    void line(String text) {
+    void printLine(String text) {
         text.lines().forEach(line -> out.println(line.isEmpty() ? "" : INDENT + line));
         out.flush();
     }
@@ -69,22 +69,22 @@ final class Narration {
     }
 
     /** The command that does by hand what is done next. */
-    void command(String text) {
-        line("$ " + text);
+    void printCommand(String text) {
+        printLine("$ " + text);
     }
 
-    Count count(String what, long total) {
-        return new Count(what, total);
+    ProgressCounter startCounter(String what, long total) {
+        return new ProgressCounter(what, total);
     }
 
     /** A thread-safe progress counter. */
-    final class Count implements AutoCloseable {
+    final class ProgressCounter implements AutoCloseable {
         private final Progress progress = new Progress(err);
         private final String what;
         private final long total;
         private long done;
 
-        private Count(String what, long total) {
+        private ProgressCounter(String what, long total) {
             this.what = what;
             this.total = total;
         }
@@ -94,7 +94,7 @@ final class Narration {
             progress.update("%s%s: %,d of %,d".formatted(INDENT, what, done, total));
         }
 
-        synchronized void step() {
+        synchronized void runStep() {
             set(done + 1);
         }
 

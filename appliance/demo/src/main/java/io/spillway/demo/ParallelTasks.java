@@ -26,7 +26,7 @@ final class ParallelTasks {
             for (T one : items) {
                 workers.execute(() -> {
                     if (failure.get().isEmpty()) {
-                        attempt(one, task).ifPresent(problem -> failure.compareAndSet(Optional.empty(),
+                        runCatchingFailure(one, task).ifPresent(problem -> failure.compareAndSet(Optional.empty(),
                                 Optional.of(problem)));
                     }
                 });
@@ -41,7 +41,7 @@ final class ParallelTasks {
         }
     }
 
-    private static <T> Optional<DemoException> attempt(T one, Task<T> task) {
+    private static <T> Optional<DemoException> runCatchingFailure(T one, Task<T> task) {
         try {
             task.accept(one);
             return Optional.empty();

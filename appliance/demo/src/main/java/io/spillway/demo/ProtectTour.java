@@ -34,23 +34,23 @@ record ProtectTour(Terminal terminal, SingleNode node, SourceFiles source) imple
     @Override
     public String run() throws Exception {
         Narration narration = terminal.narration();
-        narration.step("Start a node", () -> node.start());
-        List<StoredObject> files = narration.step("Upload files to a bucket, and protect it", this::protect);
-        Instant intact = narration.step("Scramble and delete the files, as ransomware would",
-                () -> attack(appliance().s3(), files));
-        narration.step("Roll the bucket back", () -> {
-            terminal.show("bucket", "rollback", BUCKET, "--to", intact, "--yes", "--wait");
-            compare(appliance().s3(), files);
+        narration.runStep("Start a node", () -> node.start());
+        List<StoredObject> files = narration.runStep("Upload files to a bucket, and protect it", this::protect);
+        Instant intact = narration.runStep("Scramble and delete the files, as ransomware would",
+                () -> simulateRansomware(appliance().s3(), files));
+        narration.runStep("Roll the bucket back", () -> {
+            terminal.printAndRun("bucket", "rollback", BUCKET, "--to", intact, "--yes", "--wait");
+            verifyObjects(appliance().s3(), files);
             if (appliance().s3().list(BUCKET).size() != files.size()) {
                 throw new DemoException("the rollback has left objects that the bucket did not have");
             }
         });
         var load = new JournalLoad(BUCKET);
-        Instant point = narration.step("Destroy the node while a client writes", () -> destroy(load));
-        narration.step("Restore it from the target and the recovery key", node::restore);
-        narration.step("Verify all writes up to the recovery point", () -> {
-            compare(appliance().s3(), files);
-            narration.line(load.verify(appliance().s3(), point));
+        Instant point = narration.runStep("Destroy the node while a client writes", () -> destroy(load));
+        narration.runStep("Restore it from the target and the recovery key", node::restore);
+        narration.runStep("Verify all writes up to the recovery point", () -> {
+            verifyObjects(appliance().s3(), files);
+            narration.printLine(load.verify(appliance().s3(), point));
         });
         return "Every write before the recovery point survived.";
     }
@@ -61,30 +61,30 @@ record ProtectTour(Terminal terminal, SingleNode node, SourceFiles source) imple
                 BUCKET));
         node.addEncryptedTarget();
         terminal.writePolicy(POLICY);
-        terminal.show("policy", "apply", terminal.folder().policy(), "--yes");
+        terminal.printAndRun("policy", "apply", terminal.folder().policy(), "--yes");
         node.awaitProtection(BUCKET, "a history", bucket -> bucket.history() != null);
         return files;
     }
 
     /** Returns the last moment at which all was intact. */
-    private Instant attack(S3Connection s3, List<StoredObject> files) throws Exception {
+    private Instant simulateRansomware(S3Connection s3, List<StoredObject> files) throws Exception {
         Instant intact = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         Thread.sleep(PAUSE);
         ParallelTasks.forEach(IntStream.range(0, files.size()).boxed().toList(), number -> {
             if (number % 3 == 0) {
                 s3.delete(files.get(number).name());
             } else {
-                s3.put(files.get(number).name(), JournalLoad.noise(number));
+                s3.put(files.get(number).name(), JournalLoad.randomBytes(number));
             }
         });
-        s3.put(new ObjectName(BUCKET, "PAY-TO-GET-YOUR-FILES-BACK"), JournalLoad.noise(0));
+        s3.put(new ObjectName(BUCKET, "PAY-TO-GET-YOUR-FILES-BACK"), JournalLoad.randomBytes(0));
         terminal.narration()
                 .printParagraph("A client deleted a third of the files, overwrote the rest, and left a ransom note.");
-        terminal.show("bucket", "history", "activity", BUCKET);
+        terminal.printAndRun("bucket", "history", "activity", BUCKET);
         return intact;
     }
 
-    private void compare(S3Connection s3, List<StoredObject> files) throws DemoException, InterruptedException {
+    private void verifyObjects(S3Connection s3, List<StoredObject> files) throws DemoException, InterruptedException {
         ParallelTasks.forEach(files, file -> {
             try {
                 if (!s3.readWhole(file.name(), file.size()).equals(file.fingerprint())) {
@@ -94,7 +94,7 @@ record ProtectTour(Terminal terminal, SingleNode node, SourceFiles source) imple
                 throw new DemoException(file.name() + " is missing", e);
             }
         });
-        terminal.narration().line(Plural.count(files.size(), "file") + " read back: 0 lost, 0 changed");
+        terminal.narration().printLine(Plural.count(files.size(), "file") + " read back: 0 lost, 0 changed");
     }
 
     /** Returns the last recovery point that the node published. */
@@ -105,8 +105,8 @@ record ProtectTour(Terminal terminal, SingleNode node, SourceFiles source) imple
                     .printParagraph("The client keeps writing until a recovery point covers some of its writes.");
             node.awaitProtection(BUCKET, "a recovery point after " + busy,
                     bucket -> bucket.recoveryPoint() != null && bucket.recoveryPoint().isAfter(busy));
-            terminal.show("bucket", "protection", BUCKET);
-            Instant point = Objects.requireNonNull(node.protection(BUCKET).recoveryPoint());
+            terminal.printAndRun("bucket", "protection", BUCKET);
+            Instant point = Objects.requireNonNull(node.fetchProtectionStatus(BUCKET).recoveryPoint());
             load.requireRunning();
             node.destroy();
             return point;

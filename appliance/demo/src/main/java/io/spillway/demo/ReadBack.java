@@ -27,10 +27,10 @@ final class ReadBack {
     }
 
     /** Returns the objects that are lost or changed, or listed but never uploaded. */
-    List<Difference> differences(Collection<StoredObject> objects, Consumer<StoredObject> compared)
+    List<Difference> findDifferences(Collection<StoredObject> objects, Consumer<StoredObject> compared)
             throws DemoException, InterruptedException {
         List<Difference> found = Collections.synchronizedList(new ArrayList<>());
-        Map<ObjectName, ObjectSummary> listed = listed(objects);
+        Map<ObjectName, ObjectSummary> listed = listObjects(objects);
         ParallelTasks.forEach(objects, object -> {
             compare(object, Optional.ofNullable(listed.get(object.name()))).ifPresent(found::add);
             compared.accept(object);
@@ -42,7 +42,7 @@ final class ReadBack {
         return List.copyOf(found);
     }
 
-    private Map<ObjectName, ObjectSummary> listed(Collection<StoredObject> objects) throws DemoException {
+    private Map<ObjectName, ObjectSummary> listObjects(Collection<StoredObject> objects) throws DemoException {
         Map<ObjectName, ObjectSummary> listed = new HashMap<>();
         for (String bucket : objects.stream().map(object -> object.name().bucket()).collect(Collectors.toSet())) {
             listed.putAll(reader.list(bucket));
@@ -52,38 +52,39 @@ final class ReadBack {
 
     private Optional<Difference> compare(StoredObject object, Optional<ObjectSummary> listed) {
         if (listed.isEmpty()) {
-            return lost(object, "it is not listed");
+            return lostDifference(object, "it is not listed");
         }
         try {
             ObjectSummary head = reader.head(object.name());
-            if (!agrees(object, listed.get()) || !agrees(object, head)) {
-                return changed(object, "size and ETag were %d and %s, but the listing has %s and HEAD %s".formatted(
-                        object.size(), object.etag(), listed.get(), head));
+            if (!hasSameSizeAndEtag(object, listed.get()) || !hasSameSizeAndEtag(object, head)) {
+                return changedDifference(object,
+                        "size and ETag were %d and %s, but the listing has %s and HEAD %s".formatted(
+                                object.size(), object.etag(), listed.get(), head));
             }
             if (!reader.readWhole(object.name(), object.size()).equals(object.fingerprint())) {
-                return changed(object, "GET returned different bytes");
+                return changedDifference(object, "GET returned different bytes");
             }
             Optional<MiddleRange> middle = MiddleRange.of(object.size());
             if (middle.isPresent()
                     && !reader.readRange(object.name(), middle.get()).equals(object.fingerprint().middle())) {
-                return changed(object, "bytes %d to %d differ from the upload".formatted(middle.get().first(),
+                return changedDifference(object, "bytes %d to %d differ from the upload".formatted(middle.get().first(),
                         middle.get().last()));
             }
             return Optional.empty();
         } catch (MissingObjectException | DemoException e) {
-            return lost(object, String.valueOf(e.getMessage()));
+            return lostDifference(object, String.valueOf(e.getMessage()));
         }
     }
 
-    private static boolean agrees(StoredObject object, ObjectSummary seen) {
+    private static boolean hasSameSizeAndEtag(StoredObject object, ObjectSummary seen) {
         return seen.size() == object.size() && seen.etag().equals(object.etag());
     }
 
-    private static Optional<Difference> lost(StoredObject object, String what) {
+    private static Optional<Difference> lostDifference(StoredObject object, String what) {
         return Optional.of(new Difference(object.name(), Difference.Kind.LOST, what));
     }
 
-    private static Optional<Difference> changed(StoredObject object, String what) {
+    private static Optional<Difference> changedDifference(StoredObject object, String what) {
         return Optional.of(new Difference(object.name(), Difference.Kind.CHANGED, what));
     }
 

@@ -46,10 +46,10 @@ final class S3Connection implements ObjectReader, AutoCloseable {
 
     /** Connects with the key in the node's credentials file. */
     static S3Connection open(URI address, Path credentials) throws CredentialsException {
-        return new S3Connection(client(address, CredentialsFile.read(credentials)));
+        return new S3Connection(buildClient(address, CredentialsFile.read(credentials)));
     }
 
-    static S3Client client(URI address, Map<String, String> credentials) {
+    static S3Client buildClient(URI address, Map<String, String> credentials) {
         return S3Client.builder().endpointOverride(address).region(Region.US_EAST_1).forcePathStyle(true)
                 .credentialsProvider(StaticCredentialsProvider.create(
                         AwsBasicCredentials.create(credentials.getOrDefault("aws_access_key_id", ""),
@@ -61,7 +61,7 @@ final class S3Connection implements ObjectReader, AutoCloseable {
         try {
             client.createBucket(request -> request.bucket(bucket));
         } catch (SdkException e) {
-            throw failed("the bucket " + bucket + " could not be created", e);
+            throw toDemoException("the bucket " + bucket + " could not be created", e);
         }
     }
 
@@ -70,10 +70,10 @@ final class S3Connection implements ObjectReader, AutoCloseable {
             throws DemoException, InterruptedException {
         List<StoredObject> stored = Collections.synchronizedList(new ArrayList<>());
         createBucket(bucket);
-        try (Narration.Count count = narration.count("Uploading files", files.size())) {
+        try (Narration.ProgressCounter count = narration.startCounter("Uploading files", files.size())) {
             ParallelTasks.forEach(files, file -> {
                 stored.add(put(bucket, file));
-                count.step();
+                count.runStep();
             });
         }
         return List.copyOf(stored);
@@ -93,7 +93,7 @@ final class S3Connection implements ObjectReader, AutoCloseable {
             String etag = client.putObject(request -> request.bucket(bucket).key(file.key()), body).eTag();
             return new StoredObject(name, file.size(), etag, sent.get().fingerprint());
         } catch (SdkException | UncheckedIOException e) {
-            throw failed("the file " + file.path() + " could not be uploaded", e);
+            throw toDemoException("the file " + file.path() + " could not be uploaded", e);
         }
     }
 
@@ -101,7 +101,7 @@ final class S3Connection implements ObjectReader, AutoCloseable {
         try {
             client.putObject(request -> request.bucket(name.bucket()).key(name.key()), RequestBody.fromBytes(bytes));
         } catch (SdkException e) {
-            throw failed("PUT of " + name, e);
+            throw toDemoException("PUT of " + name, e);
         }
     }
 
@@ -109,7 +109,7 @@ final class S3Connection implements ObjectReader, AutoCloseable {
         try {
             client.deleteObject(request -> request.bucket(name.bucket()).key(name.key()));
         } catch (SdkException e) {
-            throw failed("DELETE of " + name, e);
+            throw toDemoException("DELETE of " + name, e);
         }
     }
 
@@ -123,7 +123,7 @@ final class S3Connection implements ObjectReader, AutoCloseable {
             }
             return found;
         } catch (SdkException e) {
-            throw failed("the bucket " + bucket + " could not be listed", e);
+            throw toDemoException("the bucket " + bucket + " could not be listed", e);
         }
     }
 
@@ -138,7 +138,7 @@ final class S3Connection implements ObjectReader, AutoCloseable {
                 task.accept(found);
             }
         } catch (SdkException e) {
-            throw failed("the listing of " + bucket, e);
+            throw toDemoException("the listing of " + bucket, e);
         }
     }
 
@@ -151,7 +151,7 @@ final class S3Connection implements ObjectReader, AutoCloseable {
         } catch (NoSuchKeyException e) {
             throw new MissingObjectException("HEAD returned 404", e);
         } catch (SdkException e) {
-            throw failed("HEAD of " + name, e);
+            throw toDemoException("HEAD of " + name, e);
         }
     }
 
@@ -162,7 +162,7 @@ final class S3Connection implements ObjectReader, AutoCloseable {
         } catch (NoSuchKeyException e) {
             throw new MissingObjectException("GET returned 404", e);
         } catch (SdkException | IOException e) {
-            throw failed("GET of " + name, e);
+            throw toDemoException("GET of " + name, e);
         }
     }
 
@@ -174,7 +174,7 @@ final class S3Connection implements ObjectReader, AutoCloseable {
         } catch (NoSuchKeyException e) {
             throw new MissingObjectException("a range GET returned 404", e);
         } catch (SdkException | IOException e) {
-            throw failed("GET of bytes " + range.first() + " to " + range.last() + " of " + name, e);
+            throw toDemoException("GET of bytes " + range.first() + " to " + range.last() + " of " + name, e);
         }
     }
 
@@ -183,7 +183,7 @@ final class S3Connection implements ObjectReader, AutoCloseable {
         client.close();
     }
 
-    private static DemoException failed(String what, Exception why) {
+    private static DemoException toDemoException(String what, Exception why) {
         return new DemoException(what + ": " + why.getMessage(), why);
     }
 

@@ -27,7 +27,7 @@ import io.spillway.tiering.cost.price.BillRequest;
  * @param readShare the share of tiered data that is downloaded each month, from 0 to 1
  */
 record ScaledEstimate(DemoPolicy policy, String place, double readShare) {
-    BillAnswer price(SourceTree source, DataSize size) throws IOException, TierException {
+    BillAnswer estimateBill(SourceTree source, DataSize size) throws IOException, TierException {
         Instant now = Instant.now();
         PriceBooks books = PriceBooks.builtIn();
         var request = new BillRequest(Map.of(DemoPolicy.TARGET, place), Optional.empty(), readShare,
@@ -39,7 +39,7 @@ record ScaledEstimate(DemoPolicy policy, String place, double readShare) {
             throw new IllegalStateException("the demo's policy is invalid: " + checked);
         }
         Simulation simulation = new Simulation(accepted.policy(), terms);
-        double weight = (double) size.bytes() / source.bytes(_ -> true);
+        double weight = (double) size.bytes() / source.sumFileSizes(_ -> true);
         source.forEachFile((file, attributes) -> {
             Instant modified = attributes.lastModifiedTime().toInstant();
             Facts facts = Facts.of("default", DemoPolicy.BUCKET, file.toString()).withSize(attributes.size())

@@ -26,7 +26,7 @@ final class SingleNode implements AutoCloseable {
     private final DemoFolder folder;
     private final Children children;
     private final DemoCloud cloud;
-    private final List<ApplianceChild> started = new ArrayList<>();
+    private final List<ApplianceChild> startedAppliances = new ArrayList<>();
 
     SingleNode(Terminal terminal, Children children, DemoCloud cloud) {
         this.terminal = terminal;
@@ -38,7 +38,7 @@ final class SingleNode implements AutoCloseable {
 
     /** The process that was started last. */
     ApplianceChild appliance() {
-        return started.getLast();
+        return startedAppliances.getLast();
     }
 
     DemoCloud cloud() {
@@ -46,13 +46,14 @@ final class SingleNode implements AutoCloseable {
     }
 
     void start(Object... options) throws Exception {
-        if (started.isEmpty()) {
+        if (startedAppliances.isEmpty()) {
             terminal.printDataVariable();
         }
-        Launch launch = Launch.on(folder).with(List.of(options));
-        narration.command(terminal.commands().spillway(Stream.concat(Stream.of("serve"), launch.options().stream())
-                .toArray()) + " &");
-        started.add(ApplianceChild.start(children, launch));
+        Launch launch = Launch.forFolder(folder).withArguments(List.of(options));
+        narration.printCommand(
+                terminal.commands().formatSpillwayCommand(Stream.concat(Stream.of("serve"), launch.options().stream())
+                        .toArray()) + " &");
+        startedAppliances.add(ApplianceChild.start(children, launch));
     }
 
     /** Adds the target with encryption, and saves the recovery key outside the node's data directory. */
@@ -66,10 +67,10 @@ final class SingleNode implements AutoCloseable {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file, target.recoveryKey() + "\n");
         narration.printParagraph("The target is %s, with encryption on. The demo saved the recovery key in %s."
-                .formatted(target.where(), terminal.commands().shorten(file)));
+                .formatted(target.where(), terminal.commands().shortenPath(file)));
     }
 
-    ProtectionAnswer protection(String bucket) throws Exception {
+    ProtectionAnswer fetchProtectionStatus(String bucket) throws Exception {
         return AdminClient.read(terminal.run("bucket", "protection", bucket, "--json"), ProtectionAnswer.class);
     }
 
@@ -77,7 +78,8 @@ final class SingleNode implements AutoCloseable {
     void awaitProtection(String bucket, String what, Predicate<ProtectionAnswer> condition) throws Exception {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         long backlog = Long.MAX_VALUE;
-        for (ProtectionAnswer state = protection(bucket); !condition.test(state); state = protection(bucket)) {
+        for (ProtectionAnswer state = fetchProtectionStatus(bucket); !condition
+                .test(state); state = fetchProtectionStatus(bucket)) {
             if (state.waiting().bytes() < backlog) {
                 deadline = System.nanoTime() + TIMEOUT.toNanos();
             } else if (System.nanoTime() - deadline > 0) {
@@ -92,19 +94,20 @@ final class SingleNode implements AutoCloseable {
     /** Kills the node, and deletes its data directory with its volume and keys. */
     void destroy() throws Exception {
         appliance().kill(narration);
-        narration.command(terminal.commands().command("rm", "-r", folder.appliance()));
+        narration.printCommand(terminal.commands().formatCommand("rm", "-r", folder.appliance()));
         FileTrees.delete(folder.appliance());
     }
 
     /** Restores an empty data directory from the target and the recovery key, and starts a node on it. */
     void restore() throws Exception {
-        terminal.show(cloud.withOptions("backup", "restore", "--yes", "--recovery-key", folder.recoveryKey(), "--from",
-                DemoPolicy.TARGET));
+        terminal.printAndRun(
+                cloud.withOptions("backup", "restore", "--yes", "--recovery-key", folder.recoveryKey(), "--from",
+                        DemoPolicy.TARGET));
         start();
     }
 
     @Override
     public void close() {
-        started.forEach(ApplianceChild::close);
+        startedAppliances.forEach(ApplianceChild::close);
     }
 }

@@ -36,11 +36,12 @@ final class SixNodes extends ClusterTour {
     @Override
     public String run() throws Exception {
         // The largest of the small files, so that objects have chunks to lose.
-        List<SourceFile> batch = files.batch(files.files().size(), BYTES).reversed().stream().limit(OBJECTS).toList();
-        narration.step("Start three nodes, and upload files to six buckets", () -> {
+        List<SourceFile> batch = files.selectBatch(files.files().size(), BYTES).reversed().stream().limit(OBJECTS)
+                .toList();
+        narration.runStep("Start three nodes, and upload files to six buckets", () -> {
             S3Connection s3 = start(List.of()).s3();
-            join("invite");
-            join("invite");
+            joinNode("invite");
+            joinNode("invite");
             for (int i = 0; i < NODES; i++) {
                 acknowledged.addAll(s3.putAll(buckets.get(i),
                         batch.subList(batch.size() * i / NODES, batch.size() * (i + 1) / NODES), narration));
@@ -51,14 +52,14 @@ final class SixNodes extends ClusterTour {
         FutureTask<Integer> load = new FutureTask<>(() -> write(client, batch));
         Thread.startVirtualThread(load);
         try {
-            narration.step("Add three nodes while a client writes", this::grow);
-            narration.step("Rebalance bucket metadata across the new Raft groups", this::rebalance);
-            narration.step("Lose node 3 permanently", this::loseNode);
+            narration.runStep("Add three nodes while a client writes", this::grow);
+            narration.runStep("Rebalance bucket metadata across the new Raft groups", this::rebalance);
+            narration.runStep("Lose node 3 permanently", this::loseNode);
         } finally {
             stopped = true;
         }
-        narration.line("The client wrote %,d objects meanwhile, and no write failed.".formatted(load.get()));
-        narration.step("Read every object on every node", () -> compare("five"));
+        narration.printLine("The client wrote %,d objects meanwhile, and no write failed.".formatted(load.get()));
+        narration.runStep("Read every object on every node", () -> verifyAtEveryNode("five"));
         return "Every acknowledged write survived the expansion and the loss of a node.";
     }
 
@@ -66,7 +67,7 @@ final class SixNodes extends ClusterTour {
         int count = 0;
         for (; !stopped; count++) {
             long begun = System.nanoTime();
-            SourceFile file = batch.get(count % batch.size()).under("load-" + count + "/");
+            SourceFile file = batch.get(count % batch.size()).withKeyPrefix("load-" + count + "/");
             acknowledged.add(client.put(buckets.get(count % NODES), file));
             longestWait.accumulateAndGet(System.nanoTime() - begun, Math::max);
             Thread.sleep(BETWEEN_WRITES);
@@ -76,13 +77,13 @@ final class SixNodes extends ClusterTour {
 
     private void grow() throws Exception {
         while (nodes.size() < NODES) {
-            join("invite");
+            joinNode("invite");
         }
         showGroups(NODES + 1);
     }
 
     private void rebalance() throws Exception {
-        narration.command(commands.spillway(commandArguments("rebalance", "--wait")));
+        narration.printCommand(commands.formatSpillwayCommand(commandArguments("rebalance", "--wait")));
         nodes.getFirst().administration().rebalance();
         showGroups(NODES + 1);
     }
@@ -91,10 +92,10 @@ final class SixNodes extends ClusterTour {
         RepairAnswer _ = awaitReplicas(Instant.now());
         String lost = nodeAt(addresses.get(2));
         nodes.get(2).kill(narration);
-        narration.command(commands.spillway(commandArguments("remove", lost)));
+        narration.printCommand(commands.formatSpillwayCommand(commandArguments("remove", lost)));
         nodes.getFirst().administration().removeNode(lost);
         showGroups(NODES + 1);
-        narration.line("%,d chunks were rebuilt.".formatted(awaitReplicas(Instant.now()).made()));
+        narration.printLine("%,d chunks were rebuilt.".formatted(awaitReplicas(Instant.now()).made()));
     }
 
     /** Prints the Raft groups once this many are healthy and no move is pending. */
@@ -115,9 +116,9 @@ final class SixNodes extends ClusterTour {
                         group.members().stream()
                                 .map(member -> Integer.toString(addresses.indexOf(member.address()) + 1)).sorted()
                                 .collect(Collectors.joining(" "))));
-        narration.line(table.toString());
+        narration.printLine(table.toString());
         if (longestWait.get() > 0) {
-            narration.line("The slowest PUT took %.1f s.".formatted(longestWait.getAndSet(0) / 1e9));
+            narration.printLine("The slowest PUT took %.1f s.".formatted(longestWait.getAndSet(0) / 1e9));
         }
     }
 }

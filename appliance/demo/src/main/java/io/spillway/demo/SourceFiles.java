@@ -19,9 +19,9 @@ import io.spillway.cluster.datadirectory.DataDirectory;
 /**
  * The files that a demo takes in, and what it leaves out.
  *
- * @param full whether the limits were reached, so that the rest of the tree was not looked at
+ * @param limitReached whether the limits were reached, so that the rest of the tree was not looked at
  */
-record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean full) {
+record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean limitReached) {
     /** What a build leaves behind, in Maven's name for it. */
     private static final String BUILD_FOLDER = "target";
     /** The project's own libraries: real files of some size, which a source tree lacks. */
@@ -60,29 +60,29 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
     }
 
     /** The files under a folder, in the order of their names, as far as the limits go. */
-    static SourceFiles under(Path root, Limits limits) throws DemoException {
+    static SourceFiles scanFolder(Path root, Limits limits) throws DemoException {
         if (!Files.isDirectory(root)) {
             throw new DemoException(root + " is not a folder; name another with --from");
         }
         Walk walk = new Walk(limits);
-        walk.folder(root, "");
+        walk.visitFolder(root, "");
         if (Files.isDirectory(root.resolve(LIBRARIES))) {
-            walk.folder(root.resolve(LIBRARIES), LIBRARIES_PREFIX);
+            walk.visitFolder(root.resolve(LIBRARIES), LIBRARIES_PREFIX);
         }
-        return new SourceFiles(walk.files, walk.leftOut, walk.full);
+        return new SourceFiles(walk.files, walk.leftOut, walk.limitReached);
     }
 
     /** Describes the skipped files in a phrase. */
     String describeSkipped(Limits limits) {
         String reasons = leftOut.entrySet().stream().sorted(Map.Entry.comparingByKey())
                 .map(entry -> entry.getValue() + " " + entry.getKey().text).collect(Collectors.joining(", "));
-        String rest = full ? "the remaining files (the limit is " + limits + ")" : "";
+        String rest = limitReached ? "the remaining files (the limit is " + limits + ")" : "";
         String both = reasons.isEmpty() || rest.isEmpty() ? reasons + rest : reasons + ", " + rest;
         return both.isEmpty() ? "nothing" : both;
     }
 
     /** Returns up to so many files and bytes, smallest first. Files repeat under other keys if there are too few. */
-    List<SourceFile> batch(int objects, long maxBytes) {
+    List<SourceFile> selectBatch(int objects, long maxBytes) {
         List<SourceFile> sorted = files.stream().sorted(Comparator.comparingLong(SourceFile::size)).toList();
         List<SourceFile> batch = new ArrayList<>();
         long sum = 0;
@@ -93,7 +93,7 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
             if (sum > maxBytes && i >= 2) {
                 break;
             }
-            batch.add(i < sorted.size() ? file : file.under("copy-" + i / sorted.size() + "/"));
+            batch.add(i < sorted.size() ? file : file.withKeyPrefix("copy-" + i / sorted.size() + "/"));
         }
         return batch;
     }
@@ -106,77 +106,77 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
         private final List<SourceFile> files = new ArrayList<>();
         private final Map<Reason, Integer> leftOut = new EnumMap<>(Reason.class);
         private long bytes;
-        private boolean full;
+        private boolean limitReached;
 
         Walk(Limits limits) {
             this.limits = limits;
         }
 
-        void folder(Path folder, String prefix) {
+        void visitFolder(Path folder, String prefix) {
             List<Path> entries;
             try (Stream<Path> listed = Files.list(folder)) {
                 entries = listed.sorted().toList();
             } catch (IOException _) {
-                skip(Reason.UNREADABLE);
+                countSkipped(Reason.UNREADABLE);
                 return;
             }
             for (Path entry : entries) {
-                if (full) {
+                if (limitReached) {
                     return;
                 }
-                entry(entry, prefix + entry.getFileName());
+                visitEntry(entry, prefix + entry.getFileName());
             }
         }
 
-        private void entry(Path entry, String key) {
+        private void visitEntry(Path entry, String key) {
             String name = entry.getFileName().toString();
             if (name.startsWith(".")) {
-                skip(Reason.HIDDEN);
+                countSkipped(Reason.HIDDEN);
             } else if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
                 if (name.equals(BUILD_FOLDER)) {
-                    skip(Reason.BUILT);
+                    countSkipped(Reason.BUILT);
                 } else if (DemoFolder.isDemoFolder(entry) || DataDirectory.isComplete(entry)) {
-                    skip(Reason.DATA);
+                    countSkipped(Reason.DATA);
                 } else {
-                    folder(entry, key + "/");
+                    visitFolder(entry, key + "/");
                 }
             } else if (!Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS)) {
-                skip(Reason.LINK);
+                countSkipped(Reason.LINK);
             } else {
-                file(entry, key);
+                visitFile(entry, key);
             }
         }
 
-        private void file(Path file, String key) {
+        private void visitFile(Path file, String key) {
             long size;
             try {
                 size = Files.size(file);
             } catch (IOException _) {
-                skip(Reason.UNREADABLE);
+                countSkipped(Reason.UNREADABLE);
                 return;
             }
             if (!Files.isReadable(file)) {
-                skip(Reason.UNREADABLE);
+                countSkipped(Reason.UNREADABLE);
             } else if (size > limits.largest()) {
-                skip(Reason.LARGE);
+                countSkipped(Reason.LARGE);
             } else if (key.getBytes(StandardCharsets.UTF_8).length > MAX_KEY_BYTES) {
-                skip(Reason.LONG);
+                countSkipped(Reason.LONG);
             } else if (files.size() == limits.files() || bytes + size > limits.bytes()) {
-                full = true;
+                limitReached = true;
             } else {
                 files.add(new SourceFile(file, key, size));
                 bytes += size;
             }
         }
 
-        private void skip(Reason reason) {
+        private void countSkipped(Reason reason) {
             leftOut.merge(reason, 1, Integer::sum);
         }
     }
 
     /** A file that the demo takes in, and the key that it gets. */
     record SourceFile(Path path, String key, long size) {
-        SourceFile under(String prefix) {
+        SourceFile withKeyPrefix(String prefix) {
             return new SourceFile(path, prefix + key, size);
         }
     }

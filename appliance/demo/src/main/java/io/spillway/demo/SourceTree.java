@@ -31,7 +31,7 @@ record SourceTree(Path root) {
     /** Copies part of the checkout's manual and libraries, so that an edit or a build cannot disturb the tour. */
     static SourceTree copySample(Path checkout, Path destination) throws DemoException, IOException {
         for (Path part : List.of(checkout.resolve("docs"), checkout.resolve(SourceFiles.LIBRARIES))) {
-            for (SourceFile file : SourceFiles.under(part, SAMPLE).files()) {
+            for (SourceFile file : SourceFiles.scanFolder(part, SAMPLE).files()) {
                 Path copy = destination.resolve(checkout.relativize(part).getFileName()).resolve(file.key());
                 Files.createDirectories(copy.getParent());
                 Files.copy(file.path(), copy, StandardCopyOption.COPY_ATTRIBUTES);
@@ -46,7 +46,7 @@ record SourceTree(Path root) {
         if (age.isPresent()) {
             return DemoPolicy.olderThan(age.get());
         }
-        if (bytes(file -> !Facts.extensionOf(file.toString()).equals("md")) == 0) {
+        if (sumFileSizes(file -> !Facts.extensionOf(file.toString()).equals("md")) == 0) {
             throw new DemoException("the demo would tier no file under " + root
                     + ": it needs a file that is neither empty nor new Markdown; name another folder with --from");
         }
@@ -63,7 +63,7 @@ record SourceTree(Path root) {
     }
 
     /** Returns the total size of the files that the filter accepts. */
-    long bytes(Predicate<Path> filter) throws IOException {
+    long sumFileSizes(Predicate<Path> filter) throws IOException {
         LongAdder bytes = new LongAdder();
         forEachFile((file, attributes) -> bytes.add(filter.test(file) ? attributes.size() : 0));
         return bytes.sum();

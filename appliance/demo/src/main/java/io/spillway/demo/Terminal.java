@@ -23,26 +23,27 @@ record Terminal(Narration narration, CommandText commands, DemoFolder folder, Pa
 
     /** Prints the variable that lets the commands for the standalone node omit {@code --data}. */
     void printDataVariable() {
-        narration.command("export SPILLWAY_DATA=" + commands.command(data));
+        narration.printCommand("export SPILLWAY_DATA=" + commands.formatCommand(data));
     }
 
     private void print(Object... words) {
-        narration.command(commands.spillway(data.equals(folder.appliance()) ? words : withData(words)));
+        narration.printCommand(
+                commands.formatSpillwayCommand(data.equals(folder.appliance()) ? words : withData(words)));
     }
 
     /** Prints a comment and a command that can be pasted into another shell. */
-    void suggest(String comment, Object... words) {
-        narration.line("\n# " + comment + "\n" + commands.spillway(withData(words)));
+    void suggestCommand(String comment, Object... words) {
+        narration.printLine("\n# " + comment + "\n" + commands.formatSpillwayCommand(withData(words)));
     }
 
     /** Prints the command and its output. */
-    void show(Object... words) throws DemoException {
+    void printAndRun(Object... words) throws DemoException {
         print(words);
         execute(new StringWriter() {
             // A command flushes its plan before it starts to copy.
             @Override
             public void flush() {
-                narration.line(toString());
+                narration.printLine(toString());
                 getBuffer().setLength(0);
             }
         }, words);
@@ -67,12 +68,12 @@ record Terminal(Narration narration, CommandText commands, DemoFolder folder, Pa
     }
 
     void writePolicy(String text) throws IOException {
-        narration.command("cat " + commands.command(Files.writeString(folder.policy(), text)));
-        narration.line(text);
+        narration.printCommand("cat " + commands.formatCommand(Files.writeString(folder.policy(), text)));
+        narration.printLine(text);
     }
 
     void appendToPolicy(String line) throws IOException {
-        narration.command(commands.command("echo", line) + " >> " + commands.command(folder.policy()));
+        narration.printCommand(commands.formatCommand("echo", line) + " >> " + commands.formatCommand(folder.policy()));
         Files.writeString(folder.policy(), line + "\n", StandardOpenOption.APPEND);
     }
 

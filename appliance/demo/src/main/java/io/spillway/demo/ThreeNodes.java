@@ -35,26 +35,26 @@ final class ThreeNodes extends ClusterTour {
 
     @Override
     public String run() throws Exception {
-        narration.step("Start one node, and upload files", () -> {
+        narration.runStep("Start one node, and upload files", () -> {
             start(List.of());
             List<StoredObject> stored = nodes.getFirst().s3().putAll(BUCKET, files.files(), narration);
             acknowledged.addAll(stored);
-            narration.line("Uploaded %,d objects (%s).".formatted(stored.size(),
+            narration.printLine("Uploaded %,d objects (%s).".formatted(stored.size(),
                     new DataSize(stored.stream().mapToLong(StoredObject::size).sum())));
             return stored;
         });
-        narration.step("Join two more nodes", () -> {
-            join("invite");
-            join("invite");
+        narration.runStep("Join two more nodes", () -> {
+            joinNode("invite");
+            joinNode("invite");
             RepairAnswer repair = awaitReplicas(Instant.now());
-            narration.line("The cluster made %,d copies, so every object is now on two nodes.".formatted(
+            narration.printLine("The cluster made %,d copies, so every object is now on two nodes.".formatted(
                     repair.made()));
             return repair;
         });
-        narration.step("Kill the leader, node 1, during uploads and tiering",
-                () -> killLeaderUnderLoad(files.batch(OBJECTS, BYTES)));
-        narration.step("Restart node 1, then lose node 3 with its disk and replace it", this::replace);
-        narration.step("Read every file on every node", () -> compare("three"));
+        narration.runStep("Kill the leader, node 1, during uploads and tiering",
+                () -> killLeaderUnderLoad(files.selectBatch(OBJECTS, BYTES)));
+        narration.runStep("Restart node 1, then lose node 3 with its disk and replace it", this::replace);
+        narration.runStep("Read every file on every node", () -> verifyAtEveryNode("three"));
         return "Every acknowledged write survived a leader failover and the loss of a node.";
     }
 
@@ -67,7 +67,7 @@ final class ThreeNodes extends ClusterTour {
             try {
                 ParallelTasks.forEach(batch, file -> {
                     long begun = System.nanoTime();
-                    acknowledged.add(survivor.s3().put(BUCKET, file.under("later/")));
+                    acknowledged.add(survivor.s3().put(BUCKET, file.withKeyPrefix("later/")));
                     longest.accumulateAndGet(System.nanoTime() - begun, Math::max);
                     enough.countDown();
                 });
@@ -83,9 +83,9 @@ final class ThreeNodes extends ClusterTour {
         }
         nodes.getFirst().kill(narration);
         boolean all = load.get();
-        narration.line("All %,d uploads succeeded; the slowest took %.1f s.".formatted(batch.size(),
+        narration.printLine("All %,d uploads succeeded; the slowest took %.1f s.".formatted(batch.size(),
                 longest.get() / 1e9));
-        narration.line("The run finished under the new leader: %,d objects are tiered."
+        narration.printLine("The run finished under the new leader: %,d objects are tiered."
                 .formatted(awaitMoves(survivor, moves)));
         return all;
     }
@@ -115,14 +115,14 @@ final class ThreeNodes extends ClusterTour {
     }
 
     private RepairAnswer replace() throws Exception {
-        narration.command(commands.spillway("serve", "--data", folder.node(1)));
+        narration.printCommand(commands.formatSpillwayCommand("serve", "--data", folder.nodeFolder(1)));
         nodes.set(0, nodes.getFirst().restart(children));
         String lost = nodeAt(addresses.get(2));
         nodes.get(2).kill(narration);
         Instant begun = Instant.now();
-        join("replace", lost);
+        joinNode("replace", lost);
         RepairAnswer repair = awaitReplicas(Instant.now());
-        narration.line("Node 4 replaced node 3, and %,d copies were rebuilt in %.1f s.".formatted(repair.made(),
+        narration.printLine("Node 4 replaced node 3, and %,d copies were rebuilt in %.1f s.".formatted(repair.made(),
                 Duration.between(begun, Instant.now()).toMillis() / 1e3));
         return repair;
     }

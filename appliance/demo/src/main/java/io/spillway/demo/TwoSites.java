@@ -56,9 +56,9 @@ final class TwoSites implements Tour {
     private final ApplianceChild lyon;
     private ApplianceChild paris;
     /** What was acknowledged, and when. */
-    private final Map<StoredObject, Instant> acknowledged = new HashMap<>();
+    private final Map<StoredObject, Instant> acknowledgementTimes = new HashMap<>();
     /** The uploads in flight at the kill, which may or may not have been stored. */
-    private final Set<ObjectName> unanswered = ConcurrentHashMap.newKeySet();
+    private final Set<ObjectName> unacknowledgedWrites = ConcurrentHashMap.newKeySet();
 
     private TwoSites(Terminal terminal, Children children, SourceFiles files, List<ApplianceChild> sites) {
         this.narration = terminal.narration();
@@ -77,47 +77,50 @@ final class TwoSites implements Tour {
 
     static List<ApplianceChild> startSites(Narration narration, CommandText commands, DemoFolder folder,
             Children children) throws Exception {
-        return narration.step("Start two sites, paris and lyon", () -> {
+        return narration.runStep("Start two sites, paris and lyon", () -> {
             // The secondary uses the primary's access keys.
-            Path credentials = folder.site(PARIS).resolve("credentials");
+            Path credentials = folder.siteFolder(PARIS).resolve("credentials");
             List<Launch> launches = List.of(
-                    Launch.ofNode(1, folder.site(PARIS), folder.siteLog(PARIS), credentials),
-                    Launch.ofNode(2, folder.site(LYON), folder.siteLog(LYON), credentials));
-            launches.forEach(launch -> narration.command(commands.spillway(launch.arguments().toArray())));
+                    Launch.ofNode(1, folder.siteFolder(PARIS), folder.siteLog(PARIS), credentials),
+                    Launch.ofNode(2, folder.siteFolder(LYON), folder.siteLog(LYON), credentials));
+            launches.forEach(
+                    launch -> narration.printCommand(commands.formatSpillwayCommand(launch.arguments().toArray())));
             return ApplianceChild.start(children, launches);
         });
     }
 
     @Override
     public String run() throws Exception {
-        narration.step("Replicate paris to lyon", this::pair);
-        narration.step("Upload files to paris, and wait until lyon has them", () -> fill(files.files()));
-        Instant killed = narration.step("Kill paris during further uploads",
-                () -> killPrimaryUnderLoad(files.batch(OBJECTS, BYTES)));
-        SiteAnswer known = narration.step("Fail over to lyon", () -> promote(killed, files.files().getFirst()));
-        Set<StoredObject> missing = narration.step("Check lyon for every write that paris acknowledged",
-                () -> compare(known, killed));
-        narration.step("Restart paris, which becomes the secondary", () -> restartOldPrimary(missing));
+        narration.runStep("Replicate paris to lyon", this::pair);
+        narration.runStep("Upload files to paris, and wait until lyon has them",
+                () -> uploadAndAwaitReplication(files.files()));
+        Instant killed = narration.runStep("Kill paris during further uploads",
+                () -> killPrimaryUnderLoad(files.selectBatch(OBJECTS, BYTES)));
+        SiteAnswer known = narration.runStep("Fail over to lyon", () -> promote(killed, files.files().getFirst()));
+        Set<StoredObject> missing = narration.runStep("Check lyon for every write that paris acknowledged",
+                () -> verifyAfterFailover(known, killed));
+        narration.runStep("Restart paris, which becomes the secondary", () -> restartOldPrimary(missing));
         return "Every acknowledged write is intact on at least one site.";
     }
 
     private void pair() throws UnreachableException, RefusedException {
-        narration.command(spillway(LYON, "site", "invite"));
+        narration.printCommand(formatSiteCommand(LYON, "site", "invite"));
         String invitation = lyon.administration().inviteSite();
-        narration.command(spillway(PARIS, "site", "add", LYON, "--endpoint", lyon.s3Address(), "--invitation",
-                invitation, "--as", PARIS));
-        narration.command(spillway(PARIS, "site", "replicate", "--buckets", "*"));
+        narration.printCommand(
+                formatSiteCommand(PARIS, "site", "add", LYON, "--endpoint", lyon.s3Address(), "--invitation",
+                        invitation, "--as", PARIS));
+        narration.printCommand(formatSiteCommand(PARIS, "site", "replicate", "--buckets", "*"));
         paris.administration().addSite(LYON, lyon.s3Address(), invitation, PARIS);
     }
 
-    private void fill(List<SourceFile> files) throws Exception {
+    private void uploadAndAwaitReplication(List<SourceFile> files) throws Exception {
         List<StoredObject> stored = paris.s3().putAll(BUCKET, files, narration);
         Instant last = Instant.now();
-        stored.forEach(object -> acknowledged.put(object, last));
-        narration.command(spillway(PARIS, "site", "status"));
+        stored.forEach(object -> acknowledgementTimes.put(object, last));
+        narration.printCommand(formatSiteCommand(PARIS, "site", "status"));
         awaitReplication(paris, last, 0);
-        narration.line("Both sites have %,d objects (%s), %s after the last upload.".formatted(stored.size(),
-                new DataSize(stored.stream().mapToLong(StoredObject::size).sum()), since(last)));
+        narration.printLine("Both sites have %,d objects (%s), %s after the last upload.".formatted(stored.size(),
+                new DataSize(stored.stream().mapToLong(StoredObject::size).sum()), formatElapsed(last)));
     }
 
     /**
@@ -146,11 +149,11 @@ final class TwoSites implements Tour {
         CompletableFuture<Optional<Exception>> load = CompletableFuture.supplyAsync(() -> {
             try {
                 ParallelTasks.forEach(batch, file -> {
-                    SourceFile later = file.under("later/");
+                    SourceFile later = file.withKeyPrefix("later/");
                     ObjectName name = new ObjectName(BUCKET, later.key());
-                    unanswered.add(name);
+                    unacknowledgedWrites.add(name);
                     answered.put(paris.s3().put(BUCKET, later), Instant.now());
-                    unanswered.remove(name);
+                    unacknowledgedWrites.remove(name);
                     enough.countDown();
                 });
                 return Optional.empty();
@@ -167,20 +170,20 @@ final class TwoSites implements Tour {
         paris.kill(narration);
         Instant killed = Instant.now();
         Optional<Exception> _ = load.get();
-        acknowledged.putAll(answered);
-        narration.line("Paris had acknowledged %,d of %,d uploads when it was killed."
+        acknowledgementTimes.putAll(answered);
+        narration.printLine("Paris had acknowledged %,d of %,d uploads when it was killed."
                 .formatted(answered.size(), batch.size()));
         return killed;
     }
 
     /** Fails over, and returns the secondary's status from before its promotion. */
     private SiteAnswer promote(Instant killed, SourceFile file) throws Exception {
-        narration.command(spillway(LYON, "site", "promote", "--lost"));
+        narration.printCommand(formatSiteCommand(LYON, "site", "promote", "--lost"));
         SiteAnswer known = promoteWithRetry();
-        StoredObject first = lyon.s3().put(BUCKET, file.under("at-lyon/"));
-        acknowledged.put(first, Instant.now());
+        StoredObject first = lyon.s3().put(BUCKET, file.withKeyPrefix("at-lyon/"));
+        acknowledgementTimes.put(first, Instant.now());
         narration.printParagraph("Lyon accepted its first write %s after the kill (RTO).".formatted(
-                since(killed)));
+                formatElapsed(killed)));
         return known;
     }
 
@@ -202,22 +205,23 @@ final class TwoSites implements Tour {
     }
 
     /** Returns the objects that the secondary lacks, which may only be the last writes before the kill. */
-    private Set<StoredObject> compare(SiteAnswer known, Instant killed) throws DemoException, InterruptedException {
+    private Set<StoredObject> verifyAfterFailover(SiteAnswer known, Instant killed)
+            throws DemoException, InterruptedException {
         Instant complete = Optional.ofNullable(known.complete()).orElse(Instant.EPOCH);
-        Map<ObjectName, StoredObject> stored = acknowledged.keySet().stream()
+        Map<ObjectName, StoredObject> stored = acknowledgementTimes.keySet().stream()
                 .collect(Collectors.toMap(StoredObject::name, Function.identity()));
         Set<String> late = known.buckets().stream().map(BucketAnswer::lateObjects).flatMap(List::stream)
                 .map(SiteAnswer.LateAnswer::key).collect(Collectors.toSet());
         List<Difference> differences;
-        try (Narration.Count count = narration.count("Reading objects", acknowledged.size())) {
-            differences = new ReadBack(lyon.s3()).differences(acknowledged.keySet(), _ -> count.step());
+        try (Narration.ProgressCounter count = narration.startCounter("Reading objects", acknowledgementTimes.size())) {
+            differences = new ReadBack(lyon.s3()).findDifferences(acknowledgementTimes.keySet(), _ -> count.runStep());
         }
         Set<StoredObject> missing = new HashSet<>();
         List<Difference> broken = new ArrayList<>();
         for (Difference difference : differences) {
             StoredObject object = stored.get(difference.object());
             if (object == null) {
-                if (!unanswered.contains(difference.object())) {
+                if (!unacknowledgedWrites.contains(difference.object())) {
                     broken.add(difference);
                 }
             } else if (difference.kind() == Difference.Kind.LOST
@@ -233,55 +237,56 @@ final class TwoSites implements Tour {
                             broken.stream().limit(MAX_REPORTED_DIFFERENCES).map(Difference::toString)
                                     .collect(Collectors.joining("; "))));
         }
-        narration.line("%,d objects, %d missing, 0 changed".formatted(acknowledged.size(), missing.size()));
+        narration
+                .printLine("%,d objects, %d missing, 0 changed".formatted(acknowledgementTimes.size(), missing.size()));
         narration.printParagraph("Lyon's recovery point was %s, %s before the kill (RPO).%s".formatted(
-                complete.truncatedTo(ChronoUnit.MILLIS), seconds(Duration.between(complete, killed)),
+                complete.truncatedTo(ChronoUnit.MILLIS), formatSeconds(Duration.between(complete, killed)),
                 missing.isEmpty() ? "" : " The missing objects had not finished replicating."));
         return missing;
     }
 
     private boolean isAfter(StoredObject object, Instant time) {
-        return acknowledged.getOrDefault(object, Instant.EPOCH).isAfter(time);
+        return acknowledgementTimes.getOrDefault(object, Instant.EPOCH).isAfter(time);
     }
 
     private void restartOldPrimary(Set<StoredObject> missing) throws Exception {
-        narration.command(commands.spillway("serve", "--data", folder.site(PARIS)));
+        narration.printCommand(commands.formatSpillwayCommand("serve", "--data", folder.siteFolder(PARIS)));
         paris = paris.restart(children);
         awaitReplication(lyon, Instant.now(), missing.size());
-        narration.command(spillway(LYON, "site", "verify"));
+        narration.printCommand(formatSiteCommand(LYON, "site", "verify"));
         ProofAnswer proof = lyon.administration().compareSites();
         // Objects that were partly replicated at the kill remain complete only at paris.
         long late = proof.buckets().stream().mapToLong(ProvenAnswer::late).sum();
         if (late > missing.size()) {
             throw new DemoException("the sites differ: " + proof);
         }
-        narration.line("Both sites hold the same %,d versions (%s).".formatted(
+        narration.printLine("Both sites hold the same %,d versions (%s).".formatted(
                 proof.buckets().stream().mapToLong(ProvenAnswer::slots).sum() - late,
                 new DataSize(proof.buckets().stream().mapToLong(ProvenAnswer::bytes).sum())));
-        narration.command(spillway(PARIS, "site", "left-behind", "list", BUCKET));
+        narration.printCommand(formatSiteCommand(PARIS, "site", "left-behind", "list", BUCKET));
         Set<String> setAside = paris.administration().listUnreplicatedKeys(BUCKET);
         Map<ObjectName, StoredObject> inPlace = missing.stream()
                 .filter(object -> !setAside.contains(object.name().key()))
                 .collect(Collectors.toMap(StoredObject::name, Function.identity()));
-        List<Difference> lost = new ReadBack(paris.s3()).differences(inPlace.values(), _ -> {}).stream()
+        List<Difference> lost = new ReadBack(paris.s3()).findDifferences(inPlace.values(), _ -> {}).stream()
                 .filter(difference -> inPlace.containsKey(difference.object())).toList();
         if (!lost.isEmpty()) {
             throw new DemoException("paris has lost writes that were never replicated: " + lost);
         }
-        narration.line(missing.isEmpty()
+        narration.printLine(missing.isEmpty()
                 ? "Lyon has every write that paris acknowledged."
                 : "Paris keeps the %,d unreplicated files for an operator to review.".formatted(missing.size()));
     }
 
     @Override
     public void printNextSteps() throws DemoException, InterruptedException {
-        narration.line("\nLyon is the primary:");
+        narration.printLine("\nLyon is the primary:");
         lyon.printAddresses(narration, commands);
-        narration.line("\nParis is the secondary, and serves reads:");
+        narration.printLine("\nParis is the secondary, and serves reads:");
         paris.printAddresses(narration, commands);
-        narration.line("\nTry these in another terminal:");
-        narration.command(spillway(LYON, "site", "status"));
-        narration.command(spillway(PARIS, "site", "promote"));
+        narration.printLine("\nTry these in another terminal:");
+        narration.printCommand(formatSiteCommand(LYON, "site", "status"));
+        narration.printCommand(formatSiteCommand(PARIS, "site", "promote"));
     }
 
     @Override
@@ -289,17 +294,17 @@ final class TwoSites implements Tour {
         return lyon;
     }
 
-    private String spillway(String site, Object... arguments) {
+    private String formatSiteCommand(String site, Object... arguments) {
         List<Object> all = new ArrayList<>(List.of(arguments));
-        all.addAll(List.of("--data", folder.site(site)));
-        return commands.spillway(all.toArray());
+        all.addAll(List.of("--data", folder.siteFolder(site)));
+        return commands.formatSpillwayCommand(all.toArray());
     }
 
-    private static String since(Instant begun) {
-        return seconds(Duration.between(begun, Instant.now()));
+    private static String formatElapsed(Instant begun) {
+        return formatSeconds(Duration.between(begun, Instant.now()));
     }
 
-    private static String seconds(Duration time) {
+    private static String formatSeconds(Duration time) {
         return "%.1f s".formatted(time.toMillis() / 1000.0);
     }
 

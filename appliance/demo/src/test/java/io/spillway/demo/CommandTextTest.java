@@ -14,17 +14,17 @@ class CommandTextTest {
     void pathsBelowTheCurrentFolderAreShortened() {
         CommandText commands = new CommandText(HERE, Optional.of(HERE));
 
-        assertThat(commands.spillway("status", "--data", HERE.resolve("spillway-demo/appliance")))
+        assertThat(commands.formatSpillwayCommand("status", "--data", HERE.resolve("spillway-demo/appliance")))
                 .isEqualTo("./spillway status --data spillway-demo/appliance");
-        assertThat(commands.spillway("status", "--data", Path.of("/srv/data")))
+        assertThat(commands.formatSpillwayCommand("status", "--data", Path.of("/srv/data")))
                 .isEqualTo("./spillway status --data /srv/data");
     }
 
     @Test
     void fromAnotherFolderTheLauncherIsNamedInFull() {
-        assertThat(new CommandText(Path.of("/tmp"), Optional.of(HERE)).spillway("version"))
+        assertThat(new CommandText(Path.of("/tmp"), Optional.of(HERE)).formatSpillwayCommand("version"))
                 .isEqualTo("/home/me/spillway/spillway version");
-        assertThat(new CommandText(Path.of("/tmp"), Optional.empty()).spillway("version"))
+        assertThat(new CommandText(Path.of("/tmp"), Optional.empty()).formatSpillwayCommand("version"))
                 .isEqualTo("spillway version");
     }
 
@@ -32,13 +32,13 @@ class CommandTextTest {
     void aLongCommandContinuesBeforeAnOptionAndNeverInsideQuotes() {
         String name = "a --b ".repeat(11);
 
-        assertThat(new CommandText(HERE, Optional.empty()).command("ls", name, "--sort", "size", "--all"))
+        assertThat(new CommandText(HERE, Optional.empty()).formatCommand("ls", name, "--sort", "size", "--all"))
                 .isEqualTo("ls '" + name + "' \\\n    --sort size --all");
     }
 
     @Test
     void whatAShellWouldTakeApartIsQuoted() {
-        assertThat(new CommandText(HERE, Optional.empty()).command("aws", "s3://demo/it's here (1).jpg"))
+        assertThat(new CommandText(HERE, Optional.empty()).formatCommand("aws", "s3://demo/it's here (1).jpg"))
                 .isEqualTo("aws 's3://demo/it'\\''s here (1).jpg'");
     }
 }

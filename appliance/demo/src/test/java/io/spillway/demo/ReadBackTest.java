@@ -33,7 +33,7 @@ class ReadBackTest {
     void objectsAsTheyWerePutAreNeitherLostNorChanged() throws Exception {
         AtomicInteger compared = new AtomicInteger();
 
-        assertThat(new ReadBack(store).differences(objects, _ -> compared.incrementAndGet())).isEmpty();
+        assertThat(new ReadBack(store).findDifferences(objects, _ -> compared.incrementAndGet())).isEmpty();
         assertThat(compared).hasValue(20);
     }
 
@@ -41,7 +41,7 @@ class ReadBackTest {
     void aLostObjectIsNamed() throws Exception {
         store.remove(objects.get(3).name());
 
-        assertThat(new ReadBack(store).differences(objects, _ -> {}))
+        assertThat(new ReadBack(store).findDifferences(objects, _ -> {}))
                 .containsExactly(new Difference(objects.get(3).name(), Kind.LOST, "it is not listed"));
     }
 
@@ -49,7 +49,7 @@ class ReadBackTest {
     void otherBytesInAWholeReadAreSeen() throws Exception {
         store.whole = ReadBackTest::spoilt;
 
-        assertThat(new ReadBack(store).differences(objects, _ -> {})).hasSize(19)
+        assertThat(new ReadBack(store).findDifferences(objects, _ -> {})).hasSize(19)
                 .allMatch(difference -> difference.kind() == Kind.CHANGED
                         && difference.what().equals("GET returned different bytes"));
     }
@@ -58,7 +58,7 @@ class ReadBackTest {
     void otherBytesInARangeAreSeen() throws Exception {
         store.range = ReadBackTest::spoilt;
 
-        assertThat(new ReadBack(store).differences(objects, _ -> {})).hasSize(19)
+        assertThat(new ReadBack(store).findDifferences(objects, _ -> {})).hasSize(19)
                 .allMatch(difference -> difference.kind() == Kind.CHANGED && difference.what().startsWith("bytes "));
     }
 
@@ -66,7 +66,7 @@ class ReadBackTest {
     void anotherEtagIsSeen() throws Exception {
         store.headEtag = Optional.of("\"other\"");
 
-        assertThat(new ReadBack(store).differences(objects, _ -> {})).hasSize(20)
+        assertThat(new ReadBack(store).findDifferences(objects, _ -> {})).hasSize(20)
                 .allMatch(difference -> difference.what().contains("\"other\""));
     }
 
@@ -74,7 +74,7 @@ class ReadBackTest {
     void anOverwrittenObjectIsSeen() throws Exception {
         store.put("even", "key-4", new byte[400]);
 
-        assertThat(new ReadBack(store).differences(objects, _ -> {})).singleElement()
+        assertThat(new ReadBack(store).findDifferences(objects, _ -> {})).singleElement()
                 .matches(difference -> difference.object().key().equals("key-4"));
     }
 
@@ -82,7 +82,7 @@ class ReadBackTest {
     void anObjectThatWasNeverPutIsSeen() throws Exception {
         store.put("odd", "stranger", new byte[1]);
 
-        assertThat(new ReadBack(store).differences(objects, _ -> {})).containsExactly(new Difference(
+        assertThat(new ReadBack(store).findDifferences(objects, _ -> {})).containsExactly(new Difference(
                 new ObjectName("odd", "stranger"), Kind.CHANGED, "it is listed, but was never uploaded"));
     }
 

@@ -32,7 +32,7 @@ class SourceFilesTest {
         write("a.txt", 1);
         write("b/c/three", 3);
 
-        assertThat(keys(SourceFiles.under(root, ROOMY))).containsExactly("a.txt", "b/c/three", "b/two.txt");
+        assertThat(keys(SourceFiles.scanFolder(root, ROOMY))).containsExactly("a.txt", "b/c/three", "b/two.txt");
     }
 
     @Test
@@ -47,7 +47,7 @@ class SourceFilesTest {
         Files.createSymbolicLink(root.resolve("link"), root.resolve("kept"));
         write("huge", 101);
 
-        SourceFiles found = SourceFiles.under(root, ROOMY);
+        SourceFiles found = SourceFiles.scanFolder(root, ROOMY);
 
         assertThat(keys(found)).containsExactly("kept");
         assertThat(found.leftOut()).containsOnly(entry(Reason.HIDDEN, 2), entry(Reason.BUILT, 1),
@@ -62,7 +62,7 @@ class SourceFilesTest {
         write("appliance/target/classes/A.class", 5);
         write("README.md", 1);
 
-        assertThat(keys(SourceFiles.under(root, ROOMY))).containsExactly("README.md", "libraries/some.jar");
+        assertThat(keys(SourceFiles.scanFolder(root, ROOMY))).containsExactly("README.md", "libraries/some.jar");
     }
 
     @Test
@@ -71,34 +71,34 @@ class SourceFilesTest {
             write("file-" + i, 10);
         }
 
-        SourceFiles byNumber = SourceFiles.under(root, new Limits(3, 1_000, 100));
-        SourceFiles byBytes = SourceFiles.under(root, new Limits(100, 29, 100));
-        SourceFiles all = SourceFiles.under(root, new Limits(5, 50, 10));
+        SourceFiles byNumber = SourceFiles.scanFolder(root, new Limits(3, 1_000, 100));
+        SourceFiles byBytes = SourceFiles.scanFolder(root, new Limits(100, 29, 100));
+        SourceFiles all = SourceFiles.scanFolder(root, new Limits(5, 50, 10));
 
         assertThat(keys(byNumber)).containsExactly("file-0", "file-1", "file-2");
-        assertThat(byNumber.full()).isTrue();
+        assertThat(byNumber.limitReached()).isTrue();
         assertThat(keys(byBytes)).containsExactly("file-0", "file-1");
         assertThat(byBytes.describeSkipped(ROOMY))
                 .contains("the remaining files (the limit is 100 files, 1000 B in total");
         assertThat(all.files()).hasSize(5);
-        assertThat(all.full()).isFalse();
+        assertThat(all.limitReached()).isFalse();
         assertThat(all.describeSkipped(ROOMY)).isEqualTo("nothing");
     }
 
     @Test
     void aFolderThatIsNotThereIsRefusedWithTheRemedy() {
-        assertThatThrownBy(() -> SourceFiles.under(root.resolve("none"), ROOMY)).isInstanceOf(DemoException.class)
+        assertThatThrownBy(() -> SourceFiles.scanFolder(root.resolve("none"), ROOMY)).isInstanceOf(DemoException.class)
                 .hasMessageContaining("--from");
     }
 
     @Test
     void aBatchBeginsWithTheSmallestFile() {
-        assertThat(FILES.batch(2, 1 << 20)).extracting(SourceFile::key).containsExactly("a.jar", "large.jar");
+        assertThat(FILES.selectBatch(2, 1 << 20)).extracting(SourceFile::key).containsExactly("a.jar", "large.jar");
     }
 
     @Test
     void whereThereAreFewFilesTheyComeSeveralTimesUnderOtherKeys() {
-        List<SourceFile> batch = FILES.batch(5, 1 << 20);
+        List<SourceFile> batch = FILES.selectBatch(5, 1 << 20);
 
         assertThat(batch).extracting(SourceFile::key).containsExactly("a.jar", "large.jar", "copy-1/a.jar",
                 "copy-1/large.jar", "copy-2/a.jar");
@@ -107,8 +107,8 @@ class SourceFilesTest {
 
     @Test
     void aBatchKeepsToItsBytesButHasTwoObjects() {
-        assertThat(FILES.batch(100, 19_999)).hasSize(3);
-        assertThat(FILES.batch(100, 1)).hasSize(2);
+        assertThat(FILES.selectBatch(100, 19_999)).hasSize(3);
+        assertThat(FILES.selectBatch(100, 1)).hasSize(2);
     }
 
     private static SourceFile file(String key, long size) {

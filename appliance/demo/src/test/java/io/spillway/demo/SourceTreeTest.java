@@ -44,7 +44,7 @@ class SourceTreeTest {
         write("scan.tif", 300_000);
 
         BillAnswer bill = new ScaledEstimate(DemoPolicy.BY_TYPE, "b2:us-west:standard", 0.01)
-                .price(new SourceTree(root), new DataSize(100L << 40));
+                .estimateBill(new SourceTree(root), new DataSize(100L << 40));
 
         assertThat(bill.moved().bytes()).isCloseTo(75L << 40, withinPercentage(0.01));
         assertThat(bill.comparison()).allMatch(offer -> offer.firstYear() > 100)

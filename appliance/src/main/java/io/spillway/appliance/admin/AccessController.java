@@ -72,12 +72,13 @@ public class AccessController {
             @Nullable @QueryValue String action, @Nullable @QueryValue String accessKey,
             @Nullable @QueryValue String context) throws ObjectStoreException {
         try {
-            var explanation = new AccessExplanation(cluster.directory(), RequestNamespace.bucket(bucket),
+            var explanation = new AccessExplanation(cluster.directory(), RequestNamespace.qualifyBucket(bucket),
                     nonEmpty(key).map(ObjectKey::new));
             AccessAnswer.Decision decision = null;
             if (nonEmpty(action).isPresent()) {
-                var made = explanation.decide(nonEmpty(accessKey).map(this::caller).orElse(AccountPrincipal.ANONYMOUS),
-                        permission(nonEmpty(action).get()), parseConditionKeys(nonEmpty(context).orElse("")));
+                var made = explanation.decide(
+                        nonEmpty(accessKey).map(this::findPrincipal).orElse(AccountPrincipal.ANONYMOUS),
+                        parsePermission(nonEmpty(action).get()), parseConditionKeys(nonEmpty(context).orElse("")));
                 decision = new AccessAnswer.Decision(made.allowed(), made.reason());
             } else if (nonEmpty(accessKey).or(() -> nonEmpty(context)).isPresent()) {
                 throw new IllegalArgumentException("name the action too, such as s3:GetObject");
@@ -107,7 +108,7 @@ public class AccessController {
         return Optional.ofNullable(text).filter(value -> !value.isEmpty());
     }
 
-    private AccountPrincipal caller(String id) {
+    private AccountPrincipal findPrincipal(String id) {
         try {
             return (id.startsWith("arn:") ? credentials.principal(id) : credentials.find(id).map(AccessKey::principal))
                     .orElseThrow(() -> new IllegalArgumentException(
@@ -118,7 +119,7 @@ public class AccessController {
         }
     }
 
-    private static String permission(String action) {
+    private static String parsePermission(String action) {
         return Stream.of(S3Operation.values()).map(Permissions::of)
                 .flatMap(plain -> Stream.of(plain, Permissions.onVersion(plain), AccessEvaluation.BYPASS))
                 .filter(known -> known.equalsIgnoreCase(action) || known.equalsIgnoreCase("s3:" + action)).findFirst()

@@ -53,14 +53,14 @@ public final class AccessFilter implements Ordered {
     private final Connections connections;
     private final PageAccess pages;
     private final LocalAdminApi own;
-    private final Optional<ClusterAudit> cluster;
+    private final Optional<ClusterAudit> clusterAudit;
     /** Tracks refused requests by key name; callers without a valid token share one entry. */
-    private final Map<String, RefusalLogThrottle> refusals = new ConcurrentHashMap<>();
+    private final Map<String, RefusalLogThrottle> refusalLogThrottles = new ConcurrentHashMap<>();
 
     AccessFilter(AdminKeys keys, SingleSignOn logins, AdminConfiguration configuration, Connections connections,
             PageAccess pages,
-            LocalAdminApi own, Optional<ClusterAudit> cluster) {
-        this.cluster = cluster;
+            LocalAdminApi own, Optional<ClusterAudit> clusterAudit) {
+        this.clusterAudit = clusterAudit;
         this.own = own;
         this.pages = pages;
         this.connections = connections;
@@ -77,7 +77,7 @@ public final class AccessFilter implements Ordered {
             return null;
         }
         Role needed = requiredRole(request);
-        if (needed == Role.ANYONE || TenantFilter.decides(request)) {
+        if (needed == Role.ANYONE || TenantFilter.isTenantRequest(request)) {
             return null;
         }
         Optional<AdminKeys.Entry> caller = request.getHeaders().getAuthorization()
@@ -85,7 +85,7 @@ public final class AccessFilter implements Ordered {
                 .flatMap(header -> find(header.substring(SCHEME.length()).strip()));
         connections.recordAuthentication(request.getRemoteAddress(), caller.isPresent());
         if (caller.isEmpty()) {
-            return refused(request, "without a valid token",
+            return logRefusal(request, "without a valid token",
                     HttpResponse.unauthorized().header("WWW-Authenticate", "Bearer"),
                     "the token is missing or wrong; send Authorization: Bearer with the text of the file"
                             + " admin-token, or"
@@ -93,7 +93,7 @@ public final class AccessFilter implements Ordered {
         }
         String name = caller.get().name();
         if (!caller.get().role().includes(needed)) {
-            return refused(request, "with the key " + name, HttpResponse.status(HttpStatus.FORBIDDEN),
+            return logRefusal(request, "with the key " + name, HttpResponse.status(HttpStatus.FORBIDDEN),
                     ("the key %s has the role %s, and this needs %s; ask an operator, who makes keys with: spillway"
                             + " key admin create")
                             .formatted(name, caller.get().role(), needed));
@@ -101,7 +101,7 @@ public final class AccessFilter implements Ordered {
         request.setAttribute(KEY, caller.get());
         if (needed.compareTo(Role.VIEWER) > 0 && request.getMethod() != HttpMethod.GET) {
             if (!AuditLog.hasCapacity()) {
-                return refused(request, "with the key " + name, HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE),
+                return logRefusal(request, "with the key " + name, HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE),
                         "the audit log cannot be written fast enough, so changes have to wait; try again, and"
                                 + " if it stays"
                                 + " so, look at the disk of log.folder");
@@ -113,7 +113,7 @@ public final class AccessFilter implements Ordered {
 
     private Optional<AdminKeys.Entry> find(String token) {
         return keys.find(token).or(() -> logins.find(token)
-                .map(login -> new AdminKeys.Entry(login.name(), Role.named(login.role()), login.issued())));
+                .map(login -> new AdminKeys.Entry(login.name(), Role.fromName(login.role()), login.issued())));
     }
 
     /** Keeps a request out of this audit log, because another node carries it out or it changes nothing. */
@@ -122,7 +122,7 @@ public final class AccessFilter implements Ordered {
     }
 
     /** The key that let this request in. */
-    public static AdminKeys.Entry key(HttpRequest<?> request) {
+    public static AdminKeys.Entry authenticatedKey(HttpRequest<?> request) {
         return request.getAttribute(KEY, AdminKeys.Entry.class)
                 .orElseThrow(() -> new IllegalStateException("a route that wants a key was reached without one"));
     }
@@ -146,23 +146,24 @@ public final class AccessFilter implements Ordered {
         return metrics && configuration.metrics() == AdminConfiguration.Metrics.TOKEN ? Role.VIEWER : named;
     }
 
-    private HttpResponse<?> refused(HttpRequest<?> request, String caller, MutableHttpResponse<?> response,
+    private HttpResponse<?> logRefusal(HttpRequest<?> request, String caller, MutableHttpResponse<?> response,
             String why) {
-        long count = refusals.computeIfAbsent(caller, _ -> new RefusalLogThrottle()).add();
+        long count = refusalLogThrottles.computeIfAbsent(caller, _ -> new RefusalLogThrottle()).add();
         if (count > 0) {
             LOG.warn("refused a request {}: {} from {}, answered {}; refused since the last such line: {}", caller,
-                    route(request), own.clientAddress(request), response.code(), count);
+                    describeRoute(request), own.clientAddress(request), response.code(), count);
         }
         return response.body(new ErrorAnswer(why));
     }
 
     private void audit(HttpRequest<?> request, String caller, HttpResponse<?> response) {
         Map<String, String> subject = AuditedFields.of(request, response);
-        var change = AuditLog.write(caller, route(request), subject, response.code(), own.clientAddress(request));
-        cluster.ifPresent(nodes -> nodes.replicate(change));
+        var change = AuditLog.write(caller, describeRoute(request), subject, response.code(),
+                own.clientAddress(request));
+        clusterAudit.ifPresent(nodes -> nodes.replicate(change));
     }
 
-    private static String route(HttpRequest<?> request) {
+    private static String describeRoute(HttpRequest<?> request) {
         String path = request.getPath();
         return request.getMethod() + " " + path.substring(0, Math.min(path.length(), MAX_PATH_LENGTH));
     }

@@ -36,21 +36,21 @@ public class AdminKeyController {
     @Get
     @Needs(Role.OPERATOR)
     List<AdminKeyAnswer> list() {
-        return keys.list().stream().map(AdminKeyController::answer).toList();
+        return keys.list().stream().map(AdminKeyController::toAnswer).toList();
     }
 
     /** The key that this very request came with. */
     @Get("/self")
     @Needs(Role.VIEWER)
     AdminKeyAnswer self(HttpRequest<?> request) {
-        return answer(AccessFilter.key(request));
+        return toAnswer(AccessFilter.authenticatedKey(request));
     }
 
     /** Makes a key with a role: viewer, author (of policies) or operator. */
     @Post
     @Needs(Role.OPERATOR)
     NewAdminKeyAnswer create(@Body NewAdminKey key) throws IOException {
-        Role role = Parameter.read(Role::named, key.role());
+        Role role = Parameter.read(Role::fromName, key.role());
         String name = Parameter.read(text -> text, key.name());
         try {
             return new NewAdminKeyAnswer(name, role.toString(), keys.create(name, role).reveal());
@@ -68,7 +68,7 @@ public class AdminKeyController {
         }
     }
 
-    private static AdminKeyAnswer answer(AdminKeys.Entry key) {
+    private static AdminKeyAnswer toAnswer(AdminKeys.Entry key) {
         return new AdminKeyAnswer(key.name(), key.role().toString(), key.created());
     }
 

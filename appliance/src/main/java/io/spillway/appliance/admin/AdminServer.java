@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /** The administration API while it listens. */
 @OpenAPIDefinition(info = @Info(title = "Spillway administration", version = "v1",
         description = "Every /v1 route takes the query parameter namespace, which selects a namespace other"
-        + " than default."), security = @SecurityRequirement(name = "token"))
+                + " than default."),
+        security = @SecurityRequirement(name = "token"))
 @SecurityScheme(name = "token", type = SecuritySchemeType.HTTP, scheme = "bearer")
 public final class AdminServer implements AutoCloseable {
     private final ApplicationContext context;
@@ -51,7 +52,7 @@ public final class AdminServer implements AutoCloseable {
      * @param timeout the time allowed to receive a whole request
      */
     public record ConnectionRules(Duration timeout, Optional<CertificateFiles> certificate,
-            Optional<SslContext> tls) implements AutoCloseable {
+            Optional<SslContext> buildSslContext) implements AutoCloseable {
         /** Loads the certificate, if there is one, and reloads it on change until closed. */
         public static ConnectionRules of(AdminConfiguration configuration, Duration timeout)
                 throws CertificateException {
@@ -59,7 +60,7 @@ public final class AdminServer implements AutoCloseable {
                     ? Optional.of(CertificateFiles.open(configuration.tls().get().certificate(),
                             configuration.tls().get().key()))
                     : Optional.empty();
-            return new ConnectionRules(timeout, certificate, certificate.map(AdminServer::tls));
+            return new ConnectionRules(timeout, certificate, certificate.map(AdminServer::buildSslContext));
         }
 
         @Override
@@ -69,9 +70,9 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /** Prepares a context whose HTTP server is the admin port. */
-    public static ApplicationContextBuilder context(AdminConfiguration configuration) {
+    public static ApplicationContextBuilder newContextBuilder(AdminConfiguration configuration) {
         return ApplicationContext.builder().deduceEnvironment(false).environmentPropertySource(false).banner(false)
-                .properties(properties(configuration.address()));
+                .properties(micronautProperties(configuration.address()));
     }
 
     /**
@@ -108,7 +109,7 @@ public final class AdminServer implements AutoCloseable {
         context.close();
     }
 
-    private static SslContext tls(CertificateFiles certificate) {
+    private static SslContext buildSslContext(CertificateFiles certificate) {
         try {
             return SslContextBuilder.forServer(certificate.keyManager()).sslProvider(SslProvider.JDK)
                     .protocols("TLSv1.3", "TLSv1.2").build();
@@ -118,7 +119,7 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /** Few requests come here: one event loop, and bodies that are small or refused. */
-    static Map<String, Object> properties(HostPort listen) {
+    static Map<String, Object> micronautProperties(HostPort listen) {
         return Map.of("micronaut.application.name", "spillway-admin", "micronaut.server.host", listen.host(),
                 "micronaut.server.port", listen.port(), "micronaut.server.max-request-size", "1MB",
                 "micronaut.serde.serialization.inclusion", "ALWAYS", "micronaut.server.netty.parent.threads", 1,

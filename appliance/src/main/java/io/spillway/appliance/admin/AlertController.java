@@ -52,8 +52,10 @@ public class AlertController {
     void addChannel(@Body NewChannel channel) throws ObjectStoreException {
         try {
             alerts.put(
-                    new AlertChannel(text(channel.name()), text(channel.url()), Boolean.TRUE.equals(channel.inside()),
-                            text(channel.from()), text(channel.to()), text(channel.user()), text(channel.password())));
+                    new AlertChannel(nullToEmpty(channel.name()), nullToEmpty(channel.url()),
+                            Boolean.TRUE.equals(channel.inside()),
+                            nullToEmpty(channel.from()), nullToEmpty(channel.to()), nullToEmpty(channel.user()),
+                            nullToEmpty(channel.password())));
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, e.getMessage());
         }
@@ -63,7 +65,7 @@ public class AlertController {
     @Post("/{name}/tests")
     @Needs(Role.OPERATOR)
     void testChannel(@PathVariable String name) {
-        alerts.test(known(name)).ifPresent(error -> {
+        alerts.test(requireChannel(name)).ifPresent(error -> {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, "delivery to channel " + name + " failed: " + error);
         });
     }
@@ -72,10 +74,10 @@ public class AlertController {
     @Delete("/{name}")
     @Needs(Role.OPERATOR)
     void removeChannel(@PathVariable String name) throws ObjectStoreException {
-        alerts.remove(known(name));
+        alerts.remove(requireChannel(name));
     }
 
-    private String known(String name) {
+    private String requireChannel(String name) {
         if (alerts.list().stream().noneMatch(channel -> channel.name().equals(name))) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND,
                     "there is no alert channel " + name + "; see: spillway alert list");
@@ -83,7 +85,7 @@ public class AlertController {
         return name;
     }
 
-    private static String text(@Nullable String field) {
+    private static String nullToEmpty(@Nullable String field) {
         return field == null ? "" : field;
     }
 

@@ -40,7 +40,7 @@ public class BackupController {
         if (target == null) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, "a backup needs a target");
         }
-        return answer(runs.begin(RequestNamespace.qualify(target)));
+        return toAnswer(runs.begin(RequestNamespace.qualify(target)));
     }
 
     /** The last few backups, newest first. */
@@ -48,18 +48,18 @@ public class BackupController {
     @Needs(Role.VIEWER)
     List<BackupAnswer> list() {
         return runs.list().stream()
-                .filter(run -> RequestNamespace.contains(run.target())).map(BackupController::answer).toList();
+                .filter(run -> RequestNamespace.contains(run.target())).map(BackupController::toAnswer).toList();
     }
 
     /** Returns the progress of a recent backup. */
     @Get("/{id}")
     @Needs(Role.VIEWER)
     BackupAnswer find(@PathVariable String id) {
-        return answer(runs.find(id).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
+        return toAnswer(runs.find(id).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                 "no backup " + id + " is known; only the last backup jobs are kept, see: spillway job list")));
     }
 
-    private static BackupAnswer answer(BackupRun run) {
+    private static BackupAnswer toAnswer(BackupRun run) {
         boolean done = run.state() == JobState.DONE;
         // This route has no state for a pause. Its clients wait while a backup is running, and a paused one may never
         // end.

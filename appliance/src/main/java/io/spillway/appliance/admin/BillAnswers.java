@@ -53,20 +53,20 @@ public final class BillAnswers {
                 terms.currency(),
                 tariffs.stream().map(Tariff::book).filter(book -> !book.date().isEmpty())
                         .map(book -> book.source() + ", " + book.date()).distinct().sorted().toList(),
-                line(Optional.empty(), bill.total(), bill.unread().isEmpty()),
-                bill.rules().stream().map(rule -> line(Optional.of(rule), rule.sum(), true)).toList(),
+                toBillLine(Optional.empty(), bill.total(), bill.unread().isEmpty()),
+                bill.rules().stream().map(rule -> toBillLine(Optional.of(rule), rule.sum(), true)).toList(),
                 bill.weeks().stream().map(week -> new Week(week.policy(), week.rule(), week.action().toString(), week
                         .target(), week.week(), week.objects(), week.bytes(), week.expected())).toList(),
                 terms.existingUsage().entrySet().stream().sorted(Map.Entry.comparingByKey()).map(
-                        target -> standing(target.getKey(), target.getValue(), terms)).toList(),
+                        target -> toCurrentTargetCost(target.getKey(), target.getValue(), terms)).toList(),
                 room,
                 Stream.of(bill.protection(), terms.warnings(), bill.warnings()).flatMap(List::stream).toList(),
-                bill.unread().isEmpty() ? null : new BillAnswer.Unread(unreadRows, bill.unread()), finish(bill),
-                bill.prognosis().upkeep().stream().map(BillAnswers::line).toList(), caveats(bill),
-                bill.prognosis().offers().stream().map(BillAnswers::offer).toList());
+                bill.unread().isEmpty() ? null : new BillAnswer.Unread(unreadRows, bill.unread()), finishTime(bill),
+                bill.prognosis().upkeep().stream().map(BillAnswers::toBillLine).toList(), caveats(bill),
+                bill.prognosis().offers().stream().map(BillAnswers::toOffer).toList());
     }
 
-    private static BillAnswer.Offer offer(Prognosis.Offer offer) {
+    private static BillAnswer.Offer toOffer(Prognosis.Offer offer) {
         Tariff prices = offer.prices();
         return new BillAnswer.Offer(offer.target(), prices.place().toString(), round(offer.sum().once().amount()),
                 round(offer.sum().firstYear().amount()),
@@ -74,7 +74,7 @@ public final class BillAnswers {
                 prices.book().source() + ", " + prices.book().date());
     }
 
-    static @Nullable Instant finish(Bill bill) {
+    static @Nullable Instant finishTime(Bill bill) {
         return bill.prognosis().finish().map(at -> at.truncatedTo(ChronoUnit.SECONDS)).orElse(null);
     }
 
@@ -94,40 +94,41 @@ public final class BillAnswers {
                 "both costs count bytes uncompressed, and omit minimum charges and the storage of backups");
         return new PromiseAnswer(promise.since(), promise.since().plus(Duration.ofDays(comparison.days())),
                 promise.finish().orElse(null), promise.currency(),
-                figures(promise.totalsAfter(promise.days())), figures(promise.totalsAfter(comparison.days())),
-                figures(comparison.actual()), notes);
+                toFigures(promise.totalsAfter(promise.days())), toFigures(promise.totalsAfter(comparison.days())),
+                toFigures(comparison.actual()), notes);
     }
 
-    private static PromiseAnswer.Figures figures(Promise.Figures figures) {
+    private static PromiseAnswer.Figures toFigures(Promise.Figures figures) {
         return new PromiseAnswer.Figures(figures.moved(), figures.requests(), figures.egress(),
                 figures.cost().map(BillAnswers::round).orElse(null));
     }
 
-    private static Line line(Prognosis.UpkeepBill upkeep) {
+    private static Line toBillLine(Prognosis.UpkeepBill upkeep) {
         CostSummary sum = upkeep.sum();
         return new Line(null, "(" + upkeep.purpose().name().toLowerCase(Locale.ROOT) + ")",
                 "upkeep of " + upkeep.target(), upkeep.target(), null, 0, 0,
-                sum.requests(), null, 0, amounts(sum.months()), round(sum.firstYear().amount()),
+                sum.requests(), null, 0, roundAmounts(sum.months()), round(sum.firstYear().amount()),
                 sum.firstYear().complete(), null, null, null, null);
     }
 
-    private static Line line(Optional<RuleBill> rule, CostSummary sum, boolean allRead) {
+    private static Line toBillLine(Optional<RuleBill> rule, CostSummary sum, boolean allRead) {
         boolean known = !sum.staying().isEmpty() && sum.staying().stream().allMatch(Money::complete);
-        return new Line(text(rule, RuleBill::policy), text(rule, RuleBill::rule), text(rule, RuleBill::describeAction),
-                text(rule, RuleBill::target),
+        return new Line(ruleFieldOrNull(rule, RuleBill::policy), ruleFieldOrNull(rule, RuleBill::rule),
+                ruleFieldOrNull(rule, RuleBill::describeAction),
+                ruleFieldOrNull(rule, RuleBill::target),
                 rule.flatMap(RuleBill::prices).map(prices -> prices.place().toString()).orElse(null), sum.objects(),
                 sum.bytes(), sum.requests(), sum.time().map(time -> round(time.toSeconds() / 3600.0)).orElse(null),
-                round(sum.once().amount()), amounts(sum.months()), round(sum.firstYear().amount()),
-                allRead && sum.firstYear().complete(), known ? amounts(sum.staying()) : null,
+                round(sum.once().amount()), roundAmounts(sum.months()), round(sum.firstYear().amount()),
+                allRead && sum.firstYear().complete(), known ? roundAmounts(sum.staying()) : null,
                 sum.paysAfter().isPresent() ? sum.paysAfter().getAsInt() : null, known ? sum.uselessObjects() : null,
                 known ? sum.uselessBytes() : null);
     }
 
-    private static @Nullable String text(Optional<RuleBill> rule, Function<RuleBill, String> part) {
+    private static @Nullable String ruleFieldOrNull(Optional<RuleBill> rule, Function<RuleBill, String> part) {
         return rule.map(part).orElse(null);
     }
 
-    private static Standing standing(String name, TargetUsage stored, BillingTerms terms) {
+    private static Standing toCurrentTargetCost(String name, TargetUsage stored, BillingTerms terms) {
         Optional<Tariff> prices = Optional.ofNullable(terms.targets().get(name));
         return new Standing(name, prices.map(tariff -> tariff.place().toString()).orElse(null), stored.bytes(),
                 prices.map(tariff -> new MovePrice(tariff, terms.layout().forTarget(name))
@@ -136,7 +137,7 @@ public final class BillAnswers {
                         .filter(Money::complete).map(month -> round(month.amount())).orElse(null));
     }
 
-    private static List<Double> amounts(List<Money> sums) {
+    private static List<Double> roundAmounts(List<Money> sums) {
         return sums.stream().map(sum -> round(sum.amount())).toList();
     }
 

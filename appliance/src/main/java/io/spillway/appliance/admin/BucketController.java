@@ -41,10 +41,10 @@ public class BucketController {
     @Needs(Role.VIEWER)
     BucketsAnswer buckets(@Nullable @QueryValue String after) throws ObjectStoreException {
         List<ContainerEntry> page = history.buckets(RequestNamespace.current(),
-                Optional.ofNullable(after).map(RequestNamespace::bucket), PAGE + 1);
+                Optional.ofNullable(after).map(RequestNamespace::qualifyBucket), PAGE + 1);
         List<BucketsAnswer.Bucket> buckets = new ArrayList<>();
         for (ContainerEntry bucket : page.subList(0, Math.min(PAGE, page.size()))) {
-            buckets.add(answer(bucket));
+            buckets.add(toAnswer(bucket));
         }
         return new BucketsAnswer(buckets, page.size() > PAGE ? buckets.getLast().bucket() : null);
     }
@@ -54,15 +54,15 @@ public class BucketController {
     @Needs(Role.VIEWER)
     ListingAnswer objects(@QueryValue String bucket, @Nullable @QueryValue String prefix,
             @Nullable @QueryValue String after) throws ObjectStoreException {
-        ObjectHistory.Listing listing = history.list(RequestNamespace.bucket(bucket),
+        ObjectHistory.Listing listing = history.list(RequestNamespace.qualifyBucket(bucket),
                 prefix == null ? "" : prefix,
                 Optional.ofNullable(after).map(key -> Parameter.read(ObjectKey::new, key)), PAGE);
-        return new ListingAnswer(listing.objects().stream().map(BucketController::answer).toList(),
+        return new ListingAnswer(listing.objects().stream().map(BucketController::toAnswer).toList(),
                 listing.next().map(ObjectKey::value).orElse(null));
     }
 
     /** Reports a damaged bucket in its own entry, so that the listing still succeeds. */
-    private BucketsAnswer.Bucket answer(ContainerEntry bucket) {
+    private BucketsAnswer.Bucket toAnswer(ContainerEntry bucket) {
         String name = bucket.name().value();
         String account = bucket.account().value();
         try {
@@ -74,7 +74,7 @@ public class BucketController {
         }
     }
 
-    public static ListingAnswer.Entry answer(ObjectHistory.ListedObject listed) {
+    public static ListingAnswer.Entry toAnswer(ObjectHistory.ListedObject listed) {
         var object = listed.object();
         Optional<Due> next = listed.next();
         return new ListingAnswer.Entry(object.generation().key().value(), object.generation().length(),

@@ -44,14 +44,14 @@ public class CacheController {
     }
 
     /** Lets the leader read and clear this node's cache. */
-    public static void serve(ClusterMembership nodes, ReadCache cache) {
+    public static void registerPeerRoute(ClusterMembership nodes, ReadCache cache) {
         nodes.routes().registerText(ROUTE, order -> {
             if (order.equals(CLEAR)) {
                 cache.clear();
             }
             return AdminClient
                     .write(new CacheAnswer(cache.bytes(), cache.capacity(), 0, cache.statistics().entrySet().stream()
-                            .map(use -> reads(use.getKey(), use.getValue(), Optional.empty())).toList()));
+                            .map(use -> toTargetReads(use.getKey(), use.getValue(), Optional.empty())).toList()));
         });
     }
 
@@ -59,17 +59,17 @@ public class CacheController {
     @Get
     @Needs(Role.VIEWER)
     CacheAnswer cache() throws IOException {
-        return collect("");
+        return collectFromNodes("");
     }
 
     /** Empties the read cache of every node, for all namespaces. */
     @Delete
     @Needs(Role.OPERATOR)
     CacheAnswer clearCache() throws IOException {
-        return collect(CLEAR);
+        return collectFromNodes(CLEAR);
     }
 
-    private CacheAnswer collect(String order) throws IOException {
+    private CacheAnswer collectFromNodes(String order) throws IOException {
         List<CacheAnswer> all = new ArrayList<>();
         for (String answer : nodes.routes().collect(ROUTE, order)) {
             all.add(Objects.requireNonNull(ObjectMapper.getDefault().readValue(answer, CacheAnswer.class)));
@@ -84,12 +84,12 @@ public class CacheController {
                 all.stream().mapToLong(CacheAnswer::capacityBytes).sum(),
                 Math.max(0, nodes.cluster().member().members().size() - all.size()),
                 uses.entrySet().stream()
-                        .map(use -> reads(NamespaceName.local(use.getKey()), use.getValue(),
+                        .map(use -> toTargetReads(NamespaceName.local(use.getKey()), use.getValue(),
                                 prices.tariffOf(use.getKey())))
                         .toList());
     }
 
-    private static TargetReads reads(String target, HitStatistics use, Optional<Tariff> tariff) {
+    private static TargetReads toTargetReads(String target, HitStatistics use, Optional<Tariff> tariff) {
         return new TargetReads(target, use.hits(), use.hitBytes(), use.misses(), use.missBytes(), use.savedBytes(),
                 tariff.map(known -> known.singleReadCost(use.savedBytes() / Math.max(1, use.hits()))
                         .amount() * use.hits())

@@ -69,7 +69,7 @@ public final class ClusterAudit {
         this.onUncopied = onUncopied;
         this.file = data.resolve("cluster-audit");
         nodes.routes().registerText(OWN_CHANGES, _ -> log.audit() == Destination.FILE ? ownChanges() : "");
-        nodes.routes().registerText(ADD, lines -> store(lines) ? "stored" : "");
+        nodes.routes().registerText(ADD, lines -> mergeEntries(lines) ? "stored" : "");
         nodes.routes().registerText(FETCH, theirs -> replica().fingerprint().equals(theirs) ? "" : replica().text());
         nodes.onHeartbeat(this::catchUp);
     }
@@ -90,14 +90,14 @@ public final class ClusterAudit {
         if (!isReplicated()) {
             return;
         }
-        String line = AuditReplica.line(change, nodes.self().toString());
+        String line = AuditReplica.formatEntry(change, nodes.self().toString());
         var copied = new CompletableFuture<Boolean>();
         var calls = nodes.routes().otherNodes().stream().map(node -> CompletableFuture.runAsync(() -> {
-            if (!call(node, ADD, line).orElse("").isEmpty()) {
+            if (!callNode(node, ADD, line).orElse("").isEmpty()) {
                 copied.complete(true);
             }
         }, Thread::startVirtualThread)).toArray(CompletableFuture<?>[]::new);
-        boolean _ = store(line);
+        boolean _ = mergeEntries(line);
         var _ = CompletableFuture.allOf(calls).whenComplete((_, _) -> copied.complete(calls.length == 0));
         if (!copied.completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join()) {
             onUncopied.run();
@@ -109,7 +109,8 @@ public final class ClusterAudit {
     AuditAnswer read(UnaryOperator<Stream<Change>> selection) throws IOException {
         if (isReplicated()) {
             List<String> unread = nodes.routes().otherNodes().stream()
-                    .gather(Gatherers.mapConcurrent(PARALLEL_FETCHES, node -> fetch(node) ? "" : node.toString()))
+                    .gather(Gatherers.mapConcurrent(PARALLEL_FETCHES,
+                            node -> fetchEntriesFrom(node) ? "" : node.toString()))
                     .filter(node -> !node.isEmpty()).toList();
             return new AuditAnswer(selection.apply(replica().newestFirst()).toList(), unread);
         }
@@ -136,7 +137,7 @@ public final class ClusterAudit {
                     .get(Math.floorMod(heartbeats / HEARTBEATS_PER_FETCH + nodes.self().hashCode(), others.size()));
             Thread.startVirtualThread(() -> {
                 try {
-                    boolean _ = fetch(node);
+                    boolean _ = fetchEntriesFrom(node);
                 } finally {
                     fetching.set(false);
                 }
@@ -144,13 +145,13 @@ public final class ClusterAudit {
         }
     }
 
-    private boolean fetch(NodeId node) {
-        Optional<String> lines = call(node, FETCH, replica().fingerprint());
-        lines.ifPresent(this::store);
+    private boolean fetchEntriesFrom(NodeId node) {
+        Optional<String> lines = callNode(node, FETCH, replica().fingerprint());
+        lines.ifPresent(this::mergeEntries);
         return lines.isPresent();
     }
 
-    private Optional<String> call(NodeId node, String route, String request) {
+    private Optional<String> callNode(NodeId node, String route, String request) {
         try {
             return Optional
                     .of(new String(nodes.routes().call(node, route, request.getBytes(StandardCharsets.UTF_8), TIMEOUT),
@@ -161,7 +162,7 @@ public final class ClusterAudit {
         }
     }
 
-    private boolean store(String lines) {
+    private boolean mergeEntries(String lines) {
         try {
             replica().merge(lines);
             return true;
@@ -179,7 +180,7 @@ public final class ClusterAudit {
             try {
                 if (!Files.exists(file)) {
                     replica.merge(AuditLog.readLatest(log.folder(), Integer.MAX_VALUE).stream()
-                            .map(change -> AuditReplica.line(change, nodes.self().toString()))
+                            .map(change -> AuditReplica.formatEntry(change, nodes.self().toString()))
                             .collect(Collectors.joining()));
                 }
             } catch (IOException e) {

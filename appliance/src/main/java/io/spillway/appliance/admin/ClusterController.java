@@ -56,14 +56,14 @@ class ClusterController {
                 .map(node -> new ClusterAnswer.NodeAnswer(node.node().toString(), node.address().toString(),
                         node.leads(), node.answers(),
                         survey.map(all -> all.entriesBehind(map, node.node().toString())).orElse(node.behind()),
-                        node.volumes(), role(map, node.node())))
+                        node.volumes(), roleOfNode(map, node.node())))
                 .toList(),
                 repair(), RecurringJobSettings.of(nodes.cluster().registry().stateStore(), Repair.NAME).isPaused(),
-                survey.map(_ -> groups.tolerance(nodes.cluster().conscience()::isReachable)).orElse(null));
+                survey.map(_ -> groups.tolerableNodeFailures(nodes.cluster().conscience()::isReachable)).orElse(null));
     }
 
-    private static String role(GroupMap map, NodeId node) {
-        return map.groups().stream().filter(group -> group.on(node.toString()).isPresent()).findFirst()
+    private static String roleOfNode(GroupMap map, NodeId node) {
+        return map.groups().stream().filter(group -> group.findReplicaOnNode(node.toString()).isPresent()).findFirst()
                 .map(group -> group.id() == GroupMap.ROOT ? "root" : "metadata").orElse("storage");
     }
 
@@ -86,7 +86,7 @@ class ClusterController {
     InvitationAnswer invite(@Body Wish wish) throws IOException {
         Optional<NodeAddress> address = Optional.ofNullable(wish.address())
                 .map(text -> Parameter.read(NodeAddress::parse, text));
-        Optional<NodeId> replaced = Optional.ofNullable(wish.replaces()).map(ClusterController::node);
+        Optional<NodeId> replaced = Optional.ofNullable(wish.replaces()).map(ClusterController::parseNodeId);
         try {
             return new InvitationAnswer(nodes.invite(address, replaced));
         } catch (IllegalArgumentException e) {
@@ -99,13 +99,13 @@ class ClusterController {
     @Needs(Role.OPERATOR)
     void remove(@PathVariable String node) throws IOException {
         try {
-            nodes.remove(node(node));
+            nodes.remove(parseNodeId(node));
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, e.getMessage());
         }
     }
 
-    private static NodeId node(String text) {
+    private static NodeId parseNodeId(String text) {
         return Parameter.read(name -> {
             try {
                 return new NodeId(UUID.fromString(name));

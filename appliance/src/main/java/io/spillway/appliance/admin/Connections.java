@@ -116,7 +116,7 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
                         .thenComparingLong(each -> now - each.idleSince));
     }
 
-    private synchronized void leave(Connection gone) {
+    private synchronized void removeConnection(Connection gone) {
         open.remove(gone);
     }
 
@@ -154,8 +154,8 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
                 var _ = channel.close();
                 return;
             }
-            var _ = channel.closeFuture().addListener(_ -> leave(connection));
-            rules.tls().ifPresent(
+            var _ = channel.closeFuture().addListener(_ -> removeConnection(connection));
+            rules.buildSslContext().ifPresent(
                     tls -> channel.pipeline().addFirst("tls", tls.newHandler(channel.alloc())));
             // Micronaut cannot be told to bound the number of header lines.
             channel.pipeline().replace(ChannelPipelineCustomizer.HANDLER_HTTP_SERVER_CODEC,
@@ -173,7 +173,7 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
     private final class RequestDeadline extends ChannelDuplexHandler {
         private final Connection connection;
         /** Counts fully received requests minus responses. A rejection may be sent before its request is complete. */
-        private int unanswered;
+        private int pendingRequests;
         private @Nullable Future<?> deadline;
 
         RequestDeadline(Connection connection) {
@@ -182,14 +182,14 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
 
         @Override
         public void handlerAdded(ChannelHandlerContext ctx) {
-            await(ctx);
+            restartTimeout(ctx);
         }
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             if (message instanceof LastHttpContent) {
-                unanswered++;
-                await(ctx);
+                pendingRequests++;
+                restartTimeout(ctx);
             }
             ctx.fireChannelRead(message);
         }
@@ -199,8 +199,8 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
             boolean interim = message instanceof HttpResponse response
                     && response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
             if (message instanceof LastHttpContent && !interim) {
-                unanswered--;
-                await(ctx);
+                pendingRequests--;
+                restartTimeout(ctx);
             }
             var _ = ctx.write(message, promise);
         }
@@ -211,15 +211,15 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
             ctx.fireChannelInactive();
         }
 
-        private void await(ChannelHandlerContext ctx) {
+        private void restartTimeout(ChannelHandlerContext ctx) {
             cancel();
             Duration timeout;
             synchronized (Connections.this) {
-                timeout = connection.trusted && unanswered == 0 ? TRUSTED_IDLE : rules.timeout();
-                connection.busy = unanswered > 0;
+                timeout = connection.trusted && pendingRequests == 0 ? TRUSTED_IDLE : rules.timeout();
+                connection.busy = pendingRequests > 0;
                 connection.idleSince = System.nanoTime();
             }
-            if (unanswered <= 0) {
+            if (pendingRequests <= 0) {
                 deadline = ctx.executor().schedule(() -> {
                     var _ = ctx.close();
                 }, timeout.toMillis(), TimeUnit.MILLISECONDS);

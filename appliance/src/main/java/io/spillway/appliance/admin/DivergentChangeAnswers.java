@@ -27,34 +27,34 @@ final class DivergentChangeAnswers {
     private DivergentChangeAnswers() {}
 
     /** Returns nothing for a cursor among the objects. */
-    static Optional<Cursor> cursor(@Nullable String from) {
+    static Optional<Cursor> parseCursor(@Nullable String from) {
         return Optional.ofNullable(from).filter(text -> text.matches(CURSOR + "(here|there)/[^/]*/[0-9]{1,18}"))
                 .map(text -> text.split("/"))
                 .map(parts -> new Cursor(parts[1].equals("here"), parts[2], Long.parseLong(parts[3])));
     }
 
-    private static @Nullable String text(Optional<Cursor> cursor) {
+    private static @Nullable String formatCursor(Optional<Cursor> cursor) {
         return cursor.map(at -> CURSOR + (at.here() ? "here/" : "there/") + at.bucket() + "/" + at.id()).orElse(null);
     }
 
     static LeftBehindAnswer append(LeftBehindAnswer objects, DivergentChangePage page) {
         return new LeftBehindAnswer(
-                Stream.concat(objects.objects().stream(), page.entries().stream().map(DivergentChangeAnswers::left))
+                Stream.concat(objects.objects().stream(), page.entries().stream().map(DivergentChangeAnswers::toAnswer))
                         .toList(),
-                text(page.next()), objects.unheard());
+                formatCursor(page.next()), objects.unheard());
     }
 
     static LeftBehindAnswer.Decided append(LeftBehindAnswer.Decided objects, DivergentChanges.Resolved changes) {
         List<LeftBehindAnswer.Kept> kept = new ArrayList<>(objects.kept());
         for (DivergentChanges.Conflict conflict : changes.conflicts()) {
-            LeftBehindAnswer.Left left = left(conflict.entry());
+            LeftBehindAnswer.Left left = toAnswer(conflict.entry());
             kept.add(new LeftBehindAnswer.Kept(left.bucket(), left.key(), left.version(), conflict.reason()));
         }
         return new LeftBehindAnswer.Decided(objects.objects() + changes.done(), objects.bytes(), kept,
-                text(changes.next()));
+                formatCursor(changes.next()));
     }
 
-    private static LeftBehindAnswer.Left left(Entry entry) {
+    private static LeftBehindAnswer.Left toAnswer(Entry entry) {
         DivergentChange change = entry.change();
         return new LeftBehindAnswer.Left(entry.here(), entry.container().name().value(),
                 change.key().map(ObjectKey::value).orElse(""), change.version().value(), 0, change.time(),

@@ -41,11 +41,11 @@ public class EncryptionController {
     private final TargetAdministration targets;
     private final BackupScheduler backups;
     private final AdminServer.NodeDescription facts;
-    private final Optional<SitePairs> pairs;
+    private final Optional<SitePairs> sitePairs;
 
     EncryptionController(AccountKeys keys, KeyRotation changes, TargetAdministration targets, BackupScheduler backups,
-            AdminServer.NodeDescription facts, Optional<SitePairs> pairs) {
-        this.pairs = pairs;
+            AdminServer.NodeDescription facts, Optional<SitePairs> sitePairs) {
+        this.sitePairs = sitePairs;
         this.targets = targets;
         this.backups = backups;
         this.facts = facts;
@@ -103,8 +103,8 @@ public class EncryptionController {
     @Post("/accounts/{name}/shreds")
     @Needs(Role.OPERATOR)
     ShredAnswer shred(String name) throws IOException, TierException, ObjectStoreException {
-        AccountName account = RequestNamespace.account(name);
-        Optional<SitePair> pair = pairs.flatMap(all -> all.find(NamespaceName.of(account.value())));
+        AccountName account = RequestNamespace.qualifyAccount(name);
+        Optional<SitePair> pair = sitePairs.flatMap(all -> all.find(NamespaceName.of(account.value())));
         Optional<String> peer = pair.flatMap(SitePair::site).map(site -> "site " + site.name());
         if (peer.isPresent() && pair.orElseThrow().follows(account)) {
             throw new TierException("nothing was destroyed: " + peer.get() + " is the primary; run this there");

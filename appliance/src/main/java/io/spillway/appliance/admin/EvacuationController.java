@@ -45,7 +45,7 @@ public class EvacuationController {
     @Needs(Role.VIEWER)
     EvacuationAnswer look(@PathVariable String target, @Nullable @QueryValue String to)
             throws TierException, ObjectStoreException {
-        return answer(evacuations.status(RequestNamespace.qualify(target),
+        return toAnswer(evacuations.status(RequestNamespace.qualify(target),
                 Optional.ofNullable(to).map(RequestNamespace::qualify)), to);
     }
 
@@ -57,7 +57,7 @@ public class EvacuationController {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "name the target to evacuate and the destination target");
         }
-        return answer(jobs.set(RequestNamespace.qualify(wanted.target()),
+        return toAnswer(jobs.set(RequestNamespace.qualify(wanted.target()),
                 new Evacuation(RequestNamespace.qualify(wanted.to()), Boolean.TRUE.equals(wanted.paused()))), null);
     }
 
@@ -68,13 +68,13 @@ public class EvacuationController {
         jobs.stop(RequestNamespace.qualify(target));
     }
 
-    private EvacuationAnswer answer(Evacuations.EvacuationStatus look, @Nullable String to) {
+    private EvacuationAnswer toAnswer(Evacuations.EvacuationStatus look, @Nullable String to) {
         String state = look.evacuation().map(evacuation -> look.isEmpty()
                 ? "done"
                 : evacuation.paused() ? "paused" : "running").orElse("none");
         return new EvacuationAnswer(look.target(), state, look.evacuation().map(Evacuation::to).orElse(to),
                 look.left().objects(), look.left().remoteObjects(), look.left().bytes(),
-                look.archived().map(EvacuationController::answer).orElse(null),
+                look.archived().map(EvacuationController::toAnswer).orElse(null),
                 look.cost().map(cost -> cost.money().format(cost.currency())).orElse(null), look.decrypts(),
                 look.policies(),
                 look.waits(),
@@ -85,7 +85,7 @@ public class EvacuationController {
                 look.stranded());
     }
 
-    private static EvacuationAnswer.Archive answer(Evacuations.Archived archived) {
+    private static EvacuationAnswer.Archive toAnswer(Evacuations.Archived archived) {
         return new EvacuationAnswer.Archive(archived.restores(), archived.restoring(), archived.hours().orElse(null),
                 archived.early().filter(early -> early.money().amount() >= 0.01)
                         .map(early -> early.money().format(early.currency())).orElse(null));

@@ -82,8 +82,8 @@ public class ExpiredController {
         return buckets;
     }
 
-    private ContainerRef container(String bucket) throws ObjectStoreException {
-        return recalls.bucket(RequestNamespace.bucket(bucket)).ref();
+    private ContainerRef findContainer(String bucket) throws ObjectStoreException {
+        return recalls.bucket(RequestNamespace.qualifyBucket(bucket)).ref();
     }
 
     /** Lists a page of expired objects with the prefix. */
@@ -91,36 +91,36 @@ public class ExpiredController {
     @Needs(Role.VIEWER)
     ExpiredAnswer list(String bucket, @Nullable @QueryValue String prefix, @Nullable @QueryValue String from)
             throws ObjectStoreException {
-        ContainerRef container = container(bucket);
-        List<Expired> page = page(container, prefix, from);
-        return new ExpiredAnswer(page.stream().map(ExpiredController::answer).toList(),
-                held(expiry.brakedPolicies(container)), next(page));
+        ContainerRef container = findContainer(bucket);
+        List<Expired> page = listExpiredPage(container, prefix, from);
+        return new ExpiredAnswer(page.stream().map(ExpiredController::toAnswer).toList(),
+                toHeldAnswers(expiry.brakedPolicies(container)), nextCursor(page));
     }
 
-    static ExpiredAnswer.Expired answer(Expired gone) {
+    static ExpiredAnswer.Expired toAnswer(Expired gone) {
         return new ExpiredAnswer.Expired(gone.key().value(), gone.version().value(), gone.bytes(), gone.marked(),
                 gone.at(), gone.until(), gone.policy(), gone.rule());
     }
 
-    private List<Expired> page(ContainerRef container, @Nullable String prefix, @Nullable String from)
+    private List<Expired> listExpiredPage(ContainerRef container, @Nullable String prefix, @Nullable String from)
             throws ObjectStoreException {
         return expiry.listExpired(container, prefix == null ? "" : prefix, Optional.ofNullable(from).map(
-                ExpiredController::position), PAGE);
+                ExpiredController::parseCursor), PAGE);
     }
 
     /** Parses a VERSION/KEY cursor. The key comes last because it may contain slashes. */
-    private static Position position(String from) {
+    private static Position parseCursor(String from) {
         String[] parts = from.split("/", 2);
         return new Position(Parameter.read(ObjectKey::new, parts.length == 2 ? parts[1] : ""),
                 Parameter.read(VersionId::new, parts[0]));
     }
 
-    private static @Nullable String next(List<Expired> page) {
+    private static @Nullable String nextCursor(List<Expired> page) {
         return page.size() < PAGE ? null : page.getLast().version().value() + "/" + page.getLast().key();
     }
 
     /** A version that is not in force any more expires nothing, held or not. */
-    private List<ExpiredAnswer.Held> held(List<Held> held) {
+    private List<ExpiredAnswer.Held> toHeldAnswers(List<Held> held) {
         return held.stream().filter(each -> policies.newest(each.policy())
                 .filter(newest -> newest.number() == each.version()).isPresent())
                 .map(each -> new ExpiredAnswer.Held(each.policy(), each.version(), each.since())).toList();
@@ -130,8 +130,9 @@ public class ExpiredController {
     @Post("/{bucket}/restore")
     @Needs(Role.AUTHOR)
     ExpiredAnswer.BroughtBack restore(String bucket, @Body Wanted wanted) throws ObjectStoreException {
-        ContainerRef container = container(bucket);
-        List<Expired> page = page(container, wanted.key() == null ? wanted.prefix() : wanted.key(), wanted.from());
+        ContainerRef container = findContainer(bucket);
+        List<Expired> page = listExpiredPage(container, wanted.key() == null ? wanted.prefix() : wanted.key(),
+                wanted.from());
         List<Expired> lost = new ArrayList<>();
         List<Expired> whole = new ArrayList<>();
         for (Expired gone : page.stream().filter(wanted::matches).toList()) {
@@ -148,20 +149,21 @@ public class ExpiredController {
                 whole.stream().filter(gone -> !back.contains(gone.version())).map(
                         gone -> gone.key().value()).toList(),
                 lost.stream().map(gone -> gone.key().value()).toList(),
-                next(page));
+                nextCursor(page));
     }
 
     /** Permanently deletes a page of expired objects. */
     @Post("/{bucket}/drop")
     @Needs(Role.OPERATOR)
     ExpiredAnswer.Dropped drop(String bucket, @Body Wanted wanted) throws ObjectStoreException {
-        ContainerRef container = container(bucket);
-        List<Expired> page = page(container, wanted.key() == null ? wanted.prefix() : wanted.key(), wanted.from());
+        ContainerRef container = findContainer(bucket);
+        List<Expired> page = listExpiredPage(container, wanted.key() == null ? wanted.prefix() : wanted.key(),
+                wanted.from());
         List<Expired> asked = page.stream().filter(wanted::matches).toList();
         List<Expired> gone = asked.stream().filter(each -> !each.marked()).toList();
         expiry.purge(container, gone.stream().map(Expired::version).toList());
         return new ExpiredAnswer.Dropped(gone.size(), gone.stream().mapToLong(Expired::bytes).sum(),
-                asked.size() - gone.size(), next(page));
+                asked.size() - gone.size(), nextCursor(page));
     }
 
     /** Selects expired objects by key, version, prefix or rule; by default all. */
@@ -178,12 +180,12 @@ public class ExpiredController {
     @Post("/{bucket}/allow")
     @Needs(Role.OPERATOR)
     ExpiredAnswer.LetGo allow(String bucket, @Body Allowed allowed) throws ObjectStoreException {
-        ContainerRef container = container(bucket);
+        ContainerRef container = findContainer(bucket);
         Instant now = clock.instant();
-        Duration time = allowed.time() == null ? pastNextRuns(container, now) : Parameter.duration(allowed.time());
+        Duration time = allowed.time() == null ? pastNextRuns(container, now) : Parameter.parseDuration(allowed.time());
         List<Held> let = expiry.releaseBrake(container, time);
         engine.brakes().refresh();
-        return new ExpiredAnswer.LetGo(held(let), now.plus(time));
+        return new ExpiredAnswer.LetGo(toHeldAnswers(let), now.plus(time));
     }
 
     private Duration pastNextRuns(ContainerRef container, Instant now) throws ObjectStoreException {

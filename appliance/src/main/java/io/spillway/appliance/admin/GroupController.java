@@ -68,30 +68,30 @@ class GroupController {
         List<BucketMoves.Request> pending = groups().moves().pending();
         return new GroupsAnswer(map.groups().stream().map(group -> {
             LongSummaryStatistics load = loads.getOrDefault(group.id(), new LongSummaryStatistics());
-            return new MetadataGroup(group.id(), state(group, survey), load.getCount(), load.getSum(),
+            return new MetadataGroup(group.id(), groupState(group, survey), load.getCount(), load.getSum(),
                     group.replicas().stream().sorted(Comparator.comparing(Replica::address))
                             .map(replica -> new GroupReplica(replica.node(),
-                                    replica.address(), state(group, replica, survey), survey.entriesBehind(group,
+                                    replica.address(), replicaState(group, replica, survey), survey.entriesBehind(group,
                                             replica)))
                             .toList());
         }).toList(),
-                pending.stream().limit(LISTED_MOVES).map(move -> answer(move.bucket(), Optional.of(move))).toList(),
+                pending.stream().limit(LISTED_MOVES).map(move -> toAnswer(move.bucket(), Optional.of(move))).toList(),
                 pending.size());
     }
 
-    private static String state(Group group, GroupSurvey survey) {
+    private static String groupState(Group group, GroupSurvey survey) {
         if (group.forming()) {
             return "forming";
         }
         if (survey.leader(group).isEmpty()) {
-            return survey.tolerance(group) < 0 ? "unavailable" : "electing";
+            return survey.tolerableNodeFailures(group) < 0 ? "unavailable" : "electing";
         }
         return !group.members().stream().allMatch(survey::isRunning)
                 ? "degraded"
                 : group.changing() ? "changing" : "healthy";
     }
 
-    private static String state(Group group, Replica replica, GroupSurvey survey) {
+    private static String replicaState(Group group, Replica replica, GroupSurvey survey) {
         if (!group.members().contains(replica)) {
             return "joining";
         }
@@ -106,7 +106,7 @@ class GroupController {
     List<String> buckets(@PathVariable int group) {
         Group _ = Parameter.read(_ -> groups().map().group(group), "");
         return groups().loads().stream().filter(load -> load.group() == group)
-                .map(load -> answer(load.bucket(), Optional.empty()).bucket()).sorted().toList();
+                .map(load -> toAnswer(load.bucket(), Optional.empty()).bucket()).sorted().toList();
     }
 
     /** The group of a bucket, and its pending move. */
@@ -114,7 +114,7 @@ class GroupController {
     @Needs(Role.VIEWER)
     BucketMove bucket(@PathVariable String bucket) throws ObjectStoreException {
         ContainerRef ref = find(bucket);
-        return answer(ref, groups().moves().pending().stream().filter(move -> move.bucket().equals(ref)).findFirst());
+        return toAnswer(ref, groups().moves().pending().stream().filter(move -> move.bucket().equals(ref)).findFirst());
     }
 
     /** Queues the move of a bucket's metadata to another group. */
@@ -123,7 +123,7 @@ class GroupController {
     BucketMove move(@Body MoveRequest request) throws ObjectStoreException {
         String bucket = Parameter.read(Function.identity(), request.bucket());
         int to = Parameter.read(Integer::parseInt, Objects.toString(request.group(), null));
-        change(() -> groups().moves().request(find(bucket), to));
+        applyChange(() -> groups().moves().requestMove(find(bucket), to));
         return bucket(bucket);
     }
 
@@ -134,7 +134,7 @@ class GroupController {
     @Post("/rebalance")
     @Needs(Role.OPERATOR)
     GroupsAnswer rebalance() throws ObjectStoreException {
-        change(groups().moves()::rebalance);
+        applyChange(groups().moves()::rebalance);
         return list();
     }
 
@@ -142,7 +142,7 @@ class GroupController {
     @Post("/groups/{group}/recovery")
     @Needs(Role.OPERATOR)
     GroupsAnswer recover(@PathVariable int group) throws ObjectStoreException {
-        change(() -> groups().recover(group));
+        applyChange(() -> groups().recoverLostQuorum(group));
         return list();
     }
 
@@ -150,7 +150,7 @@ class GroupController {
         void make() throws ObjectStoreException, IOException;
     }
 
-    private void change(Change change) throws ObjectStoreException {
+    private void applyChange(Change change) throws ObjectStoreException {
         nodes.cluster().registry().awaitCurrent();
         try {
             change.make();
@@ -162,12 +162,12 @@ class GroupController {
     }
 
     private ContainerRef find(String bucket) throws ObjectStoreException {
-        ContainerName name = RequestNamespace.bucket(bucket);
+        ContainerName name = RequestNamespace.qualifyBucket(bucket);
         return nodes.cluster().registry().findContainer(name)
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name)).ref();
     }
 
-    private BucketMove answer(ContainerRef bucket, Optional<BucketMoves.Request> move) {
+    private BucketMove toAnswer(ContainerRef bucket, Optional<BucketMoves.Request> move) {
         return new BucketMove(
                 nodes.cluster().registry().findContainer(bucket).map(entry -> entry.name().value())
                         .orElse(bucket.value()),

@@ -24,15 +24,15 @@ import io.spillway.membership.ClusterMembership;
 class HealthController {
     private final ClusterView view;
     private final NodeDescription facts;
-    private final Optional<ClusterMembership> nodes;
+    private final Optional<ClusterMembership> membership;
     private final Optional<Bootstrap> bootstrap;
 
-    HealthController(ClusterView view, NodeDescription facts, Optional<ClusterMembership> nodes,
+    HealthController(ClusterView view, NodeDescription facts, Optional<ClusterMembership> membership,
             Optional<Bootstrap> bootstrap) {
         this.bootstrap = bootstrap;
         this.facts = facts;
         this.view = view;
-        this.nodes = nodes;
+        this.membership = membership;
     }
 
     /** Answers the liveness probe. Restart a process that does not respond. */
@@ -47,30 +47,30 @@ class HealthController {
     @Needs(Role.ANYONE)
     HttpResponse<HealthAnswer> ready() {
         try {
-            if (nodes.isPresent() && !nodes.get().isCurrent()) {
-                return unready(
+            if (membership.isPresent() && !membership.get().isCurrent()) {
+                return notReadyResponse(
                         "this node does not reach more than half of the nodes; spillway cluster status shows them");
             }
-            if (nodes.isPresent() && bootstrap.isPresent() && bootstrap.get().isForming(nodes.get())) {
-                return unready("the cluster is still forming; see the logs of the other peers");
+            if (membership.isPresent() && bootstrap.isPresent() && bootstrap.get().isForming(membership.get())) {
+                return notReadyResponse("the cluster is still forming; see the logs of the other peers");
             }
             ClusterStatus status = view.status();
             if (status.nodes().stream().anyMatch(one -> one.node().equals(facts.node()) && one.reading() == 0)) {
-                return unready("this node is out of service; see: spillway node list");
+                return notReadyResponse("this node is out of service; see: spillway node list");
             }
             if (!status.writable()) {
-                return unready("the metadata is not writable; see: spillway status");
+                return notReadyResponse("the metadata is not writable; see: spillway status");
             }
             // Full volumes are full for all nodes, which would leave the load balancer together.
             return status.volumes().stream().anyMatch(volume -> volume.capacityBytes() > 0)
                     ? HttpResponse.ok(new HealthAnswer("ready"))
-                    : unready("no volume is available; spillway status shows why");
+                    : notReadyResponse("no volume is available; spillway status shows why");
         } catch (ObjectStoreException _) {
-            return unready("the metadata is unavailable; see the log");
+            return notReadyResponse("the metadata is unavailable; see the log");
         }
     }
 
-    private static HttpResponse<HealthAnswer> unready(String why) {
+    private static HttpResponse<HealthAnswer> notReadyResponse(String why) {
         return HttpResponse.<HealthAnswer>status(HttpStatus.SERVICE_UNAVAILABLE).body(new HealthAnswer(why));
     }
 

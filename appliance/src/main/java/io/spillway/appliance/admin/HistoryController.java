@@ -43,51 +43,52 @@ public class HistoryController {
     @Needs(Role.VIEWER)
     HistoryAnswer history(@QueryValue String bucket, @QueryValue String key, @Nullable @QueryValue String version)
             throws ObjectStoreException {
-        ObjectHistory.ObjectStatus story = history.of(RequestNamespace.bucket(bucket),
+        ObjectHistory.ObjectStatus story = history.of(RequestNamespace.qualifyBucket(bucket),
                 Parameter.read(ObjectKey::new, key), Optional.ofNullable(version).map(
                         id -> Parameter.read(VersionId::parse, id)));
-        return new HistoryAnswer(story.latest().map(HistoryController::transition).orElse(null),
-                story.verification().map(HistoryController::proof).orElse(null),
+        return new HistoryAnswer(story.latest().map(HistoryController::toTransitionAnswer).orElse(null),
+                story.verification().map(HistoryController::toVerificationAnswer).orElse(null),
                 story.stays().orElse(null),
-                story.outlook().map(HistoryController::outlook).orElse(null),
-                story.lifecycle().map(HistoryController::outlook).orElse(null),
+                story.outlook().map(HistoryController::toPolicyOutlook).orElse(null),
+                story.lifecycle().map(HistoryController::toPolicyOutlook).orElse(null),
                 story.readCost().map(cost -> new HistoryAnswer.Cost(cost.money().amount(), cost.currency(),
                         cost.money().complete())).orElse(null),
                 story.deleted().map(deletion -> new HistoryAnswer.Deleted(deletion.marker().id().toString(),
                         deletion.marker().modified(), deletion.marker().by(),
                         deletion.behind().map(VersionId::toString).orElse(null))).orElse(null),
-                story.expired().stream().map(ExpiredController::answer).toList(), story.holdingSite().orElse(null),
-                story.capacity().map(HistoryController::outlook).orElse(null));
+                story.expired().stream().map(ExpiredController::toAnswer).toList(), story.holdingSite().orElse(null),
+                story.capacity().map(HistoryController::toPolicyOutlook).orElse(null));
     }
 
-    private static HistoryAnswer.Transition transition(Intent intent) {
+    private static HistoryAnswer.Transition toTransitionAnswer(Intent intent) {
         Cause.@Nullable ByRule rule = switch (intent.cause()) {
             case Cause.ByRule byRule -> byRule;
             case Cause.ByRequest _ -> null;
         };
         Optional<Evidence> evidence = evidence(intent.state());
-        return new HistoryAnswer.Transition(intent.id().value(), movement(intent.movement()),
-                IntentCounts.name(intent.state()), rule == null ? null : rule.policy(),
+        return new HistoryAnswer.Transition(intent.id().value(), describeMovement(intent.movement()),
+                IntentCounts.stageName(intent.state()), rule == null ? null : rule.policy(),
                 rule == null ? null : rule.policyVersion(), rule == null ? null : rule.rule(),
-                intent.cause().instant(), intent.planned(), evidence.map(HistoryController::digest).orElse(null),
-                evidence.map(Evidence::at).orElse(null), releaseDue(intent.state()), reason(intent.state()));
+                intent.cause().instant(), intent.planned(),
+                evidence.map(HistoryController::formatEvidence).orElse(null),
+                evidence.map(Evidence::at).orElse(null), releaseDue(intent.state()), abandonReason(intent.state()));
     }
 
-    private static String movement(Movement movement) {
+    private static String describeMovement(Movement movement) {
         return switch (movement) {
             case Movement.Tier tier -> (tier.makesProtectionCopy() ? "copy to " : "tier to ") + tier.target();
             case Movement.Recall _ -> "recall";
         };
     }
 
-    private static HistoryAnswer.Proof proof(ObjectHistory.LastVerification proven) {
+    private static HistoryAnswer.Proof toVerificationAnswer(ObjectHistory.LastVerification proven) {
         Optional<Doubt> doubt = proven.proof().doubt();
         return new HistoryAnswer.Proof(proven.proof().grade().name().toLowerCase(Locale.ROOT), proven.proof().at(),
                 doubt.map(found -> found.cause().name().toLowerCase(Locale.ROOT)).orElse(null),
                 doubt.map(Doubt::since).orElse(null), proven.listed().orElse(null));
     }
 
-    private static String digest(Evidence evidence) {
+    private static String formatEvidence(Evidence evidence) {
         return evidence.kind() + " " + evidence.value();
     }
 
@@ -96,10 +97,12 @@ public class HistoryController {
             case TransitionState.Verified verified -> Optional.of(verified.evidence());
             case TransitionState.Committed committed -> Optional.of(committed.evidence());
             case TransitionState.Released released -> Optional.of(released.evidence());
-            case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,
-                    TransitionState.Fetching _,TransitionState.Fetched _,TransitionState.Recalled _,
+            // spotless:off
+            case TransitionState.Planned _, TransitionState.Uploading _, TransitionState.Uploaded _,
+                    TransitionState.Fetching _, TransitionState.Fetched _, TransitionState.Recalled _,
                     TransitionState.Abandoned _ ->
                 Optional.empty();
+            // spotless:on
         };
     }
 
@@ -107,11 +110,11 @@ public class HistoryController {
         return state instanceof TransitionState.Committed committed ? committed.releaseDue() : null;
     }
 
-    private static @Nullable String reason(TransitionState state) {
+    private static @Nullable String abandonReason(TransitionState state) {
         return state instanceof TransitionState.Abandoned(String reason) ? reason : null;
     }
 
-    private static HistoryAnswer.Outlook outlook(ObjectHistory.PolicyEvaluation prospect) {
+    private static HistoryAnswer.Outlook toPolicyOutlook(ObjectHistory.PolicyEvaluation prospect) {
         return new HistoryAnswer.Outlook(prospect.policy().policy().name(), prospect.policy().number(),
                 prospect.policy().policy().replicate().orElse(null),
                 prospect.ruleNow().orElse(null), prospect.next().map(Due::rule).orElse(null),

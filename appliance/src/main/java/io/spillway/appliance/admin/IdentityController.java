@@ -33,7 +33,7 @@ public class IdentityController {
     List<IdentityAnswer> list() {
         return identities.list().stream()
                 .filter(identity -> RequestNamespace.contains(identity.arn().split(":", -1)[4]))
-                .map(IdentityController::answer).toList();
+                .map(IdentityController::toAnswer).toList();
     }
 
     /** Deletes all access keys of a user, or ends all sessions of a role. */
@@ -41,7 +41,7 @@ public class IdentityController {
     @Needs(Role.OPERATOR)
     IdentityAnswer revoke(@Body Revocation request) {
         try {
-            return answer(identities.revoke(Parameter.read(text -> text, request.arn())));
+            return toAnswer(identities.revoke(Parameter.read(text -> text, request.arn())));
         } catch (IamException e) {
             // Here 403 would blame the caller's role.
             throw new HttpStatusException(e.code() == IamException.Code.ACCESS_DENIED
@@ -50,7 +50,7 @@ public class IdentityController {
         }
     }
 
-    private static IdentityAnswer answer(IdentityAdministration.Summary identity) {
+    private static IdentityAnswer toAnswer(IdentityAdministration.Summary identity) {
         return new IdentityAnswer(identity.arn(), identity.created(), identity.groups(), identity.policies(),
                 identity.activeKeys());
     }

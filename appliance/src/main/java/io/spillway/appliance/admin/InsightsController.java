@@ -45,15 +45,15 @@ public class InsightsController {
     @Needs(Role.VIEWER)
     InsightsAnswer insights(@Nullable @QueryValue String bucket) throws ObjectStoreException {
         Optional<ContainerName> name = Optional.ofNullable(bucket)
-                .map(RequestNamespace::bucket);
+                .map(RequestNamespace::qualifyBucket);
         if (name.isPresent()) {
             // Throws if the bucket does not exist.
             var _ = quotas.bucket(name.get());
         }
         return switch (insights.of(new Insights.Selection(RequestNamespace.current(), name))) {
-            case State.Done<Report>(Report report) -> answer("done", total(report).objects(), report, bucket);
+            case State.Done<Report>(Report report) -> toAnswer("done", total(report).objects(), report, bucket);
             case State.Running<Report>(long scanned, Optional<Report> previous) ->
-                previous.map(report -> answer("running", scanned, report, bucket))
+                previous.map(report -> toAnswer("running", scanned, report, bucket))
                         .orElseGet(() -> new InsightsAnswer("running", scanned, null, 0, 0, List.of(), List.of()));
             case State.Failed<Report>(String reason) ->
                 new InsightsAnswer("failed", 0, null, 0, 0, List.of(), List.of(reason));
@@ -64,16 +64,16 @@ public class InsightsController {
         return report.histograms().getFirst().total();
     }
 
-    private static InsightsAnswer answer(String state, long scanned, Report report, @Nullable String bucket) {
+    private static InsightsAnswer toAnswer(String state, long scanned, Report report, @Nullable String bucket) {
         List<InsightChart> charts = report.histograms().stream()
                 .map(histogram -> new InsightChart(histogram.dimension(),
-                        histogram.bars().stream().map(bar -> answer(bar, bucket)).toList()))
+                        histogram.bars().stream().map(bar -> toAnswer(bar, bucket)).toList()))
                 .toList();
         return new InsightsAnswer(state, scanned, report.asOf(), total(report).objects(), total(report).bytes(), charts,
                 report.problems());
     }
 
-    private static InsightBar answer(Bar bar, @Nullable String bucket) {
+    private static InsightBar toAnswer(Bar bar, @Nullable String bucket) {
         List<InsightShare> places = new ArrayList<>();
         bar.places().forEach((target, amount) -> places
                 .add(new InsightShare(target.isEmpty() ? null : target, amount.objects(), amount.bytes())));

@@ -51,7 +51,7 @@ public class KeyController {
     @Needs(Role.VIEWER)
     List<KeyAnswer> list() {
         return keys.list().stream()
-                .filter(entry -> RequestNamespace.contains(entry.account())).map(this::answer).toList();
+                .filter(entry -> RequestNamespace.contains(entry.account())).map(this::toAnswer).toList();
     }
 
     /** Makes a key, and its account if that is new. */
@@ -59,14 +59,14 @@ public class KeyController {
     @Needs(Role.OPERATOR)
     NewKeyAnswer create(@Body NewKey request) throws ObjectStoreException {
         KeyRights rights = Parameter.read(bucket -> new KeyRights(request.access(),
-                bucket.isEmpty() ? Optional.empty() : Optional.of(RequestNamespace.bucket(bucket)),
+                bucket.isEmpty() ? Optional.empty() : Optional.of(RequestNamespace.qualifyBucket(bucket)),
                 request.prefix() == null ? "" : request.prefix()), request.bucket() == null ? "" : request.bucket());
-        AccessKey key = generator.next(RequestNamespace.account(request.account())).withPermissions(rights);
+        AccessKey key = generator.next(RequestNamespace.qualifyAccount(request.account())).withPermissions(rights);
         Optional<Instant> end = Optional.ofNullable(request.expires()).map(this::timeAfter);
         if (Boolean.TRUE.equals(request.scanner())) {
-            scanners.mark(key.account(), key.id());
+            scanners.markAsScanner(key.account(), key.id());
         }
-        change(() -> keys.add(key, end));
+        applyChange(() -> keys.add(key, end));
         return toNewKeyAnswer(key);
     }
 
@@ -78,9 +78,9 @@ public class KeyController {
     NewKeyAnswer rotate(String id, @Body Rotation request) throws ObjectStoreException {
         KeyEntry old = find(id);
         AccessKey successor = generator.next(old.account()).withPermissions(old.rights());
-        change(() -> keys.replace(id, successor, timeAfter(request.overlap())));
+        applyChange(() -> keys.replace(id, successor, timeAfter(request.overlap())));
         if (scanners.isMarked(old.account(), id)) {
-            scanners.mark(old.account(), successor.id());
+            scanners.markAsScanner(old.account(), successor.id());
         }
         return toNewKeyAnswer(successor);
     }
@@ -89,22 +89,22 @@ public class KeyController {
     @Post("/{id}/disable")
     @Needs(Role.OPERATOR)
     KeyAnswer disable(String id) {
-        return end(id, Optional.of(clock.instant()));
+        return setKeyExpiry(id, Optional.of(clock.instant()));
     }
 
     /** The key works again, until it expires. */
     @Post("/{id}/enable")
     @Needs(Role.OPERATOR)
     KeyAnswer enable(String id) {
-        return end(id, Optional.empty());
+        return setKeyExpiry(id, Optional.empty());
     }
 
     /** Marks the key as a scanner's: policies ignore its reads from now on. */
     @Post("/{id}/scanner")
     @Needs(Role.OPERATOR)
     KeyAnswer markScanner(String id) throws ObjectStoreException {
-        scanners.mark(find(id).account(), id);
-        return answer(find(id));
+        scanners.markAsScanner(find(id).account(), id);
+        return toAnswer(find(id));
     }
 
     /** The key's reads count again. */
@@ -112,13 +112,13 @@ public class KeyController {
     @Needs(Role.OPERATOR)
     KeyAnswer unmarkScanner(String id) throws ObjectStoreException {
         scanners.unmark(find(id).account(), id);
-        return answer(find(id));
+        return toAnswer(find(id));
     }
 
-    private KeyAnswer end(String id, Optional<Instant> end) {
+    private KeyAnswer setKeyExpiry(String id, Optional<Instant> end) {
         find(id);
-        change(() -> keys.disableAt(id, end));
-        return answer(find(id));
+        applyChange(() -> keys.disableAt(id, end));
+        return toAnswer(find(id));
     }
 
     /** Deletes the access key permanently. */
@@ -126,8 +126,8 @@ public class KeyController {
     @Needs(Role.OPERATOR)
     KeyAnswer delete(String id) throws ObjectStoreException {
         KeyEntry key = find(id);
-        KeyAnswer last = answer(key);
-        change(() -> keys.remove(id));
+        KeyAnswer last = toAnswer(key);
+        applyChange(() -> keys.remove(id));
         scanners.unmark(key.account(), id);
         return last;
     }
@@ -140,7 +140,7 @@ public class KeyController {
                         "there is no access key " + id + "; \"spillway key list\" shows all"));
     }
 
-    private static void change(Runnable change) {
+    private static void applyChange(Runnable change) {
         try {
             change.run();
         } catch (IllegalArgumentException e) {
@@ -160,7 +160,7 @@ public class KeyController {
         return new NewKeyAnswer(key.account().toString(), key.id(), key.secret().reveal(), key.rights().toString());
     }
 
-    private KeyAnswer answer(KeyEntry entry) {
+    private KeyAnswer toAnswer(KeyEntry entry) {
         return new KeyAnswer(entry.account().toString(), entry.id(), entry.rights().toString(),
                 entry.created().toString(), entry.validUntil().map(Instant::toString).orElse(null),
                 entry.validUntil().filter(end -> !clock.instant().isBefore(end)).isEmpty(),

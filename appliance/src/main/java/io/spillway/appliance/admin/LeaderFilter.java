@@ -60,7 +60,7 @@ final class LeaderFilter implements Ordered {
                     headers,
                     body == null ? new byte[0] : body)).map(answer -> {
                         AccessFilter.skipAudit(request);
-                        return answer(answer);
+                        return toHttpResponse(answer);
                     }).orElse(null);
         } catch (IOException e) {
             AccessFilter.skipAudit(request);
@@ -69,7 +69,7 @@ final class LeaderFilter implements Ordered {
         }
     }
 
-    private static HttpResponse<?> answer(AdminRequestHandler.Answer answer) {
+    private static HttpResponse<?> toHttpResponse(AdminRequestHandler.Answer answer) {
         MutableHttpResponse<byte[]> response = HttpResponse.<byte[]>status(HttpStatus.valueOf(answer.status()))
                 .body(answer.body());
         answer.headers().forEach(response::header);

@@ -40,10 +40,10 @@ import io.spillway.tiering.TierException;
 @Controller("/v1/site/left-behind")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class LeftBehindController {
-    private final Optional<SitePairs> pairs;
+    private final Optional<SitePairs> sitePairs;
 
-    LeftBehindController(Optional<SitePairs> pairs) {
-        this.pairs = pairs;
+    LeftBehindController(Optional<SitePairs> sitePairs) {
+        this.sitePairs = sitePairs;
     }
 
     /** Lists this site's unreplicated writes, and on the primary also the peer's. */
@@ -52,7 +52,7 @@ public class LeftBehindController {
     LeftBehindAnswer list(@Nullable @QueryValue String bucket, @Nullable @QueryValue String prefix,
             @Nullable @QueryValue String from) throws TierException {
         DivergenceQuery wanted = toQuery(new Chosen(bucket, null, prefix, null, null, null));
-        Optional<Cursor> cursor = DivergentChangeAnswers.cursor(from);
+        Optional<Cursor> cursor = DivergentChangeAnswers.parseCursor(from);
         LeftBehindAnswer objects = cursor.isPresent()
                 ? new LeftBehindAnswer(List.of(), null, List.of())
                 : objects(wanted, from);
@@ -72,7 +72,7 @@ public class LeftBehindController {
         }
         return new LeftBehindAnswer(page.objects().stream().map(left -> new LeftBehindAnswer.Left(left.here(),
                 left.bucket().value(), left.key().value(), left.version().value(), left.bytes(), left.since(), null))
-                .toList(), next(page.next()), unheard.stream().map(ContainerName::value).toList());
+                .toList(), formatCursor(page.next()), unheard.stream().map(ContainerName::value).toList());
     }
 
     /** Accepts a page of unreplicated writes as new objects, except for keys since overwritten or deleted. */
@@ -82,8 +82,8 @@ public class LeftBehindController {
         Optional<ObjectKey> as = Optional.ofNullable(chosen.as()).map(text -> Parameter.read(ObjectKey::new, text));
         Work<PageResult> objects = left -> left.recover(toQuery(chosen), as, parseCursor(chosen.from()));
         return as.isPresent()
-                ? answer(withDivergentWrites(objects))
-                : decide(chosen, objects,
+                ? toAnswer(withDivergentWrites(objects))
+                : resolveDivergence(chosen, objects,
                         DivergentChanges::recover);
     }
 
@@ -95,24 +95,25 @@ public class LeftBehindController {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "\"as\" applies to take only; select an object with \"key\"");
         }
-        return decide(chosen, left -> left.drop(toQuery(chosen), parseCursor(chosen.from())), DivergentChanges::drop);
+        return resolveDivergence(chosen, left -> left.drop(toQuery(chosen), parseCursor(chosen.from())),
+                DivergentChanges::drop);
     }
 
     private interface Resolution {
-        DivergentChanges.Resolved on(DivergentChanges changes, DivergenceQuery wanted, Cursor after)
+        DivergentChanges.Resolved resolve(DivergentChanges changes, DivergenceQuery wanted, Cursor after)
                 throws IOException, ObjectStoreException;
     }
 
-    private LeftBehindAnswer.Decided decide(Chosen chosen, Work<PageResult> ofObjects, Resolution ofChanges)
+    private LeftBehindAnswer.Decided resolveDivergence(Chosen chosen, Work<PageResult> ofObjects, Resolution ofChanges)
             throws TierException {
-        Optional<Cursor> cursor = DivergentChangeAnswers.cursor(chosen.from());
+        Optional<Cursor> cursor = DivergentChangeAnswers.parseCursor(chosen.from());
         var objects = cursor.isPresent()
                 ? new LeftBehindAnswer.Decided(0, 0, List.of(), null)
-                : answer(withDivergentWrites(ofObjects));
+                : toAnswer(withDivergentWrites(ofObjects));
         return objects.next() != null
                 ? objects
                 : DivergentChangeAnswers.append(objects,
-                        withDivergentWrites(left -> ofChanges.on(left.changes(), toQuery(chosen),
+                        withDivergentWrites(left -> ofChanges.resolve(left.changes(), toQuery(chosen),
                                 cursor.orElse(Cursor.START))));
     }
 
@@ -128,7 +129,7 @@ public class LeftBehindController {
 
     private static DivergenceQuery toQuery(Chosen chosen) {
         return new DivergenceQuery(
-                Optional.ofNullable(chosen.bucket()).map(RequestNamespace::bucket),
+                Optional.ofNullable(chosen.bucket()).map(RequestNamespace::qualifyBucket),
                 Optional.ofNullable(chosen.key()).map(text -> Parameter.read(ObjectKey::new, text)),
                 Optional.ofNullable(chosen.prefix()).orElse(""),
                 Optional.ofNullable(chosen.version()).map(text -> Parameter.read(VersionId::new, text)));
@@ -144,21 +145,21 @@ public class LeftBehindController {
         if (parts.length != 4) {
             throw new IllegalArgumentException("\"" + text + "\" is not a valid page cursor");
         }
-        return new DivergenceCursor(parts[0].equals("here"), RequestNamespace.bucket(parts[1]),
+        return new DivergenceCursor(parts[0].equals("here"), RequestNamespace.qualifyBucket(parts[1]),
                 new Position(new ObjectKey(parts[3]), new VersionId(parts[2])));
     }
 
-    private static @Nullable String next(Optional<DivergenceCursor> place) {
+    private static @Nullable String formatCursor(Optional<DivergenceCursor> place) {
         return place.map(last -> (last.here() ? "here" : "there") + "/" + last.bucket() + "/"
                 + last.last().version().value() + "/" + last.last().key()).orElse(null);
     }
 
-    private static LeftBehindAnswer.Decided answer(PageResult decided) {
+    private static LeftBehindAnswer.Decided toAnswer(PageResult decided) {
         return new LeftBehindAnswer.Decided(decided.done().size(),
                 decided.done().stream().mapToLong(DivergentVersion::bytes).sum(),
                 decided.kept().stream().map(kept -> new LeftBehindAnswer.Kept(kept.object().bucket().value(),
                         kept.object().key().value(), kept.object().version().value(), kept.reason())).toList(),
-                next(decided.next()));
+                formatCursor(decided.next()));
     }
 
     private interface Work<T> {
@@ -174,6 +175,6 @@ public class LeftBehindController {
     }
 
     private Optional<SitePair> pair() {
-        return pairs.map(all -> all.of(RequestNamespace.current()));
+        return sitePairs.map(all -> all.of(RequestNamespace.current()));
     }
 }

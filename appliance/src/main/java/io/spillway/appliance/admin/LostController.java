@@ -43,13 +43,13 @@ public class LostController {
     @Get
     @Needs(Role.VIEWER)
     LostAnswer lost(@Nullable @QueryValue String from) throws ObjectStoreException {
-        LostVersions.Page page = versions.page(Optional.ofNullable(from).map(LostController::cursor));
-        return new LostAnswer(page.versions().stream().map(LostController::answer).toList(),
+        LostVersions.Page page = versions.page(Optional.ofNullable(from).map(LostController::parseCursor));
+        return new LostAnswer(page.versions().stream().map(LostController::toAnswer).toList(),
                 page.next().map(next -> next.name().value() + "/" + next.bucket() + "/" + next.at().cursor())
                         .orElse(null));
     }
 
-    private static LostVersions.Cursor cursor(String from) {
+    private static LostVersions.Cursor parseCursor(String from) {
         Matcher parts = CURSOR.matcher(from);
         if (!parts.matches() || parts.group(3).getBytes(StandardCharsets.UTF_8).length > ObjectKey.MAX_BYTES + 1) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
@@ -59,7 +59,7 @@ public class LostController {
                 new ContainerRef(parts.group(2)), new KeptVersions(parts.group(3)));
     }
 
-    private static Lost answer(LostVersions.LostVersion lost) {
+    private static Lost toAnswer(LostVersions.LostVersion lost) {
         return new Lost(lost.bucket().value(), lost.version().key().value(), lost.version().version().value(),
                 lost.version().length(), lost.loss().kind().name().toLowerCase(Locale.ROOT),
                 lost.loss().target().orElse(null), lost.loss().since().orElse(null), lost.history(),

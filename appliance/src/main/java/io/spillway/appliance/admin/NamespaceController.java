@@ -54,7 +54,7 @@ public class NamespaceController {
     @Needs(Role.VIEWER)
     List<NamespaceAnswer> listNamespaces() throws ObjectStoreException {
         ClusterStatus status = view.status();
-        return directory.namespaces().names().stream().map(name -> answer(name, status)).toList();
+        return directory.namespaces().names().stream().map(name -> toAnswer(name, status)).toList();
     }
 
     /** Creates a namespace, or changes the given settings of an existing one. */
@@ -64,8 +64,8 @@ public class NamespaceController {
         NamespaceName name = Parameter.read(NamespaceName::new, wanted.name());
         Namespace old = directory.namespaces().find(name)
                 .orElseGet(() -> new Namespace(name, s3.region(), Optional.empty(), Optional.empty(), List.of()));
-        change(HttpStatus.BAD_REQUEST, () -> registry.put(wanted.over(old, s3.region())));
-        return answer(name, view.status());
+        applyChange(HttpStatus.BAD_REQUEST, () -> registry.put(wanted.applyTo(old, s3.region())));
+        return toAnswer(name, view.status());
     }
 
     /** Removes a namespace that has no accounts, targets, policies, webhooks or other site. */
@@ -73,11 +73,11 @@ public class NamespaceController {
     @Needs(Role.OPERATOR)
     void removeNamespace(@PathVariable String name) {
         NamespaceName namespace = Parameter.read(NamespaceName::new, name);
-        change(directory.namespaces().exists(namespace) ? HttpStatus.CONFLICT : HttpStatus.NOT_FOUND,
+        applyChange(directory.namespaces().exists(namespace) ? HttpStatus.CONFLICT : HttpStatus.NOT_FOUND,
                 () -> registry.remove(namespace));
     }
 
-    private static void change(HttpStatus refusal, Runnable change) {
+    private static void applyChange(HttpStatus refusal, Runnable change) {
         try {
             change.run();
         } catch (IllegalArgumentException e) {
@@ -87,7 +87,7 @@ public class NamespaceController {
         }
     }
 
-    private NamespaceAnswer answer(NamespaceName name, ClusterStatus status) {
+    private NamespaceAnswer toAnswer(NamespaceName name, ClusterStatus status) {
         Namespace settings = directory.namespaces().find(name)
                 .orElseGet(() -> new Namespace(name, s3.region(), s3.domain(), Optional.empty(), List.of()));
         List<AccountUsage> accounts = status.accounts().stream().filter(usage -> name.contains(usage.account()))
@@ -105,7 +105,7 @@ public class NamespaceController {
     @Serdeable
     record NewNamespace(@Nullable String name, @Nullable String region, @Nullable String domain,
             @Nullable String storagePolicy, @Nullable List<String> slots) {
-        Namespace over(Namespace old, String defaultRegion) {
+        Namespace applyTo(Namespace old, String defaultRegion) {
             return new Namespace(old.name(), region == null ? old.region() : unlessEmpty(region).orElse(defaultRegion),
                     domain == null ? old.domain() : unlessEmpty(domain),
                     storagePolicy == null

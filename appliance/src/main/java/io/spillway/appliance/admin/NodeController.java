@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class NodeController {
     private final NodeDescription facts;
-    private final Optional<ClusterAudit> nodes;
+    private final Optional<ClusterAudit> clusterAudit;
 
-    NodeController(NodeDescription facts, Optional<ClusterAudit> nodes) {
-        this.nodes = nodes;
+    NodeController(NodeDescription facts, Optional<ClusterAudit> clusterAudit) {
+        this.clusterAudit = clusterAudit;
         this.facts = facts;
     }
 
@@ -56,7 +56,7 @@ public class NodeController {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, "the limit must be at least 1");
         }
         LogConfiguration log = facts.configuration().log();
-        if (log.audit() != Destination.FILE && nodes.filter(ClusterAudit::isReplicated).isEmpty()) {
+        if (log.audit() != Destination.FILE && clusterAudit.filter(ClusterAudit::isReplicated).isEmpty()) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND,
                     "log.audit is stderr, so the audit log is in the appliance's output, for example in journalctl");
         }
@@ -65,8 +65,8 @@ public class NodeController {
                         change.on(), change.result(), change.client()).toLowerCase(Locale.ROOT)
                         .contains(search.toLowerCase(Locale.ROOT)))
                 .limit(limit);
-        return nodes.isPresent() && nodes.get().isCluster()
-                ? nodes.get().read(selection)
+        return clusterAudit.isPresent() && clusterAudit.get().isCluster()
+                ? clusterAudit.get().read(selection)
                 : new AuditAnswer(selection
                         .apply(AuditLog.readLatest(log.folder(), search == null ? limit : Integer.MAX_VALUE).stream())
                         .toList(), List.of());

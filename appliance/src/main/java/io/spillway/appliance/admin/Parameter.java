@@ -34,18 +34,18 @@ public final class Parameter {
         }
     }
 
-    static Duration duration(String text) {
+    static Duration parseDuration(String text) {
         return DurationText.parse(text).orElseThrow(() -> new HttpStatusException(HttpStatus.BAD_REQUEST,
                 "\"" + text + "\" is not a valid duration; " + DurationText.SYNTAX_HINT));
     }
 
     /** Until when rules leave a recalled object here: an instant, or the word {@code forever}. */
-    static Optional<Instant> stay(@Nullable String text) {
-        return RecallJobAnswer.FOREVER.equals(text) ? Optional.of(Transitions.FOREVER) : instant(text);
+    static Optional<Instant> parsePinnedUntil(@Nullable String text) {
+        return RecallJobAnswer.FOREVER.equals(text) ? Optional.of(Transitions.FOREVER) : parseInstant(text);
     }
 
     /** Parses a time and truncates it to milliseconds, the directory's precision. */
-    public static Optional<Instant> instant(@Nullable String text) {
+    public static Optional<Instant> parseInstant(@Nullable String text) {
         if (text == null) {
             return Optional.empty();
         }

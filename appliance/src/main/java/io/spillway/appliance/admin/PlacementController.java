@@ -82,17 +82,17 @@ public class PlacementController {
     @Needs(Role.VIEWER)
     PlacementAnswer placement(@QueryValue String bucket, @QueryValue String key, @Nullable @QueryValue String version)
             throws ObjectStoreException {
-        ObjectRef current = ObjectRef.current(RequestNamespace.bucket(bucket),
+        ObjectRef current = ObjectRef.current(RequestNamespace.qualifyBucket(bucket),
                 Parameter.read(ObjectKey::new, key));
         ObjectRef asked = version == null ? current : current.atVersion(Parameter.read(VersionId::parse, version));
-        return answer(view.explain(context(), asked));
+        return toAnswer(view.explain(context(), asked));
     }
 
     /** Creates a presigned S3 URL that downloads the object. */
     @Post("/download")
     @Needs(Role.OPERATOR)
     PlacementAnswer.Download download(@Body Wanted wanted) throws ObjectStoreException {
-        ObjectRef object = ObjectRef.current(RequestNamespace.bucket(String.valueOf(wanted.bucket())),
+        ObjectRef object = ObjectRef.current(RequestNamespace.qualifyBucket(String.valueOf(wanted.bucket())),
                 Parameter.read(ObjectKey::new, String.valueOf(wanted.key())));
         Instant now = clock.instant();
         AccountName account = view.explain(context(), object).account();
@@ -105,7 +105,7 @@ public class PlacementController {
                         + account));
         return new PlacementAnswer.Download(
                 new UrlPresigner(facts.s3At(wanted.host()), facts.configuration().s3().region())
-                        .download(key, object, now, URL_LIFETIME).toString(),
+                        .presignDownload(key, object, now, URL_LIFETIME).toString(),
                 now.plus(URL_LIFETIME));
     }
 
@@ -117,34 +117,35 @@ public class PlacementController {
         return new RequestContext(ADMINISTRATOR, UUID.randomUUID().toString(), clock.instant().plus(REQUEST_TIMEOUT));
     }
 
-    private PlacementAnswer answer(ObjectPlacement placement) {
+    private PlacementAnswer toAnswer(ObjectPlacement placement) {
         ObjectStat stat = placement.stat();
         return new PlacementAnswer(stat.ref().container().toString(), stat.ref().key().toString(),
                 stat.publicId().orElse(stat.version()).toString(), placement.account().toString(), stat.size(),
                 stat.etag(), stat.modified(),
                 stat.tags().pairs(), stat.storagePolicy().toString(), stat.storageClass(),
-                archived(placement), lock(stat),
-                placement.versions().stream().map(this::answer).toList(),
-                placement.metachunks().stream().map(this::answer).toList());
+                describeArchiveState(placement), describeLock(stat),
+                placement.versions().stream().map(this::toAnswer).toList(),
+                placement.metachunks().stream().map(this::toAnswer).toList());
     }
 
-    private @Nullable String lock(ObjectStat stat) {
+    private @Nullable String describeLock(ObjectStat stat) {
         boolean held = stat.lock().hold().equals(Optional.of(ObjectLock.LegalHold.ON));
         Optional<String> retained = stat.lock().retention().filter(given -> given.until().isAfter(clock.instant()))
                 .map(given -> given.mode().name().toLowerCase(Locale.ROOT) + " until " + given.until());
         return held ? retained.map(text -> "legal hold, " + text).orElse("legal hold") : retained.orElse(null);
     }
 
-    private PlacementAnswer.Version answer(VersionListing.Entry entry) {
+    private PlacementAnswer.Version toAnswer(VersionListing.Entry entry) {
         return switch (entry) {
             case VersionListing.Version version -> new PlacementAnswer.Version(version.id().toString(),
-                    version.stat().modified(), version.stat().size(), lock(version.stat()), version.stat().etag());
+                    version.stat().modified(), version.stat().size(), describeLock(version.stat()),
+                    version.stat().etag());
             case VersionListing.Marker marker -> new PlacementAnswer.Version(marker.id().toString(),
                     marker.marker().modified(), null, null, null);
         };
     }
 
-    private @Nullable String archived(ObjectPlacement placement) {
+    private @Nullable String describeArchiveState(ObjectPlacement placement) {
         Optional<Restoration> restoration = placement.metachunks().stream().map(ObjectPlacement.Metachunk::location)
                 .filter(Location.Remote.class::isInstance).map(location -> ((Location.Remote) location).copy())
                 .findFirst().flatMap(engine.restores()::find);
@@ -154,26 +155,26 @@ public class PlacementController {
         }).orElse(placement.stat().isArchived() ? "has to be restored before it is read" : null);
     }
 
-    private PlacementAnswer.Metachunk answer(ObjectPlacement.Metachunk metachunk) {
+    private PlacementAnswer.Metachunk toAnswer(ObjectPlacement.Metachunk metachunk) {
         return switch (metachunk.location()) {
-            case Location.Near near -> answer(metachunk, near, null);
-            case Location.Both(Location.Near near, RemoteCopy copy) -> answer(metachunk, near, remote(copy));
+            case Location.Near near -> toAnswer(metachunk, near, null);
+            case Location.Both(Location.Near near, RemoteCopy copy) -> toAnswer(metachunk, near, toRemoteAnswer(copy));
             case Location.Remote(RemoteCopy copy) -> new PlacementAnswer.Metachunk(metachunk.offset(),
-                    metachunk.length(), List.of(), false, remote(copy), false);
+                    metachunk.length(), List.of(), false, toRemoteAnswer(copy), false);
         };
     }
 
-    private PlacementAnswer.Metachunk answer(ObjectPlacement.Metachunk metachunk, Location.Near near,
+    private PlacementAnswer.Metachunk toAnswer(ObjectPlacement.Metachunk metachunk, Location.Near near,
             PlacementAnswer.@Nullable Remote remote) {
         return switch (near) {
             case Location.Local(List<ChunkReplica> replicas) -> new PlacementAnswer.Metachunk(metachunk.offset(),
-                    metachunk.length(), chunks(replicas), false, remote, metachunk.lost());
+                    metachunk.length(), toChunkAnswers(replicas), false, remote, metachunk.lost());
             case Location.Inline _ -> new PlacementAnswer.Metachunk(metachunk.offset(), metachunk.length(), List.of(),
                     true, remote, metachunk.lost());
         };
     }
 
-    private static List<PlacementAnswer.Chunk> chunks(List<ChunkReplica> replicas) {
+    private static List<PlacementAnswer.Chunk> toChunkAnswers(List<ChunkReplica> replicas) {
         return replicas.stream().filter(ChunkReplica::isMade)
                 .map(replica -> new PlacementAnswer.Chunk(replica.chunk().toString(),
                         replica.node().toString(), replica.volume().toString(),
@@ -182,7 +183,7 @@ public class PlacementController {
                 .toList();
     }
 
-    private PlacementAnswer.Remote remote(RemoteCopy copy) {
+    private PlacementAnswer.Remote toRemoteAnswer(RemoteCopy copy) {
         // The location of a pair holds two fingerprints instead of a bucket name, so it is omitted.
         String bucket = TargetRecords.members(copy.target()).size() == 1 ? copy.bucket() : null;
         return new PlacementAnswer.Remote(copy.target(), bucket, copy.key(), copy.version().orElse(null),

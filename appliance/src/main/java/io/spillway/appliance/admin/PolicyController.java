@@ -67,7 +67,7 @@ public class PolicyController {
     /** A client that needs to wait longer for a run repeats the request. */
     private static final int MAX_WAIT_SECONDS = 30;
     private static final int MAX_VERSIONS = 50;
-    private static final String PLANNED = IntentCounts.name(new TransitionState.Planned());
+    private static final String PLANNED = IntentCounts.stageName(new TransitionState.Planned());
 
     private final PolicyRegistry policies;
     private final PolicyRecords records;
@@ -79,7 +79,7 @@ public class PolicyController {
 
     PolicyController(PolicyRegistry policies, PolicyRecords records, PolicyScheduler runs, TieringEngine engine,
             PolicyPlans plans, Clock clock) {
-        this.promises = plans.promises();
+        this.promises = plans.costPromises();
         this.policies = policies;
         this.records = records;
         this.runs = runs;
@@ -94,7 +94,7 @@ public class PolicyController {
     CheckAnswer check(@Body PolicyText policy) {
         return switch (policies.check(RequestNamespace.current(), policy.text() == null ? "" : policy.text())) {
             case CheckResult.Rejected(List<Problem> problems) ->
-                new CheckAnswer(false, null, List.of(), problems.stream().map(PolicyController::answer).toList());
+                new CheckAnswer(false, null, List.of(), problems.stream().map(PolicyController::toAnswer).toList());
             case CheckResult.Accepted(Policy accepted) -> {
                 Optional<String> obstacle = policies.activationProblem(accepted);
                 yield new CheckAnswer(obstacle.isEmpty(), accepted.name(),
@@ -110,7 +110,7 @@ public class PolicyController {
     @Needs(Role.VIEWER)
     List<PolicyAnswer> list() {
         return records.list().stream()
-                .filter(record -> RequestNamespace.contains(record.policy())).map(record -> answer(record, null))
+                .filter(record -> RequestNamespace.contains(record.policy())).map(record -> toAnswer(record, null))
                 .toList();
     }
 
@@ -162,8 +162,8 @@ public class PolicyController {
     @Get("/{policy}")
     @Needs(Role.VIEWER)
     PolicyAnswer show(@PathVariable String policy) {
-        return answer(requireActivePolicy(policy),
-                promises.compare(RequestNamespace.policy(policy)).map(BillAnswers::of).orElse(null));
+        return toAnswer(requireActivePolicy(policy),
+                promises.compare(RequestNamespace.qualifyPolicy(policy)).map(BillAnswers::of).orElse(null));
     }
 
     /** The versions that were in force, newest first, at most 50; any can be put in force again. */
@@ -171,7 +171,7 @@ public class PolicyController {
     @Needs(Role.VIEWER)
     List<PolicyAnswer.Version> versions(@PathVariable String policy) {
         return LongStream.iterate(requireActivePolicy(policy).number(), number -> number > 0, number -> number - 1)
-                .limit(MAX_VERSIONS).mapToObj(number -> records.find(RequestNamespace.policy(policy), number))
+                .limit(MAX_VERSIONS).mapToObj(number -> records.find(RequestNamespace.qualifyPolicy(policy), number))
                 .flatMap(Optional::stream)
                 .map(record -> new PolicyAnswer.Version(record.number(), record.registered(), record.text())).toList();
     }
@@ -206,14 +206,14 @@ public class PolicyController {
     @Post("/{policy}/pause")
     @Needs(Role.AUTHOR)
     PolicyAnswer pause(@PathVariable String policy) throws TierException {
-        runs.pause(RequestNamespace.policy(policy));
+        runs.pause(RequestNamespace.qualifyPolicy(policy));
         return show(policy);
     }
 
     @Post("/{policy}/resume")
     @Needs(Role.AUTHOR)
     PolicyAnswer resume(@PathVariable String policy) throws TierException {
-        runs.resume(RequestNamespace.policy(policy));
+        runs.resume(RequestNamespace.qualifyPolicy(policy));
         return show(policy);
     }
 
@@ -221,28 +221,28 @@ public class PolicyController {
     @Get("/{policy}/runs")
     @Needs(Role.VIEWER)
     List<RunAnswer> history(@PathVariable String policy) {
-        return runs.history(RequestNamespace.policy(policy)).stream()
-                .map(run -> answer(run, IntentCounts.NONE, null, List.of())).toList();
+        return runs.history(RequestNamespace.qualifyPolicy(policy)).stream()
+                .map(run -> toAnswer(run, IntentCounts.NONE, null, List.of())).toList();
     }
 
     /** Starts a policy run; {@code note} explains any delay. */
     @Post("/{policy}/runs")
     @Needs(Role.AUTHOR)
     AskedAnswer run(@PathVariable String policy, @Body NewRun request) throws TierException {
-        PolicyScheduler.RequestedRun asked = runs.requestRun(RequestNamespace.policy(policy),
-                Parameter.instant(request.at()));
+        PolicyScheduler.RequestedRun asked = runs.requestRun(RequestNamespace.qualifyPolicy(policy),
+                Parameter.parseInstant(request.at()));
         String note = asked.behind().map(before -> "run " + before.number() + " of the policy is still running; run "
                 + asked.run().number() + " follows it").orElse(asked.joined()
                         ? "run " + asked.run().number() + " was already queued and covers this request"
                         : null);
-        return new AskedAnswer(answer(asked.run(), IntentCounts.NONE, null, List.of()), note);
+        return new AskedAnswer(toAnswer(asked.run(), IntentCounts.NONE, null, List.of()), note);
     }
 
     @Get("/{policy}/runs/{run}")
     @Needs(Role.VIEWER)
     public RunAnswer look(@PathVariable String policy, @PathVariable long run) throws ObjectStoreException {
         PolicyRunRecord found = find(policy, run);
-        return answer(found, counts(found), null, List.of());
+        return toAnswer(found, countIntents(found), null, List.of());
     }
 
     /** Waits up to a timeout for the run's pending and due moves; {@code settled} reports whether they finished. */
@@ -254,17 +254,19 @@ public class PolicyController {
         boolean settled = moves.settle(found,
                 Duration.ofSeconds(Math.clamp(patience.seconds(), 0, MAX_WAIT_SECONDS)));
         Optional<PolicyVersion> version = policies.version(found.policy(), found.version());
-        IntentCounts counts = version.isEmpty() || settled ? counts(found) : moves.lastCounts(found, version.get());
+        IntentCounts counts = version.isEmpty() || settled
+                ? countIntents(found)
+                : moves.lastCounts(found, version.get());
         List<String> waitsFor = new ArrayList<>();
         if (!settled || counts.byRule().values().stream().anyMatch(states -> states.containsKey(PLANNED))) {
-            policies.newest(RequestNamespace.policy(policy))
+            policies.newest(RequestNamespace.qualifyPolicy(policy))
                     .ifPresent(newest -> waitsFor.addAll(describeDelays(newest.policy())));
         }
         if (!settled) {
             engine.alarms().stream().filter(alarm -> alarm.subject().startsWith("target "))
                     .forEach(alarm -> waitsFor.add(alarm.subject() + ", which " + alarm.message()));
         }
-        return answer(found, counts, settled, waitsFor);
+        return toAnswer(found, counts, settled, waitsFor);
     }
 
     /**
@@ -283,33 +285,34 @@ public class PolicyController {
         return times;
     }
 
-    private IntentCounts counts(PolicyRunRecord run) throws ObjectStoreException {
+    private IntentCounts countIntents(PolicyRunRecord run) throws ObjectStoreException {
         Optional<PolicyVersion> version = policies.version(run.policy(), run.version());
         return version.isPresent() ? moves.counts(run, version.get()) : IntentCounts.NONE;
     }
 
     private PolicyRecord requireActivePolicy(String policy) {
-        return records.activeVersion(RequestNamespace.policy(policy))
+        return records.activeVersion(RequestNamespace.qualifyPolicy(policy))
                 .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                         "no policy \"" + policy + "\" is in force; spillway policy list shows which are"));
     }
 
     private PolicyRunRecord find(String policy, long run) {
-        return runs.find(RequestNamespace.policy(policy), run)
+        return runs.find(RequestNamespace.qualifyPolicy(policy), run)
                 .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                         "there is no run " + run + " of policy " + policy + "; its last 100 are known"));
     }
 
-    private RunAnswer answer(PolicyRunRecord run, IntentCounts counts, @Nullable Boolean settled,
+    private RunAnswer toAnswer(PolicyRunRecord run, IntentCounts counts, @Nullable Boolean settled,
             List<String> waitsFor) {
         RunReport report = run.report();
         List<RunAnswer.Rule> rules = run.policy().equals(BucketLifecycles.NAME)
-                ? report.rules().stream().map(count -> answer(count, "", counts)).toList()
+                ? report.rules().stream().map(count -> toAnswer(count, "", counts)).toList()
                 : policies.version(run.policy(), run.version())
                         .map(version -> version.policy().rules()).orElse(List.of()).stream()
-                        .map(rule -> answer(rule, report, counts)).toList();
-        return new RunAnswer(run.policy(), run.number(), run.version(), name(run.trigger()), run.asked(), run.instant(),
-                run.ended().orElse(null), name(run.state()), run.problem().orElse(null), report.containers(),
+                        .map(rule -> toAnswer(rule, report, counts)).toList();
+        return new RunAnswer(run.policy(), run.number(), run.version(), lowerCaseName(run.trigger()), run.asked(),
+                run.instant(),
+                run.ended().orElse(null), lowerCaseName(run.state()), run.problem().orElse(null), report.containers(),
                 report.objects(), report.passed(), report.staying(), rules,
                 problems(report, /* wait= */ false).toList(), settled,
                 Stream.concat(problems(report, /* wait= */ true), waitsFor.stream()).toList());
@@ -320,25 +323,25 @@ public class PolicyController {
                 .map(RunReport.Problem::text);
     }
 
-    private static String name(Enum<?> value) {
+    private static String lowerCaseName(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
-    private static RunAnswer.Rule answer(Rule rule, RunReport report, IntentCounts counts) {
+    private static RunAnswer.Rule toAnswer(Rule rule, RunReport report, IntentCounts counts) {
         String name = rule.name();
         RunReport.RuleCount count = report.rules().stream().filter(one -> one.rule().equals(name)).findFirst()
                 .orElse(new RunReport.RuleCount(name, 0, 0, 0, 0, 0, 0));
-        return answer(count, rule.then().toString(), counts);
+        return toAnswer(count, rule.then().toString(), counts);
     }
 
-    private static RunAnswer.Rule answer(RunReport.RuleCount count, String action, IntentCounts counts) {
+    private static RunAnswer.Rule toAnswer(RunReport.RuleCount count, String action, IntentCounts counts) {
         String name = count.rule();
         return new RunAnswer.Rule(name, action, count.matched(), count.bytes(), count.due(),
                 count.dueBytes(), count.planned(), count.unknown(), counts.givenUp().getOrDefault(name, 0L),
                 counts.byRule().getOrDefault(name, Map.of()));
     }
 
-    private PolicyAnswer answer(PolicyRecord record, @Nullable PromiseAnswer promise) {
+    private PolicyAnswer toAnswer(PolicyRecord record, @Nullable PromiseAnswer promise) {
         Optional<PolicyVersion> version = policies.newest(record.policy());
         Optional<Instant> paused = records.timing(record.policy()).flatMap(PolicyRecords.Timing::paused);
         String state = policies.isFrozen(record.policy()) ? "frozen" : paused.isPresent() ? "paused" : "in force";
@@ -350,7 +353,7 @@ public class PolicyController {
                 version.map(known -> known.policy().window().toString()).orElse(""),
                 runs.nextRunTime(record.policy()).orElse(null),
                 runs.history(record.policy()).stream().findFirst()
-                        .map(run -> answer(run, IntentCounts.NONE, null, List.of())).orElse(null),
+                        .map(run -> toAnswer(run, IntentCounts.NONE, null, List.of())).orElse(null),
                 record.text(), promise);
     }
 
@@ -370,7 +373,7 @@ public class PolicyController {
         }
     }
 
-    private static CheckAnswer.Finding answer(Problem problem) {
+    private static CheckAnswer.Finding toAnswer(Problem problem) {
         return new CheckAnswer.Finding(problem.line(), problem.column(), problem.message(), problem.remedy());
     }
 
@@ -389,11 +392,11 @@ public class PolicyController {
                 throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                         "this would affect the lifecycle rules of all namespaces; name an account or a bucket");
             }
-            return Optional.ofNullable(account).map(RequestNamespace::account);
+            return Optional.ofNullable(account).map(RequestNamespace::qualifyAccount);
         }
 
         Optional<ContainerName> named() {
-            return Optional.ofNullable(bucket).map(RequestNamespace::bucket);
+            return Optional.ofNullable(bucket).map(RequestNamespace::qualifyBucket);
         }
     }
 

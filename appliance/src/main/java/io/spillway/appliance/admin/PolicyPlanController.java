@@ -56,11 +56,11 @@ public class PolicyPlanController {
     private final PolicyRegistry policies;
     private final LineSpeeds lines;
     private final PolicyPlans plans;
-    private final Optional<SitePairs> pairs;
+    private final Optional<SitePairs> sitePairs;
 
-    PolicyPlanController(LineSpeeds lines, PolicyRegistry policies, PolicyPlans plans, Optional<SitePairs> pairs) {
+    PolicyPlanController(LineSpeeds lines, PolicyRegistry policies, PolicyPlans plans, Optional<SitePairs> sitePairs) {
         this.lines = lines;
-        this.pairs = pairs;
+        this.sitePairs = sitePairs;
         this.policies = policies;
         this.plans = plans;
     }
@@ -70,18 +70,18 @@ public class PolicyPlanController {
     @Needs(Role.AUTHOR)
     PlanAnswer plan(@Body Change change) throws TierException, ObjectStoreException {
         if (change.remove() != null && change.text() == null) {
-            return answer(plans.planRemoval(RequestNamespace.policy(change.remove())));
+            return toAnswer(plans.planRemoval(RequestNamespace.qualifyPolicy(change.remove())));
         }
         if (change.text() == null || change.remove() != null) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "give either the text of a policy, or the name of one to remove");
         }
-        return answer(
-                plans.plan(accepted(policies.check(RequestNamespace.current(), change.text())), change.text(),
-                        Parameter.instant(change.at())));
+        return toAnswer(
+                plans.plan(requireValidPolicy(policies.check(RequestNamespace.current(), change.text())), change.text(),
+                        Parameter.parseInstant(change.at())));
     }
 
-    public static Policy accepted(CheckResult checked) throws TierException {
+    public static Policy requireValidPolicy(CheckResult checked) throws TierException {
         return switch (checked) {
             case CheckResult.Rejected(List<Problem> problems) -> throw new TierException(
                     "the policy is invalid, beginning with line " + problems.getFirst().line() + ": "
@@ -94,7 +94,7 @@ public class PolicyPlanController {
     @Get("/{plan}")
     @Needs(Role.VIEWER)
     public PlanAnswer look(@PathVariable String plan) {
-        return answer(find(plan));
+        return toAnswer(find(plan));
     }
 
     /** Lists a page of the objects that a plan affects. */
@@ -105,10 +105,10 @@ public class PolicyPlanController {
         Planned planned = find(plan);
         List<String> last = new ArrayList<>();
         List<Effect> effects = planned.change().plan().effects(
-                Optional.ofNullable(bucket).map(RequestNamespace::bucket),
+                Optional.ofNullable(bucket).map(RequestNamespace::qualifyBucket),
                 Optional.ofNullable(after).map(key -> Parameter.read(ObjectKey::new, key)),
                 (container, key) -> last.addAll(List.of(container.value(), key.value())));
-        return new ObjectsAnswer(effects.stream().map(effect -> answer(planned, effect)).toList(),
+        return new ObjectsAnswer(effects.stream().map(effect -> toAnswer(planned, effect)).toList(),
                 last.isEmpty() ? null : last.getFirst(), last.isEmpty() ? null : last.getLast());
     }
 
@@ -124,14 +124,14 @@ public class PolicyPlanController {
                             + " planned again");
         }
         Optional<String> cut = plans.historyCut(planned);
-        if (cut.isPresent() && !AccessFilter.key(request).role().includes(Role.OPERATOR)) {
+        if (cut.isPresent() && !AccessFilter.authenticatedKey(request).role().includes(Role.OPERATOR)) {
             throw new HttpStatusException(HttpStatus.FORBIDDEN, "nothing was changed, because this " + cut.get()
                     + ", which needs the role operator; keep \"protect\" and \"applies\", or ask an operator");
         }
         if (planned.change().plan().to().filter(next -> next.policy().retains()).isPresent()) {
             requireConsent(request, seen);
         }
-        Optional<SitePair> site = pairs.flatMap(all -> all.find(RequestNamespace.current()));
+        Optional<SitePair> site = sitePairs.flatMap(all -> all.find(RequestNamespace.current()));
         Set<ContainerRef> replicated = site.map(SitePair::selectedBuckets).orElse(Set.of());
         plans.apply(planned);
         if (site.isPresent()) {
@@ -144,11 +144,11 @@ public class PolicyPlanController {
                         e);
             }
         }
-        return answer(planned);
+        return toAnswer(planned);
     }
 
     private static void requireConsent(HttpRequest<?> request, @Nullable Seen seen) throws TierException {
-        if (!AccessFilter.key(request).role().includes(Role.OPERATOR)) {
+        if (!AccessFilter.authenticatedKey(request).role().includes(Role.OPERATOR)) {
             throw new HttpStatusException(HttpStatus.FORBIDDEN,
                     "nothing was changed, because this policy locks objects, which needs the role operator; ask"
                             + " an operator");
@@ -182,7 +182,7 @@ public class PolicyPlanController {
                         "there is no plan " + plan + "; the last 16 since the start are known: plan it again"));
     }
 
-    private PlanAnswer answer(Planned planned) {
+    private PlanAnswer toAnswer(Planned planned) {
         Optional<PolicyVersion> next = planned.change().plan().to();
         Optional<PlanResult> found = planned.state() instanceof State.Done<PlanResult>(PlanResult done)
                 ? Optional.of(done)
@@ -202,13 +202,13 @@ public class PolicyPlanController {
                 state, problem, looked,
                 buckets.gained(), buckets.lost(), buckets.kept(),
                 next.map(version -> version.policy().rules().stream()
-                        .map(rule -> answer(rule, found)).toList())
+                        .map(rule -> toAnswer(rule, found)).toList())
                         .orElse(List.of()),
-                answer(found.map(PlanResult::holdsEnding)), answer(found.map(PlanResult::movesEnding)),
-                found.map(PlanResult::examples).orElse(List.of()).stream().map(effect -> answer(planned, effect))
+                toAnswer(found.map(PlanResult::holdsEnding)), toAnswer(found.map(PlanResult::movesEnding)),
+                found.map(PlanResult::examples).orElse(List.of()).stream().map(effect -> toAnswer(planned, effect))
                         .toList(),
                 found.stream().flatMap(done -> problems(done, next)).toList(), plans.warnings(planned),
-                found.flatMap(PlanResult::bill).map(BillAnswers::finish).orElse(null),
+                found.flatMap(PlanResult::bill).map(BillAnswers::finishTime).orElse(null),
                 found.flatMap(PlanResult::bill).map(BillAnswers::caveats).orElse(List.of()).stream()
                         .filter(caveat -> !caveat.figure().equals("cost")).toList());
     }
@@ -218,22 +218,22 @@ public class PolicyPlanController {
                 next.map(policies.limits()::missingObjectLockWarnings).orElse(List.of()).stream());
     }
 
-    private PlanAnswer.RulePlan answer(Rule rule, Optional<PlanResult> found) {
+    private PlanAnswer.RulePlan toAnswer(Rule rule, Optional<PlanResult> found) {
         Optional<RuleEffect> effect = found.map(done -> done.rules().get(rule.name()));
         long due = effect.map(RuleEffect::now).map(Amount::bytes).orElse(0L);
-        return new PlanAnswer.RulePlan(rule.name(), rule.then().toString(), answer(effect.map(RuleEffect::held)),
-                answer(effect.map(RuleEffect::now)), answer(effect.map(RuleEffect::soon)),
+        return new PlanAnswer.RulePlan(rule.name(), rule.then().toString(), toAnswer(effect.map(RuleEffect::held)),
+                toAnswer(effect.map(RuleEffect::now)), toAnswer(effect.map(RuleEffect::soon)),
                 due > 0 && rule.then() instanceof Rule.Action.Tier tier
                         ? LineAnswers.of(lines.upload(tier.target(), due))
                         : null,
-                answer(found.map(done -> done.waiting().get(rule.name()))));
+                toAnswer(found.map(done -> done.waiting().get(rule.name()))));
     }
 
-    private static PlanAnswer.Volume answer(Optional<Amount> amount) {
+    private static PlanAnswer.Volume toAnswer(Optional<Amount> amount) {
         return new PlanAnswer.Volume(amount.map(Amount::objects).orElse(0L), amount.map(Amount::bytes).orElse(0L));
     }
 
-    private static ObjectEffect answer(Planned planned, Effect effect) {
+    private static ObjectEffect toAnswer(Planned planned, Effect effect) {
         List<String> what = new ArrayList<>();
         effect.lock().ifPresent(lock -> what.add("locked until " + lock.until() + " by rule \"" + lock.rule() + "\""));
         if (effect.holdEnds()) {
@@ -245,13 +245,13 @@ public class PolicyPlanController {
         effect.moves()
                 .map(due -> effect.overBudget()
                         ? due.then() + " by rule \"" + due.rule() + "\", once the budget allows"
-                        : moves(due, planned.change().plan().instant()))
+                        : describeDueAction(due, planned.change().plan().instant()))
                 .ifPresent(what::add);
         return new ObjectEffect(effect.bucket().value(), effect.key().value(), effect.bytes(),
                 String.join(", ", what));
     }
 
-    private static String moves(Due due, Instant now) {
+    private static String describeDueAction(Due due, Instant now) {
         return due.then().toString()
                 + (due.at().isAfter(now) ? " from " + HistoryController.dueAt(due) + " on" : " now") + " by rule \""
                 + due.rule() + "\"";

@@ -47,7 +47,8 @@ public class PriceController {
     @Get
     @Needs(Role.VIEWER)
     List<PriceAnswer> listPrices() {
-        return prices.places().keySet().stream().filter(RequestNamespace::contains).sorted().map(this::answer).toList();
+        return prices.places().keySet().stream().filter(RequestNamespace::contains).sorted().map(this::toAnswer)
+                .toList();
     }
 
     /** Replaces a target's entered prices. They override its list prices. */
@@ -65,7 +66,7 @@ public class PriceController {
         } catch (IllegalArgumentException e) {
             throw new TierException(String.valueOf(e.getMessage()), e);
         }
-        return answer(name);
+        return toAnswer(name);
     }
 
     /** Deletes a target's entered prices. */
@@ -77,10 +78,10 @@ public class PriceController {
             throw new HttpStatusException(HttpStatus.NOT_FOUND,
                     "target " + name + " has no entered prices; see: spillway target prices entered");
         }
-        return answer(name);
+        return toAnswer(name);
     }
 
-    private PriceAnswer answer(String target) {
+    private PriceAnswer toAnswer(String target) {
         return new PriceAnswer(target,
                 prices.tariffOf(target).map(tariff -> tariff.book().source() + ", " + tariff.book().date())
                         .orElse(null),

@@ -62,11 +62,11 @@ class ProtectionController {
     @Get("/{bucket}")
     @Needs(Role.VIEWER)
     ProtectionAnswer show(String bucket) throws ObjectStoreException {
-        return report.answer(find(bucket));
+        return report.toAnswer(find(bucket));
     }
 
     private ProtectionReport.Found find(String bucket) throws ObjectStoreException {
-        return report.find(RequestNamespace.bucket(bucket));
+        return report.find(RequestNamespace.qualifyBucket(bucket));
     }
 
     /** Overwrites and deletes by period and access key; by default those of the last day, in steps of ten minutes. */
@@ -74,8 +74,8 @@ class ProtectionController {
     @Needs(Role.VIEWER)
     List<ProtectionAnswer.Activity> activity(String bucket, @Nullable @QueryValue String from,
             @Nullable @QueryValue String step) throws ObjectStoreException {
-        Instant first = Parameter.instant(from).orElse(clock.instant().minus(DAY));
-        Duration period = step == null ? Duration.ofMinutes(10) : Parameter.duration(step);
+        Instant first = Parameter.parseInstant(from).orElse(clock.instant().minus(DAY));
+        Duration period = step == null ? Duration.ofMinutes(10) : Parameter.parseDuration(step);
         if (period.toMinutes() < 1 || Duration.between(first, clock.instant()).dividedBy(period) > MAX_PERIODS) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "the step is too short; write 1m or more, and so long that there are at most " + MAX_PERIODS
@@ -94,7 +94,7 @@ class ProtectionController {
     ProtectionAnswer.Listing objects(String bucket, @Nullable @QueryValue String asOf,
             @Nullable @QueryValue String prefix,
             @Nullable @QueryValue String after) throws ObjectStoreException, JobRefusedException {
-        Instant moment = required(asOf, "asOf");
+        Instant moment = parseRequiredTime(asOf, "asOf");
         String folder = Objects.requireNonNullElse(prefix, "");
         if (after != null && !after.startsWith(folder)) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
@@ -110,8 +110,8 @@ class ProtectionController {
                 .toList(), page.next().orElse(null));
     }
 
-    static Instant required(@Nullable String time, String field) {
-        return Parameter.instant(time).orElseThrow(() -> new HttpStatusException(HttpStatus.BAD_REQUEST,
+    static Instant parseRequiredTime(@Nullable String time, String field) {
+        return Parameter.parseInstant(time).orElseThrow(() -> new HttpStatusException(HttpStatus.BAD_REQUEST,
                 "\"" + field + "\" is missing; write a time like 2026-12-24T18:00:00Z"));
     }
 
@@ -121,24 +121,24 @@ class ProtectionController {
     ProtectionAnswer dismiss(String bucket) throws ObjectStoreException, JobRefusedException {
         ProtectionReport.Found found = find(bucket);
         rollbacks.dismissWave(found.bucket());
-        return report.answer(found);
+        return report.toAnswer(found);
     }
 
     /** Destroys what was overwritten or deleted before a time, also in deleted buckets of this name. */
     @Post("/{bucket}/purge")
     @Needs(Role.OPERATOR)
     ProtectionAnswer purge(String bucket, @Body Purge purge) throws ObjectStoreException {
-        Instant before = required(purge.before(), "before");
+        Instant before = parseRequiredTime(purge.before(), "before");
         if (before.isAfter(clock.instant().plus(CLOCK_SKEW))) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     before + " is in the future, and nothing was purged; to purge all, name the present time");
         }
         ProtectionReport.Found found = find(bucket);
         history.purge(found.bucket().ref(), before);
-        for (Candidates.ContainerEntry deleted : report.deleted(found.bucket().name())) {
+        for (Candidates.ContainerEntry deleted : report.findDeletedBuckets(found.bucket().name())) {
             history.purge(deleted.ref(), before);
         }
-        return report.answer(found);
+        return report.toAnswer(found);
     }
 
     @Serdeable

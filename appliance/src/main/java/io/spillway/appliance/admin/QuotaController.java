@@ -54,7 +54,7 @@ public class QuotaController {
     @Needs(Role.VIEWER)
     List<AccountAnswer> accounts() {
         return quotas.accounts().stream()
-                .filter(quota -> RequestNamespace.contains(quota.account())).map(QuotaController::answer).toList();
+                .filter(quota -> RequestNamespace.contains(quota.account())).map(QuotaController::toAnswer).toList();
     }
 
     /** Changes the limits that the body names; the others stay. */
@@ -62,7 +62,8 @@ public class QuotaController {
     @Needs(Role.OPERATOR)
     AccountAnswer limitAccount(String name, @Body Map<String, String> limits) throws ObjectStoreException {
         try {
-            return answer(quotas.setLimits(RequestNamespace.account(name), changes(limits, "default")));
+            return toAnswer(
+                    quotas.setLimits(RequestNamespace.qualifyAccount(name), parseLimitChanges(limits, "default")));
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND, e.getMessage());
         }
@@ -75,7 +76,7 @@ public class QuotaController {
         Optional<Map<ContainerName, Map<String, Long>>> removalKeyword = census.latest().map(Count::buckets);
         return quotas.usages().stream()
                 .filter(bucket -> RequestNamespace.contains(bucket.account()))
-                .map(bucket -> answer(bucket, removalKeyword.map(all -> all.getOrDefault(bucket.bucket(), Map.of()))))
+                .map(bucket -> toAnswer(bucket, removalKeyword.map(all -> all.getOrDefault(bucket.bucket(), Map.of()))))
                 .toList();
     }
 
@@ -83,10 +84,10 @@ public class QuotaController {
     @Post("/usage/recounts")
     @Needs(Role.OPERATOR)
     List<UsageAnswer> recount() throws ObjectStoreException {
-        return quotas.recount().stream().map(wrong -> answer(wrong, Optional.of(Map.of()))).toList();
+        return quotas.recount().stream().map(wrong -> toAnswer(wrong, Optional.of(Map.of()))).toList();
     }
 
-    private static UsageAnswer answer(BucketUsage bucket, Optional<Map<String, Long>> onlyInTargets) {
+    private static UsageAnswer toAnswer(BucketUsage bucket, Optional<Map<String, Long>> onlyInTargets) {
         Usage usage = bucket.usage();
         return new UsageAnswer(bucket.account().value(), bucket.bucket().value(), usage.objects(), usage.bytes(),
                 usage.former(), usage.formerBytes(), onlyInTargets.orElse(null));
@@ -96,7 +97,7 @@ public class QuotaController {
     @Delete("/accounts/{name}")
     @Needs(Role.OPERATOR)
     RemovedAccountAnswer removeAccount(String name) {
-        AccountName account = RequestNamespace.account(name);
+        AccountName account = RequestNamespace.qualifyAccount(name);
         try {
             return new RemovedAccountAnswer(name, keys.removeAccount(account));
         } catch (IllegalArgumentException e) {
@@ -105,9 +106,9 @@ public class QuotaController {
     }
 
     /** Parses quota changes. An empty value removes that quota. */
-    private static Map<Limit, Optional<Long>> changes(Map<String, String> limits, String removalKeyword) {
+    private static Map<Limit, Optional<Long>> parseLimitChanges(Map<String, String> limits, String removalKeyword) {
         Map<Limit, Optional<Long>> changes = new EnumMap<>(Limit.class);
-        limits.forEach((limit, most) -> changes.put(Parameter.read(QuotaController::limit, limit),
+        limits.forEach((limit, most) -> changes.put(Parameter.read(QuotaController::parseLimit, limit),
                 most.equals(removalKeyword)
                         ? Optional.empty()
                         : Optional.of(Parameter.read(QuotaController::parseLimitValue, most))));
@@ -117,7 +118,7 @@ public class QuotaController {
     @Get("/buckets/{name}/quota")
     @Needs(Role.VIEWER)
     BucketAnswer bucket(String name) throws ObjectStoreException {
-        return answer(name, quotas.bucket(RequestNamespace.bucket(name)));
+        return toAnswer(name, quotas.bucket(RequestNamespace.qualifyBucket(name)));
     }
 
     /** Changes the limits that the body names, objects or bytes; the other stays. */
@@ -125,14 +126,14 @@ public class QuotaController {
     @Needs(Role.OPERATOR)
     BucketAnswer limitBucket(String name, @Body Map<String, String> limits) throws ObjectStoreException {
         try {
-            return answer(name,
-                    quotas.setLimits(RequestNamespace.bucket(name), changes(limits, "none")));
+            return toAnswer(name,
+                    quotas.setLimits(RequestNamespace.qualifyBucket(name), parseLimitChanges(limits, "none")));
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, e.getMessage());
         }
     }
 
-    private static Limit limit(String name) {
+    private static Limit parseLimit(String name) {
         try {
             return Limit.valueOf(name.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
@@ -152,17 +153,18 @@ public class QuotaController {
         return Long.parseLong(text);
     }
 
-    private static AccountAnswer answer(AccountQuota quota) {
-        return new AccountAnswer(quota.account().toString(), share(quota, Limit.BUCKETS), share(quota, Limit.OBJECTS),
-                share(quota, Limit.BYTES), share(quota, Limit.UPLOADS));
+    private static AccountAnswer toAnswer(AccountQuota quota) {
+        return new AccountAnswer(quota.account().toString(), usageAndLimit(quota, Limit.BUCKETS),
+                usageAndLimit(quota, Limit.OBJECTS),
+                usageAndLimit(quota, Limit.BYTES), usageAndLimit(quota, Limit.UPLOADS));
     }
 
-    private static Share share(AccountQuota quota, Limit limit) {
+    private static Share usageAndLimit(AccountQuota quota, Limit limit) {
         Long may = quota.limits().get(limit);
         return new Share(quota.usage().getOrDefault(limit, 0L), may == null || may == Long.MAX_VALUE ? null : may);
     }
 
-    private static BucketAnswer answer(String name, ContainerQuota quota) {
+    private static BucketAnswer toAnswer(String name, ContainerQuota quota) {
         return new BucketAnswer(name, new Share(quota.objects(), quota.mostObjects().orElse(null)),
                 new Share(quota.bytes(), quota.mostBytes().orElse(null)));
     }

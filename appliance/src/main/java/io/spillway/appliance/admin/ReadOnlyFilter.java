@@ -26,16 +26,16 @@ import org.jspecify.annotations.Nullable;
 final class ReadOnlyFilter implements Ordered {
     private static final Pattern ALLOWED = Pattern.compile("/v1/(exports|transfers/[^/]+/[a-z]+|keys(/[^/]+)?)");
 
-    private final boolean view;
+    private final boolean isReadOnlyView;
 
     ReadOnlyFilter(DataDirectory directory) {
-        this.view = ReadOnlyView.isAt(directory.path());
+        this.isReadOnlyView = ReadOnlyView.isAt(directory.path());
     }
 
     @RequestFilter
     @Nullable
     HttpResponse<?> refuseChanges(HttpRequest<?> request) {
-        if (!view || request.getMethod() == HttpMethod.GET || PageAccess.isDashboardRequest(request)
+        if (!isReadOnlyView || request.getMethod() == HttpMethod.GET || PageAccess.isDashboardRequest(request)
                 || ALLOWED.matcher(request.getPath()).matches()
                 || RouteAttributes.getRouteMatch(request)
                         .flatMap(route -> route.getAnnotationMetadata().enumValue(AccessFilter.Needs.class, Role.class))

@@ -40,32 +40,33 @@ public class RecallController {
     @Post
     @Needs(Role.AUTHOR)
     RecallAnswer recall(@Body Wanted wanted) throws ObjectStoreException {
-        ContainerName bucket = RequestNamespace.bucket(wanted.bucket());
+        ContainerName bucket = RequestNamespace.qualifyBucket(wanted.bucket());
         if (wanted.prefix() != null && wanted.key() == null) {
-            return page(bucket, wanted.prefix(), wanted);
+            return recallPage(bucket, wanted.prefix(), wanted);
         }
         ObjectKey key = Parameter.read(ObjectKey::new, wanted.key());
-        Optional<Instant> stays = Parameter.stay(wanted.stays());
-        var speed = RecallJobController.speed(wanted.speed());
+        Optional<Instant> stays = Parameter.parsePinnedUntil(wanted.stays());
+        var speed = RecallJobController.parseSpeed(wanted.speed());
         Recalls.RecallOutcome whole = recalls.recallWithSegments(bucket, key, stays, UUID.randomUUID().toString(),
                 speed);
         Answer answer = whole.answer();
-        return new RecallAnswer(count(answer == Answer.LOCAL), count(answer == Answer.PLANNED),
-                count(answer == Answer.BUSY), count(answer == Answer.LOST), null,
+        return new RecallAnswer(oneIfTrue(answer == Answer.LOCAL), oneIfTrue(answer == Answer.PLANNED),
+                oneIfTrue(answer == Answer.BUSY), oneIfTrue(answer == Answer.LOST), null,
                 whole.failure().filter(_ -> answer == Answer.PLANNED).orElse(null));
     }
 
-    private RecallAnswer page(ContainerName bucket, String prefix, Wanted wanted) throws ObjectStoreException {
+    private RecallAnswer recallPage(ContainerName bucket, String prefix, Wanted wanted) throws ObjectStoreException {
         List<ObjectKey> keys = recalls.listKeys(bucket, prefix,
                 Optional.ofNullable(wanted.after()).map(key -> Parameter.read(ObjectKey::new, key)));
         // The first release, which had this form, recalled for good.
-        Optional<Instant> stays = Parameter.stay(Objects.requireNonNullElse(wanted.stays(), RecallJobAnswer.FOREVER));
+        Optional<Instant> stays = Parameter
+                .parsePinnedUntil(Objects.requireNonNullElse(wanted.stays(), RecallJobAnswer.FOREVER));
         String request = UUID.randomUUID().toString();
         List<Answer> answers = new ArrayList<>();
         for (ObjectKey key : keys) {
             try {
                 answers.add(recalls.recallWithSegments(bucket, key, stays, request,
-                        RecallJobController.speed(wanted.speed()))
+                        RecallJobController.parseSpeed(wanted.speed()))
                         .answer());
             } catch (ObjectStoreException.NoSuchKey _) {
                 // Deleted since it was listed.
@@ -77,7 +78,7 @@ public class RecallController {
                 keys.size() < Recalls.PAGE_SIZE ? null : keys.getLast().value(), null);
     }
 
-    private static long count(boolean is) {
+    private static long oneIfTrue(boolean is) {
         return is ? 1 : 0;
     }
 

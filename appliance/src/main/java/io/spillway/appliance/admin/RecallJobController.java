@@ -47,27 +47,27 @@ public class RecallJobController {
     @Post
     @Needs(Role.AUTHOR)
     RecallJobAnswer plan(@Body Wanted wanted) throws ObjectStoreException, JobRefusedException {
-        Instant stays = Parameter.stay(wanted.stays()).orElseGet(recalls::defaultPinnedUntil);
-        Speed speed = speed(wanted.speed());
-        RecallSelection selection = selection(wanted);
-        return answer(recalls.jobs().plan(selection, stays, speed));
+        Instant stays = Parameter.parsePinnedUntil(wanted.stays()).orElseGet(recalls::defaultPinnedUntil);
+        Speed speed = parseSpeed(wanted.speed());
+        RecallSelection selection = parseSelection(wanted);
+        return toAnswer(recalls.jobs().plan(selection, stays, speed));
     }
 
-    private RecallSelection selection(Wanted wanted) throws ObjectStoreException {
+    private RecallSelection parseSelection(Wanted wanted) throws ObjectStoreException {
         Optional<ContainerEntry> bucket = wanted.bucket() == null
                 ? Optional.empty()
-                : Optional.of(recalls.bucket(RequestNamespace.bucket(wanted.bucket())));
+                : Optional.of(recalls.bucket(RequestNamespace.qualifyBucket(wanted.bucket())));
         if (wanted.rollbackTo() != null && (wanted.policy() == null
-                || policies.version(RequestNamespace.policy(wanted.policy()), wanted.rollbackTo()).isEmpty())) {
+                || policies.version(RequestNamespace.qualifyPolicy(wanted.policy()), wanted.rollbackTo()).isEmpty())) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "\"rollbackTo\" needs a \"policy\" that has had version " + wanted.rollbackTo());
         }
         try {
             return new RecallSelection(RequestNamespace.current(), bucket,
                     wanted.prefix() == null ? "" : wanted.prefix(),
-                    Optional.ofNullable(wanted.policy()).map(RequestNamespace::policy),
+                    Optional.ofNullable(wanted.policy()).map(RequestNamespace::qualifyPolicy),
                     Optional.ofNullable(wanted.rule()),
-                    Parameter.instant(wanted.since()), Parameter.instant(wanted.before()),
+                    Parameter.parseInstant(wanted.since()), Parameter.parseInstant(wanted.before()),
                     wanted.tags() == null ? List.of() : wanted.tags(), wanted.stays() != null,
                     Optional.ofNullable(wanted.rollbackTo()));
         } catch (IllegalArgumentException e) {
@@ -76,17 +76,17 @@ public class RecallJobController {
     }
 
     /** Parses a restore speed, which defaults to the cheapest. */
-    static Speed speed(@Nullable String text) {
+    static Speed parseSpeed(@Nullable String text) {
         return text == null ? Speed.BULK : Parameter.read(RecallJobController::parse, text);
     }
 
     private static Speed parse(String text) {
-        return Arrays.stream(Speed.values()).filter(speed -> name(speed).equals(text)).findFirst().orElseThrow(
+        return Arrays.stream(Speed.values()).filter(speed -> lowerCaseName(speed).equals(text)).findFirst().orElseThrow(
                 () -> new IllegalArgumentException("\"" + text
                         + "\" is not a valid speed; write bulk, standard or expedited"));
     }
 
-    private static String name(Enum<?> value) {
+    private static String lowerCaseName(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
@@ -95,7 +95,7 @@ public class RecallJobController {
     @Needs(Role.VIEWER)
     List<RecallJobAnswer> list() {
         return recalls.jobs().list().stream()
-                .filter(job -> job.selection().namespace().equals(RequestNamespace.current())).map(this::answer)
+                .filter(job -> job.selection().namespace().equals(RequestNamespace.current())).map(this::toAnswer)
                 .toList();
     }
 
@@ -103,7 +103,7 @@ public class RecallJobController {
     @Get("/{id}")
     @Needs(Role.VIEWER)
     RecallJobAnswer find(@PathVariable String id) {
-        return answer(recalls.jobs().find(id).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
+        return toAnswer(recalls.jobs().find(id).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                 "there is no recall " + id + "; spillway job list shows them")));
     }
 
@@ -111,24 +111,24 @@ public class RecallJobController {
     @Post("/{id}/resume")
     @Needs(Role.AUTHOR)
     RecallJobAnswer resume(@PathVariable String id) throws ObjectStoreException, JobRefusedException {
-        return answer(recalls.jobs().control(id, JobAction.RESUME));
+        return toAnswer(recalls.jobs().control(id, JobAction.RESUME));
     }
 
     /** Pauses a recall. Transfers in progress finish. */
     @Post("/{id}/pause")
     @Needs(Role.AUTHOR)
     RecallJobAnswer pause(@PathVariable String id) throws ObjectStoreException, JobRefusedException {
-        return answer(recalls.jobs().control(id, JobAction.PAUSE));
+        return toAnswer(recalls.jobs().control(id, JobAction.PAUSE));
     }
 
     /** Cancels the rest of a recall. */
     @Post("/{id}/cancel")
     @Needs(Role.AUTHOR)
     RecallJobAnswer cancel(@PathVariable String id) throws ObjectStoreException, JobRefusedException {
-        return answer(recalls.jobs().withdraw(id));
+        return toAnswer(recalls.jobs().cancelAndRemove(id));
     }
 
-    private RecallJobAnswer answer(RecallJob job) {
+    private RecallJobAnswer toAnswer(RecallJob job) {
         RecallSelection selection = job.selection();
         return new RecallJobAnswer(job.id(), job.state().countingName().toLowerCase(Locale.ROOT),
                 selection.bucket().map(bucket -> bucket.name().value()).orElse(null), selection.prefix(),
@@ -136,10 +136,11 @@ public class RecallJobController {
                 selection.since().map(Instant::toString).orElse(null),
                 selection.before().map(Instant::toString).orElse(null), selection.tags(),
                 job.stays().equals(Transitions.FOREVER) ? RecallJobAnswer.FOREVER : job.stays().toString(),
-                name(job.speed()),
+                lowerCaseName(job.speed()),
                 job.begun().toString(), job.objects(),
                 job.found().values().stream().mapToLong(RecallJob.Amount::bytes).sum(), job.staying(), job.left(),
-                job.problem().orElse(null), recalls.estimates(job).stream().map(RecallJobController::part).toList());
+                job.problem().orElse(null),
+                recalls.estimates(job).stream().map(RecallJobController::toTargetEstimate).toList());
     }
 
     /**
@@ -153,7 +154,7 @@ public class RecallJobController {
             @Nullable String since, @Nullable String before, @Nullable List<String> tags, @Nullable String stays,
             @Nullable String speed, @Nullable Long rollbackTo) {}
 
-    private static RecallJobAnswer.Part part(Recalls.Estimate from) {
+    private static RecallJobAnswer.Part toTargetEstimate(Recalls.Estimate from) {
         Recalls.Download download = from.download();
         return new RecallJobAnswer.Part(from.target(), from.objects(), from.bytes(), from.restores(), from.hours(),
                 from.cost(), from.complete(), from.currency(), from.minimumDays(), from.early(),

@@ -35,7 +35,9 @@ public final class RequestNamespace implements Ordered {
     @RequestFilter
     @Nullable
     HttpResponse<?> select(HttpRequest<?> request) {
-        Optional<AccessKey> tenant = TenantFilter.decides(request) ? TenantFilter.tenant(request) : Optional.empty();
+        Optional<AccessKey> tenant = TenantFilter.isTenantRequest(request)
+                ? TenantFilter.tenantKey(request)
+                : Optional.empty();
         String name = tenant.map(key -> key.account().namespace().value())
                 .orElseGet(() -> request.getParameters().getFirst("namespace").orElse(NamespaceName.DEFAULT.value()));
         if (name.equals(NamespaceName.DEFAULT.value()) || request.getPath().startsWith(NamespaceController.ROUTE)) {
@@ -87,18 +89,18 @@ public final class RequestNamespace implements Ordered {
      * Qualifies a policy name with the request's namespace. It also handles S3 lifecycles, which run together for all
      * namespaces.
      */
-    public static String policy(String name) {
+    public static String qualifyPolicy(String name) {
         if (BucketLifecycles.isLifecyclePolicy(name)) {
             return BucketLifecycles.NAME + ":" + qualify(name.substring(name.indexOf(':') + 1));
         }
         return name.equals(BucketLifecycles.NAME) ? name : qualify(name);
     }
 
-    public static AccountName account(@Nullable String name) {
+    public static AccountName qualifyAccount(@Nullable String name) {
         return Parameter.read(current()::account, name);
     }
 
-    public static ContainerName bucket(@Nullable String name) {
+    public static ContainerName qualifyBucket(@Nullable String name) {
         return Parameter.read(current()::bucket, name);
     }
 }

@@ -57,7 +57,7 @@ class RollbackController {
     @Post
     @Needs(Role.OPERATOR)
     RollbackAnswer plan(@Body Wanted wanted) throws ObjectStoreException, JobRefusedException {
-        Instant to = ProtectionController.required(wanted.to(), "to");
+        Instant to = ProtectionController.parseRequiredTime(wanted.to(), "to");
         if (wanted.key() != null && wanted.prefix() != null) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, "name a key or a prefix, not both");
         }
@@ -65,7 +65,7 @@ class RollbackController {
         if (!keys.isEmpty() || wanted.key() != null) {
             var _ = Parameter.read(ObjectKey::new, keys);
         }
-        ProtectionReport.Found found = report.find(RequestNamespace.bucket(wanted.bucket()));
+        ProtectionReport.Found found = report.find(RequestNamespace.qualifyBucket(wanted.bucket()));
         Candidates.ContainerEntry bucket = found.bucket();
         Optional<Candidates.ContainerEntry> earlier = history.state(bucket.ref()).covers(to)
                 ? Optional.empty()
@@ -75,7 +75,7 @@ class RollbackController {
                     "at " + to + ", " + bucket.name().localName() + " was another bucket, which has since been"
                             + " deleted; empty and delete the present one to free the name, then roll back again");
         }
-        return answer(jobs.plan(new Rollback.Selection(earlier.orElse(bucket).ref(), bucket.name(), to, keys,
+        return toAnswer(jobs.plan(new Rollback.Selection(earlier.orElse(bucket).ref(), bucket.name(), to, keys,
                 wanted.key() != null, found.deleted())));
     }
 
@@ -83,21 +83,21 @@ class RollbackController {
     @Get("/{id}")
     @Needs(Role.VIEWER)
     RollbackAnswer show(String id) {
-        return answer(find(id));
+        return toAnswer(find(id));
     }
 
     /** Starts a rollback, or continues it after a pause. */
     @Post("/{id}/resume")
     @Needs(Role.OPERATOR)
     RollbackAnswer resume(String id) throws ObjectStoreException, JobRefusedException {
-        return answer(jobs.control(find(id).id(), JobAction.RESUME));
+        return toAnswer(jobs.control(find(id).id(), JobAction.RESUME));
     }
 
     /** Ends a rollback. Keys that it has changed stay so. */
     @Post("/{id}/cancel")
     @Needs(Role.OPERATOR)
     RollbackAnswer cancel(String id) throws ObjectStoreException, JobRefusedException {
-        return answer(jobs.withdraw(find(id).id()));
+        return toAnswer(jobs.cancelOrDiscard(find(id).id()));
     }
 
     private Rollback find(String id) {
@@ -106,7 +106,7 @@ class RollbackController {
                         "there is no rollback " + id + "; spillway job list shows them"));
     }
 
-    private RollbackAnswer answer(Rollback job) {
+    private RollbackAnswer toAnswer(Rollback job) {
         Rollback.Selection what = job.selection();
         boolean byVersions = false;
         Optional<String> cost = Optional.empty();
@@ -121,8 +121,8 @@ class RollbackController {
         return new RollbackAnswer(job.id(), what.bucket().localName(), what.moment(), what.prefix(), what.exact(),
                 what.deleted(),
                 byVersions, job.state().label(), job.problem().orElse(null), job.started().orElse(null),
-                keys(job.planned()),
-                keys(job.done()), cost.orElse(null), job.reasons(), warning.orElse(null));
+                toKeyCounts(job.planned()),
+                toKeyCounts(job.done()), cost.orElse(null), job.reasons(), warning.orElse(null));
     }
 
     private Optional<String> copyCost(Rollback job) throws ObjectStoreException {
@@ -134,7 +134,7 @@ class RollbackController {
                 .map(price -> price.tariff().readCost(copied, 1).format(price.currency()));
     }
 
-    private static RollbackAnswer.Keys keys(Rollback.Tally tally) {
+    private static RollbackAnswer.Keys toKeyCounts(Rollback.Tally tally) {
         return new RollbackAnswer.Keys(tally.count(Action.RESTORE), tally.count(Action.REVERT),
                 tally.count(Action.REMOVE),
                 tally.count(Action.VERSIONS), tally.count(Action.COPY), tally.count(Action.GONE),

@@ -50,14 +50,15 @@ class SalvageController {
         return salvages.list().stream().map(SalvageJob::status)
                 .sorted(Comparator.comparing(status -> status.bucket().value()))
                 .filter(status -> RequestNamespace.contains(status.bucket().value()))
-                .map(SalvageController::answer).toList();
+                .map(SalvageController::toAnswer).toList();
     }
 
     /** The progress or result of a bucket's last salvage or discard. */
     @Get("/{bucket}")
     @Needs(Role.VIEWER)
     SalvageAnswer show(@PathVariable String bucket) {
-        return list().stream().filter(salvage -> salvage.bucket().equals(RequestNamespace.bucket(bucket).value()))
+        return list().stream()
+                .filter(salvage -> salvage.bucket().equals(RequestNamespace.qualifyBucket(bucket).value()))
                 .findFirst()
                 .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                         "bucket " + bucket + " has not been salvaged"));
@@ -68,8 +69,9 @@ class SalvageController {
     @Needs(Role.OPERATOR)
     SalvageAnswer start(@PathVariable String bucket, @Body NewSalvage request)
             throws ObjectStoreException, JobRefusedException {
-        return answer(salvages.salvage(RequestNamespace.bucket(bucket),
-                Optional.ofNullable(request.into()).filter(into -> !into.isEmpty()).map(RequestNamespace::bucket),
+        return toAnswer(salvages.salvage(RequestNamespace.qualifyBucket(bucket),
+                Optional.ofNullable(request.into()).filter(into -> !into.isEmpty())
+                        .map(RequestNamespace::qualifyBucket),
                 Boolean.TRUE.equals(request.force())));
     }
 
@@ -78,11 +80,11 @@ class SalvageController {
     @Needs(Role.OPERATOR)
     SalvageAnswer discard(@PathVariable String bucket, @Body BucketDiscard request)
             throws ObjectStoreException, JobRefusedException {
-        return answer(
-                salvages.discard(RequestNamespace.bucket(bucket), Boolean.TRUE.equals(request.force())));
+        return toAnswer(
+                salvages.discard(RequestNamespace.qualifyBucket(bucket), Boolean.TRUE.equals(request.force())));
     }
 
-    private static SalvageAnswer answer(SalvageStatus status) {
+    private static SalvageAnswer toAnswer(SalvageStatus status) {
         Map<String, Long> counts = new LinkedHashMap<>();
         Stream.of(SalvageStatus.Result.values()).forEach(result -> counts.put(result.label(), status.count(result)));
         String since = status.backup().map(made -> "After the backup of " + made.truncatedTo(ChronoUnit.SECONDS))

@@ -55,17 +55,17 @@ class ServiceController {
                 .map(node -> new NodeService(node.node().toString(), node.writeScore(), node.readScore(), node.reason(),
                         mark(own.conscience(), node.node()), node.facts().location(), node.facts().tags()))
                 .sorted(Comparator.comparing(NodeService::node)).toList(),
-                own.conscience().scores().stream().map(volume -> volume(volume, own.conscience(), looked))
+                own.conscience().scores().stream().map(volume -> toVolumeAnswer(volume, own.conscience(), looked))
                         .sorted(Comparator.comparing(VolumeService::node).thenComparing(VolumeService::volume))
                         .toList());
     }
 
     @Nullable
     private static String mark(Conscience conscience, Object id) {
-        return conscience.mark(id).map(mark -> mark.text().split(" ", 2)[0]).orElse(null);
+        return conscience.findMark(id).map(mark -> mark.text().split(" ", 2)[0]).orElse(null);
     }
 
-    private static VolumeService volume(VolumeScore volume, Conscience conscience, Job.Progress looked) {
+    private static VolumeService toVolumeAnswer(VolumeScore volume, Conscience conscience, Job.Progress looked) {
         ChunkVolume of = volume.volume();
         return new VolumeService(of.id().toString(), of.node().toString(),
                 volume.node().folders().getOrDefault(of.id(), ""), volume.score(), volume.readScore(),
@@ -82,7 +82,7 @@ class ServiceController {
         ClusterNode own = nodes.cluster();
         Conscience conscience = own.conscience();
         if (wish.mark() == null) {
-            throw refused("mark is required: locked, draining, decommissioned or lost");
+            throw badRequest("mark is required: locked, draining, decommissioned or lost");
         }
         Mark mark = switch (wish.mark()) {
             case "locked" -> Parameter.read(text -> new Mark.Locked(Integer.parseInt(text)),
@@ -90,13 +90,13 @@ class ServiceController {
             case "draining" -> new Mark.Draining(false);
             case "decommissioned" -> new Mark.Draining(true);
             case "lost" -> new Mark.Lost();
-            default -> throw refused("\"" + wish.mark() + "\" is none of locked, draining, decommissioned and lost");
+            default -> throw badRequest("\"" + wish.mark() + "\" is none of locked, draining, decommissioned and lost");
         };
         // A lost volume may be known no more.
         String id = mark instanceof Mark.Lost && isId(name) ? name : resolveIdPrefix(conscience, name);
         boolean isNode = conscience.nodeScores().stream().anyMatch(node -> node.node().toString().equals(id));
         if (isNode && mark instanceof Mark.Lost) {
-            throw refused(id + " is a node. Replace it with: spillway node replace " + id);
+            throw badRequest(id + " is a node. Replace it with: spillway node replace " + id);
         }
         if (!(mark instanceof Mark.Locked)) {
             requireEnoughRemaining(conscience, id, isNode);
@@ -110,8 +110,8 @@ class ServiceController {
     @Needs(Role.OPERATOR)
     ServicesAnswer unmark(@PathVariable("id") String name) throws ObjectStoreException {
         String id = isId(name) ? name : resolveIdPrefix(nodes.cluster().conscience(), name);
-        if (nodes.cluster().conscience().mark(id).isEmpty()) {
-            throw refused(id + " is not locked, draining or declared lost; see \"spillway volume list\"");
+        if (nodes.cluster().conscience().findMark(id).isEmpty()) {
+            throw badRequest(id + " is not locked, draining or declared lost; see \"spillway volume list\"");
         }
         nodes.cluster().setMark(id, Optional.empty());
         return services();
@@ -122,7 +122,7 @@ class ServiceController {
                 conscience.volumes().stream().map(volume -> volume.id().toString()))
                 .filter(id -> id.startsWith(name)).toList();
         if (found.size() != 1) {
-            throw refused(
+            throw badRequest(
                     (found.isEmpty() ? "there is no node or volume " : "more than one node or volume begins with ")
                             + name
                             + "; \"spillway node list\" and \"spillway volume list\" show them. A volume that is not"
@@ -135,13 +135,14 @@ class ServiceController {
     private static void requireEnoughRemaining(Conscience conscience, String id, boolean isNode) {
         long left = isNode
                 ? conscience.nodeScores().stream().map(node -> node.node().toString())
-                        .filter(other -> !other.equals(id) && conscience.mark(other).isEmpty()).count()
+                        .filter(other -> !other.equals(id) && conscience.findMark(other).isEmpty()).count()
                 : conscience.volumes().stream().filter(volume -> !volume.id().toString().equals(id)
-                        && conscience.mark(volume.id()).isEmpty() && conscience.mark(volume.node()).isEmpty()).count();
+                        && conscience.findMark(volume.id()).isEmpty() && conscience.findMark(volume.node()).isEmpty())
+                        .count();
         // From three nodes on, each object is on two.
         int least = conscience.nodeCount() > 2 ? 2 : 1;
         if (left < least) {
-            throw refused("too few " + (isNode ? "nodes" : "volumes")
+            throw badRequest("too few " + (isNode ? "nodes" : "volumes")
                     + " would be left for new objects and for what is on this one: "
                     + left + ", and " + least
                     + " are needed. Add one, or use one again with: spillway " + (isNode ? "node" : "volume")
@@ -157,7 +158,7 @@ class ServiceController {
         }
     }
 
-    private static HttpStatusException refused(String why) {
+    private static HttpStatusException badRequest(String why) {
         return new HttpStatusException(HttpStatus.BAD_REQUEST, why);
     }
 

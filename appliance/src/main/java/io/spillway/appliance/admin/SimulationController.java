@@ -47,14 +47,14 @@ public class SimulationController {
         if (question.text() == null) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, "give the text of a policy");
         }
-        return answer(bills.begin(RequestNamespace.current(), question.text(), question.request()));
+        return toAnswer(bills.begin(RequestNamespace.current(), question.text(), question.request()));
     }
 
     /** Returns the progress and result of a cost estimate. */
     @Get("/simulations/{simulation}")
     @Needs(Role.VIEWER)
     BillAnswer look(@PathVariable String simulation) {
-        return answer(bills.find(simulation).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
+        return toAnswer(bills.find(simulation).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                 "there is no simulation " + simulation + "; the last 16 since the start are known: begin it again")));
     }
 
@@ -67,7 +67,7 @@ public class SimulationController {
     BillAnswer outlook() throws TierException {
         CostEstimates.EstimateJob made = bills.outlook();
         if (!(made.state() instanceof State.Done<Bill>(Bill bill))) {
-            return answer(made);
+            return toAnswer(made);
         }
         DiskFullForecast room = bills.capacityForecast(made, bill);
         return BillAnswers.of(new Stage(made.id(), "done", null, bill.objects()), bill, made.subject().terms(),
@@ -75,7 +75,7 @@ public class SimulationController {
                         room.fullWithMoves().orElse(null)));
     }
 
-    private static BillAnswer answer(CostEstimates.EstimateJob made) {
+    private static BillAnswer toAnswer(CostEstimates.EstimateJob made) {
         Bill nothing = Bill.combine(List.of());
         BillingTerms terms = made.subject().terms();
         return switch (made.state()) {
@@ -111,17 +111,17 @@ public class SimulationController {
             if (targets != null && targets.size() > MAX_TARGETS) {
                 throw new HttpStatusException(HttpStatus.BAD_REQUEST, "give at most " + MAX_TARGETS + " targets");
             }
-            double more = share("growth", growth);
+            double more = validateFraction("growth", growth);
             Map<String, String> places = new HashMap<>();
             if (targets != null) {
                 targets.forEach((name, place) -> places.put(RequestNamespace.qualify(name), place));
             }
-            return new BillRequest(places, Optional.ofNullable(staying), share("readRate",
-                    readRate), more == 0 ? new Growth.None() : new Growth.Monthly(more), Parameter.instant(until),
+            return new BillRequest(places, Optional.ofNullable(staying), validateFraction("readRate",
+                    readRate), more == 0 ? new Growth.None() : new Growth.Monthly(more), Parameter.parseInstant(until),
                     Optional.ofNullable(prices), speed == null ? 0 : Math.max(0, speed));
         }
 
-        private static double share(String name, @Nullable Double value) {
+        private static double validateFraction(String name, @Nullable Double value) {
             if (value != null && !(value >= 0 && value <= 10)) {
                 throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                         "\"" + name + "\" is " + value + "; write a fraction, as in 0.05 for 5 %");

@@ -47,11 +47,11 @@ import org.jspecify.annotations.Nullable;
 @Controller
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class SiteController {
-    private final Optional<SitePairs> pairs;
+    private final Optional<SitePairs> sitePairs;
     private final SiteHistory history;
 
-    SiteController(Optional<SitePairs> pairs, SiteHistory history) {
-        this.pairs = pairs;
+    SiteController(Optional<SitePairs> sitePairs, SiteHistory history) {
+        this.sitePairs = sitePairs;
         this.history = history;
     }
 
@@ -60,7 +60,7 @@ public class SiteController {
     @Needs(Role.VIEWER)
     SiteAnswer status() {
         long left = pair().flatMap(SitePair::lag).map(ReplicationLag::left).orElse(0L);
-        return pair().flatMap(SitePair::status).map(status -> answer(status, left))
+        return pair().flatMap(SitePair::status).map(status -> toAnswer(status, left))
                 .orElse(new SiteAnswer("ALONE", null, null, 0, List.of(), null, null, List.of(), List.of(),
                         List.of(), null, 0, List.of()));
     }
@@ -76,11 +76,12 @@ public class SiteController {
     @Post("/v1/site")
     @Needs(Role.OPERATOR)
     SiteAnswer add(@Body NewSite site) throws TierException {
-        String name = Parameter.read(SiteController::name, site.name());
-        List<URI> endpoints = Parameter.read(SiteController::endpoints, site.endpoint());
+        String name = Parameter.read(SiteController::validateSiteName, site.name());
+        List<URI> endpoints = Parameter.read(SiteController::parseEndpoints, site.endpoint());
         String token = Parameter.read(text -> text, site.token());
-        String self = Parameter.read(SiteController::name, Optional.ofNullable(site.self()).orElse("primary"));
-        List<String> patterns = patterns("--buckets", site.patterns());
+        String self = Parameter.read(SiteController::validateSiteName,
+                Optional.ofNullable(site.self()).orElse("primary"));
+        List<String> patterns = parseBucketPatterns("--buckets", site.patterns());
         withPair(pair -> pair.add(name, endpoints, token, self, patterns));
         if (Boolean.TRUE.equals(site.shareCredentials())) {
             try {
@@ -93,7 +94,7 @@ public class SiteController {
         return status();
     }
 
-    private static String name(String text) {
+    private static String validateSiteName(String text) {
         if (!text.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,62}")) {
             throw new IllegalArgumentException("\"" + text
                     + "\" is not a valid site name; write 1 to 63 letters, digits, - and _, a letter or digit first");
@@ -102,11 +103,11 @@ public class SiteController {
     }
 
     /** A site of several nodes may have an address for each. */
-    private static List<URI> endpoints(String texts) {
-        return Stream.of(texts.split(",", -1)).map(SiteController::endpoint).toList();
+    private static List<URI> parseEndpoints(String texts) {
+        return Stream.of(texts.split(",", -1)).map(SiteController::parseEndpoint).toList();
     }
 
-    private static URI endpoint(String text) {
+    private static URI parseEndpoint(String text) {
         if (!text.contains("://")) {
             throw new IllegalArgumentException("\"" + text + "\" has no URL scheme; write http://" + text
                     + ", or https:// if its S3 port has a certificate");
@@ -123,10 +124,10 @@ public class SiteController {
     @Post("/v1/site/buckets")
     @Needs(Role.OPERATOR)
     SiteAnswer replicate(@Body Replicated buckets) throws TierException {
-        List<String> strict = patterns("--strict", buckets.strict());
+        List<String> strict = parseBucketPatterns("--strict", buckets.strict());
         List<String> again = Optional.ofNullable(buckets.again()).orElse(List.of()).stream()
                 .map(RequestNamespace::qualify).toList();
-        List<String> added = patterns("add", buckets.add());
+        List<String> added = parseBucketPatterns("add", buckets.add());
         if (buckets.patterns() != null && !added.isEmpty()) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "give either patterns, which replaces the selection, or add, which extends it");
@@ -138,7 +139,7 @@ public class SiteController {
                         buckets.strict() == null ? now.strict() : strict, again);
             });
         } else {
-            List<String> patterns = patterns("--buckets", buckets.patterns());
+            List<String> patterns = parseBucketPatterns("--buckets", buckets.patterns());
             withPair(pair -> pair.replicate(patterns, strict, again));
         }
         return status();
@@ -148,8 +149,8 @@ public class SiteController {
     @Post("/v1/site/buckets/check")
     @Needs(Role.OPERATOR)
     EndingAnswer check(@Body Replicated buckets) throws TierException {
-        List<String> _ = patterns("--strict", buckets.strict());
-        List<String> patterns = patterns("--buckets", buckets.patterns());
+        List<String> _ = parseBucketPatterns("--strict", buckets.strict());
+        List<String> patterns = parseBucketPatterns("--buckets", buckets.patterns());
         return new EndingAnswer(withPair(pair -> pair.bucketsDroppedBy(patterns)));
     }
 
@@ -166,7 +167,7 @@ public class SiteController {
         return status();
     }
 
-    private static List<String> patterns(String option, @Nullable List<String> texts) {
+    private static List<String> parseBucketPatterns(String option, @Nullable List<String> texts) {
         return Optional.ofNullable(texts).orElse(List.of()).stream()
                 .map(RequestNamespace::qualify).map(NamespaceName::local)
                 .map(text -> Parameter.read(pattern -> SiteContext.validPattern(option, pattern), text)).toList();
@@ -176,7 +177,7 @@ public class SiteController {
     @Post("/v1/site/endpoint")
     @Needs(Role.OPERATOR)
     SiteAnswer move(@Body Address address) throws TierException {
-        List<URI> endpoints = Parameter.read(SiteController::endpoints, address.endpoint());
+        List<URI> endpoints = Parameter.read(SiteController::parseEndpoints, address.endpoint());
         withPair(pair -> pair.setEndpoints(endpoints));
         return status();
     }
@@ -193,21 +194,21 @@ public class SiteController {
     @Post("/v1/site/proofs")
     @Needs(Role.OPERATOR)
     ProofAnswer verify() throws TierException {
-        return answer(withPair(SitePair::verify));
+        return toAnswer(withPair(SitePair::verify));
     }
 
     /** Fails back to this site once both are verified as equal, and returns the report. */
     @Post("/v1/site/fail-backs")
     @Needs(Role.OPERATOR)
     ProofAnswer failBack() throws TierException {
-        return answer(withPair(SitePair::failBack));
+        return toAnswer(withPair(SitePair::failBack));
     }
 
-    private ProofAnswer answer(VerificationReport proof) {
+    private ProofAnswer toAnswer(VerificationReport proof) {
         ProofAnswer report = new ProofAnswer(proof.at(), proof.site(), proof.equal(), ProofAnswer.COMPARED,
                 proof.buckets().stream().map(bucket -> new ProvenAnswer(bucket.name(), bucket.position(),
                         bucket.slots(), bucket.bytes(), bucket.mended(), bucket.late())).toList());
-        history.in(RequestNamespace.current()).saveReport(report);
+        history.forNamespace(RequestNamespace.current()).saveReport(report);
         return report;
     }
 
@@ -215,7 +216,7 @@ public class SiteController {
     @Get("/v1/site/history")
     @Needs(Role.VIEWER)
     SiteHistoryAnswer history() {
-        return history.in(RequestNamespace.current()).answer();
+        return history.forNamespace(RequestNamespace.current()).answer();
     }
 
     /** Tests whether the secondary is ready for failover, without promoting it. */
@@ -228,7 +229,7 @@ public class SiteController {
                 drill.buckets().stream().map(bucket -> new DrilledAnswer(bucket.name(), bucket.tried(), bucket.read(),
                         bucket.bytes(), bucket.problems())).toList(),
                 drill.problems().orElse(List.of()));
-        history.in(RequestNamespace.current()).saveReport(report);
+        history.forNamespace(RequestNamespace.current()).saveReport(report);
         return report;
     }
 
@@ -270,7 +271,7 @@ public class SiteController {
         }
     }
 
-    private static SiteAnswer answer(PairStatus status, long left) {
+    private static SiteAnswer toAnswer(PairStatus status, long left) {
         return new SiteAnswer(status.site().role().name(), status.site().name(),
                 status.site().endpoints().isEmpty()
                         ? null
@@ -339,6 +340,6 @@ public class SiteController {
     record Promotion(@Nullable Boolean lost) {}
 
     private Optional<SitePair> pair() {
-        return pairs.map(all -> all.of(RequestNamespace.current()));
+        return sitePairs.map(all -> all.of(RequestNamespace.current()));
     }
 }

@@ -42,60 +42,60 @@ public final class SiteHistory {
     private final SiteReportLog<ProofAnswer> proofs;
     private final SiteReportLog<DrillAnswer> drills;
     private final InstantSource clock;
-    private final Function<NamespaceName, SiteHistory> opener;
-    private final Map<NamespaceName, SiteHistory> others = new ConcurrentHashMap<>();
+    private final Function<NamespaceName, SiteHistory> historyFactory;
+    private final Map<NamespaceName, SiteHistory> historiesByNamespace = new ConcurrentHashMap<>();
     private List<LagAnswer> lag = new ArrayList<>();
     private Duration resolution = SAMPLE_INTERVAL;
-    private Instant saved = Instant.EPOCH;
+    private Instant lastSavedAt = Instant.EPOCH;
 
     /** @param folder gets a copy of the reports */
-    public SiteHistory(StateStore texts, Path folder, InstantSource clock) {
-        this(texts, folder, clock, NamespaceName.DEFAULT);
+    public SiteHistory(StateStore stateStore, Path folder, InstantSource clock) {
+        this(stateStore, folder, clock, NamespaceName.DEFAULT);
     }
 
-    private SiteHistory(StateStore texts, Path folder, InstantSource clock, NamespaceName namespace) {
-        this.opener = other -> new SiteHistory(texts, folder, clock, other);
-        this.proofs = new SiteReportLog<>(texts, folder.resolve(namespace.qualify("site-certificates.jsonl")),
+    private SiteHistory(StateStore stateStore, Path folder, InstantSource clock, NamespaceName namespace) {
+        this.historyFactory = other -> new SiteHistory(stateStore, folder, clock, other);
+        this.proofs = new SiteReportLog<>(stateStore, folder.resolve(namespace.qualify("site-certificates.jsonl")),
                 ProofAnswer.class,
                 proof -> proof.buckets().size());
-        this.drills = new SiteReportLog<>(texts, folder.resolve(namespace.qualify("site-drills.jsonl")),
+        this.drills = new SiteReportLog<>(stateStore, folder.resolve(namespace.qualify("site-drills.jsonl")),
                 DrillAnswer.class,
                 drill -> drill.buckets().size());
         this.clock = clock;
-        this.savedLag = new ReplicatedFile(texts, "site/" + namespace.qualify("lag"));
+        this.savedLag = new ReplicatedFile(stateStore, "site/" + namespace.qualify("lag"));
     }
 
     /** The history of a namespace's pairing. Call it on that of the default namespace. */
-    SiteHistory in(NamespaceName namespace) {
-        return namespace.isDefault() ? this : others.computeIfAbsent(namespace, opener);
+    SiteHistory forNamespace(NamespaceName namespace) {
+        return namespace.isDefault() ? this : historiesByNamespace.computeIfAbsent(namespace, historyFactory);
     }
 
     /** Samples the replication lag until the returned task is closed. */
-    public PeriodicTask watch(SitePairs pairs) {
+    public PeriodicTask newSamplingTask(SitePairs pairs) {
         return PeriodicTask.of("lag-history", SAMPLE_INTERVAL, () -> {
             Map<NamespaceName, SitePair> running = pairs.running();
-            others.keySet().retainAll(running.keySet());
+            historiesByNamespace.keySet().retainAll(running.keySet());
             for (Map.Entry<NamespaceName, SitePair> pair : running.entrySet()) {
-                in(pair.getKey()).sample(pair.getValue().lag(), pair.getValue().site().isPresent());
+                forNamespace(pair.getKey()).sampleLag(pair.getValue().lag(), pair.getValue().site().isPresent());
             }
         }).startNow();
     }
 
     /** @param now empty unless this node is the leader of a paired site */
-    void sample(Optional<ReplicationLag> now, boolean paired) throws IOException {
-        boolean sampling = !saved.equals(Instant.EPOCH);
+    void sampleLag(Optional<ReplicationLag> now, boolean paired) throws IOException {
+        boolean sampling = !lastSavedAt.equals(Instant.EPOCH);
         if (now.isPresent() && !sampling) {
-            saved = clock.instant();
+            lastSavedAt = clock.instant();
             load();
         }
         recordLag(now);
         if (now.isEmpty()) {
-            saved = Instant.EPOCH;
+            lastSavedAt = Instant.EPOCH;
             if (sampling && !paired) {
                 savedLag.write("");
             }
-        } else if (Duration.between(saved, clock.instant()).abs().compareTo(SAVE_EVERY) >= 0) {
-            saved = clock.instant();
+        } else if (Duration.between(lastSavedAt, clock.instant()).abs().compareTo(SAVE_EVERY) >= 0) {
+            lastSavedAt = clock.instant();
             savedLag.write(lagText());
         }
     }
@@ -126,7 +126,7 @@ public final class SiteHistory {
         }
         LagAnswer point = new LagAnswer(clock.instant(), now.get().behind().toMillis(), now.get().late());
         if (!lag.isEmpty() && lag.getLast().at().plus(resolution).isAfter(point.at())) {
-            lag.add(worst(lag.removeLast(), point));
+            lag.add(maxLag(lag.removeLast(), point));
         } else {
             lag.add(point);
         }
@@ -136,13 +136,13 @@ public final class SiteHistory {
             resolution = resolution.multipliedBy(2);
             List<LagAnswer> fewer = new ArrayList<>();
             for (int i = 0; i < lag.size(); i += 2) {
-                fewer.add(i + 1 < lag.size() ? worst(lag.get(i), lag.get(i + 1)) : lag.get(i));
+                fewer.add(i + 1 < lag.size() ? maxLag(lag.get(i), lag.get(i + 1)) : lag.get(i));
             }
             lag = fewer;
         }
     }
 
-    private static LagAnswer worst(LagAnswer first, LagAnswer second) {
+    private static LagAnswer maxLag(LagAnswer first, LagAnswer second) {
         return new LagAnswer(first.at(), Math.max(first.behindMillis(), second.behindMillis()),
                 Math.max(first.late(), second.late()));
     }

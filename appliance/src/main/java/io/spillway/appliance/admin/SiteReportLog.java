@@ -28,12 +28,12 @@ final class SiteReportLog<T> {
     private final Path file;
     private final Class<T> type;
     private final ToIntFunction<T> rows;
-    private final ReplicatedFile shared;
+    private final ReplicatedFile replicatedFile;
 
     /** @param rows how many a certificate has */
-    SiteReportLog(StateStore texts, Path file, Class<T> type, ToIntFunction<T> rows) {
+    SiteReportLog(StateStore stateStore, Path file, Class<T> type, ToIntFunction<T> rows) {
         this.file = file;
-        this.shared = new ReplicatedFile(texts, "site/" + file.getFileName());
+        this.replicatedFile = new ReplicatedFile(stateStore, "site/" + file.getFileName());
         this.type = type;
         this.rows = rows;
     }
@@ -53,7 +53,7 @@ final class SiteReportLog<T> {
             for (T each : kept) {
                 text.append(ObjectMapper.getDefault().writeValueAsString(each)).append('\n');
             }
-            shared.write(text.toString());
+            replicatedFile.write(text.toString());
             PrivateFile.write(file, text.toString());
         } catch (IOException e) {
             LOG.warn("the site report cannot be saved in the history: {}", e.toString());
@@ -62,7 +62,7 @@ final class SiteReportLog<T> {
 
     synchronized List<T> list() {
         List<T> found = new ArrayList<>();
-        try (BufferedReader lines = shared.readOr(file)) {
+        try (BufferedReader lines = replicatedFile.readOr(file)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 Optional.ofNullable(ObjectMapper.getDefault().readValue(line, type)).ifPresent(found::add);
             }

@@ -29,17 +29,17 @@ import org.jspecify.annotations.Nullable;
 @Controller("/v1/site/settings")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class SiteSettingsController {
-    private final Optional<SitePairs> pairs;
+    private final Optional<SitePairs> sitePairs;
 
-    SiteSettingsController(Optional<SitePairs> pairs) {
-        this.pairs = pairs;
+    SiteSettingsController(Optional<SitePairs> sitePairs) {
+        this.sitePairs = sitePairs;
     }
 
     /** The settings that differed at the last comparison. With {@code compare}, a primary asks its secondary first. */
     @Get
     @Needs(Role.VIEWER)
     SiteSettingsAnswer differences(@Nullable @QueryValue Boolean compare) throws TierException {
-        return after(pair -> pair.settings(Boolean.TRUE.equals(compare)));
+        return applyAndGetStatus(pair -> pair.settings(Boolean.TRUE.equals(compare)));
     }
 
     /** Gives or withdraws the consent that the credentials of targets are replicated. */
@@ -50,7 +50,7 @@ public class SiteSettingsController {
         if (share == null) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, "the field share is missing; write true or false");
         }
-        return after(pair -> pair.shareCredentials(share));
+        return applyAndGetStatus(pair -> pair.shareCredentials(share));
     }
 
     /** Gives both sites one site's version of a setting that differs. If that site lacks it, it is removed. */
@@ -63,17 +63,17 @@ public class SiteSettingsController {
             case "secondary" -> SettingsSync.Side.SECONDARY;
             default -> throw new IllegalArgumentException("keep is \"" + side + "\"; write primary or secondary");
         }, Objects.requireNonNullElse(resolution.keep(), ""));
-        return after(pair -> pair.resolve(setting, keep));
+        return applyAndGetStatus(pair -> pair.resolve(setting, keep));
     }
 
-    private interface Work {
-        void on(SitePair pair) throws IOException;
+    private interface SitePairAction {
+        void applyTo(SitePair pair) throws IOException;
     }
 
-    private SiteSettingsAnswer after(Work work) throws TierException {
-        SitePair pair = pairs.orElseThrow(SiteController::withoutSites).of(RequestNamespace.current());
+    private SiteSettingsAnswer applyAndGetStatus(SitePairAction work) throws TierException {
+        SitePair pair = sitePairs.orElseThrow(SiteController::withoutSites).of(RequestNamespace.current());
         try {
-            work.on(pair);
+            work.applyTo(pair);
             SettingsStatus status = pair.settings(false);
             return new SiteSettingsAnswer(status.sharesCredentials(), status.differences().stream()
                     .map(difference -> new SiteAnswer.DifferenceAnswer(difference.setting(), difference.reason(),

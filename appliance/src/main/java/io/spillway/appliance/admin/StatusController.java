@@ -107,7 +107,7 @@ public class StatusController {
                 count.map(TierStatistics.Count::at).orElse(null),
                 targets.list().stream()
                         .filter(target -> RequestNamespace.contains(target.record().name()))
-                        .map(target -> target(target, count, today, alarms)).toList(),
+                        .map(target -> toTargetStatus(target, count, today, alarms)).toList(),
                 count.map(counted -> counted.of(MeteredTransitions.RECALLS_KEY).moving()).orElse(0L),
                 today.getOrDefault(MeteredTransitions.RECALLS_KEY, Moves.NONE).recalled(),
                 status.tolerance()
@@ -115,7 +115,7 @@ public class StatusController {
                                 now.storedBytes(), now.degraded(), now.misplaced()))
                         .orElse(null),
                 alarms.stream()
-                        .map(StatusController::warning)
+                        .map(StatusController::toWarning)
                         .toList(),
                 policies.paused().stream().map(paused -> new StatusAnswer.Paused(paused.what(), paused.since()))
                         .toList(),
@@ -124,7 +124,7 @@ public class StatusController {
                         accounts.stream().mapToLong(AccountUsage::containers).sum())).orElse(null));
     }
 
-    private static StatusAnswer.Warning warning(AlarmNotice notice) {
+    private static StatusAnswer.Warning toWarning(AlarmNotice notice) {
         Alarm alarm = notice.alarm();
         return new StatusAnswer.Warning(alarm.subject(), alarm.message(), alarm.since(), alarm.times(),
                 notice.severity().toString(), notice.effect(), notice.remedy(), notice.cause(), notice.link());
@@ -134,7 +134,7 @@ public class StatusController {
         return "does not answer since " + since.truncatedTo(ChronoUnit.SECONDS);
     }
 
-    private Target target(TargetAdministration.TargetDescription target, Optional<TierStatistics.Count> count,
+    private Target toTargetStatus(TargetAdministration.TargetDescription target, Optional<TierStatistics.Count> count,
             Map<String, Moves> today,
             List<AlarmNotice> alarms) {
         String name = target.record().name();

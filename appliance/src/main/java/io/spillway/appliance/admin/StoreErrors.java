@@ -52,10 +52,10 @@ import io.spillway.tiering.TierException;
 class StoreErrors {
     @Error(global = true)
     HttpResponse<ErrorAnswer> answer(ObjectStoreException e) {
-        return HttpResponse.<ErrorAnswer>status(status(e)).body(new ErrorAnswer(String.valueOf(e.getMessage())));
+        return HttpResponse.<ErrorAnswer>status(toHttpStatus(e)).body(new ErrorAnswer(String.valueOf(e.getMessage())));
     }
 
-    private static HttpStatus status(ObjectStoreException e) {
+    private static HttpStatus toHttpStatus(ObjectStoreException e) {
         return switch (e) {
             case NoSuchContainer _,NoSuchKey _,NoSuchVersion _,IsDeleteMarker _,NoSuchUpload _ -> HttpStatus.NOT_FOUND;
             case AccessDenied _,BeyondKeyRights _,ReadOnly _,TooManyContainers _,QuotaExceeded _,Locked _ ->
@@ -63,17 +63,21 @@ class StoreErrors {
             case Unavailable _,OutcomeUnknown _,Damaged _ -> HttpStatus.SERVICE_UNAVAILABLE;
             case ObjectStoreException.AclsDisabled _,ObjectStoreException.PublicAccessBlocked _ -> HttpStatus.FORBIDDEN;
             case ObjectStoreException.CopyRequired _ -> HttpStatus.CONFLICT;
-            case ObjectStoreException.FunctionRefused _,ObjectStoreException.TokenReused _,
+            // spotless:off
+            case ObjectStoreException.FunctionRefused _, ObjectStoreException.TokenReused _,
                     ObjectStoreException.KeyTooLong _ ->
                 HttpStatus.BAD_REQUEST;
+            // spotless:on
             case InsufficientStorage _ -> HttpStatus.INSUFFICIENT_STORAGE;
-            case ContainerExists _,ContainerNotEmpty _,PreconditionFailed _,Archived _,NotArchived _,
-                    ObjectStoreException.KeyRefused _,WrongVersioning _,ObjectStoreException.UpgradeUnfinished _ ->
+            // spotless:off
+            case ContainerExists _, ContainerNotEmpty _, PreconditionFailed _, Archived _, NotArchived _,
+                    ObjectStoreException.KeyRefused _, WrongVersioning _, ObjectStoreException.UpgradeUnfinished _ ->
                 HttpStatus.CONFLICT;
-            case ChecksumMismatch _,WrongLength _,WrongClaim _,InvalidPart _,InvalidPartOrder _,PartTooSmall _,
-                    RangeOutsideObject _,TooLarge _,UnknownStoragePolicy _,NotLocking _,RetentionOver _,
-                    RetentionTooLong _,ChecksumMissing _,NoSuchWebhook _ ->
+            case ChecksumMismatch _, WrongLength _, WrongClaim _, InvalidPart _, InvalidPartOrder _, PartTooSmall _,
+                    RangeOutsideObject _, TooLarge _, UnknownStoragePolicy _, NotLocking _, RetentionOver _,
+                    RetentionTooLong _, ChecksumMissing _, NoSuchWebhook _ ->
                 HttpStatus.BAD_REQUEST;
+            // spotless:on
         };
     }
 

@@ -51,7 +51,7 @@ public class SuggestionController {
     @Needs(Role.VIEWER)
     SuggestionAnswer suggest(@QueryValue String bucket, @Nullable @QueryValue String target)
             throws ObjectStoreException, TierException {
-        Candidates.ContainerEntry entry = buckets.bucket(RequestNamespace.bucket(bucket));
+        Candidates.ContainerEntry entry = buckets.bucket(RequestNamespace.qualifyBucket(bucket));
         List<String> targets = policies.destinations(RequestNamespace.current());
         String to = targets.stream().filter(name -> target == null || name.equals(NamespaceName.local(target)))
                 .findFirst()
@@ -59,10 +59,10 @@ public class SuggestionController {
                         ? "there is no target to move objects to; add one with: spillway target add"
                         : "no target " + target + " takes objects; choose one of " + String.join(", ", targets)));
         return switch (insights.of(new Insights.Selection(RequestNamespace.current(), Optional.of(entry.name())))) {
-            case State.Done<Report>(Report report) -> answer("done", entry, to, report);
+            case State.Done<Report>(Report report) -> toAnswer("done", entry, to, report);
             case State.Running<Report>(long _, Optional<Report> previous) when previous
                     .filter(SuggestionController::isUsable).isPresent() ->
-                answer("running", entry, to, previous.get());
+                toAnswer("running", entry, to, previous.get());
             case State.Running<Report> scan ->
                 new SuggestionAnswer("running", scan.objects(), entry.name().localName(), to, List.of(), 0, List.of());
             case State.Failed<Report>(String reason) -> throw new TierException("the scan failed: " + reason);
@@ -73,7 +73,7 @@ public class SuggestionController {
         return report.problems().isEmpty() && report.histograms().getFirst().total().bytes() > 0;
     }
 
-    private SuggestionAnswer answer(String state, Candidates.ContainerEntry bucket, String target, Report report)
+    private SuggestionAnswer toAnswer(String state, Candidates.ContainerEntry bucket, String target, Report report)
             throws TierException {
         Amount total = report.histograms().getFirst().total();
         if (!isUsable(report)) {
@@ -84,7 +84,7 @@ public class SuggestionController {
         var suggestions = Suggestions.of(report, unusedName(bucket.name().localName()), bucket, target,
                 policies.isArchive(RequestNamespace.qualify(target)));
         List<String> reasons = new ArrayList<>(suggestions.reasons());
-        policies.governing(bucket.account().value(), bucket.name().value())
+        policies.governingPolicy(bucket.account().value(), bucket.name().value())
                 .ifPresent(own -> reasons.add("The bucket already has policy "
                         + NamespaceName.local(own.policy().name())
                         + ", and can have only one: copy the rules into it. The bills ignore its rules."));

@@ -39,7 +39,7 @@ public class TargetAuditController {
     @Needs(Role.VIEWER)
     List<TargetAuditAnswer> list() throws ObjectStoreException {
         return engine.auditor().reports().stream()
-                .filter(report -> RequestNamespace.contains(report.target())).map(TargetAuditController::answer)
+                .filter(report -> RequestNamespace.contains(report.target())).map(TargetAuditController::toAnswer)
                 .toList();
     }
 
@@ -48,22 +48,22 @@ public class TargetAuditController {
     @Needs(Role.OPERATOR)
     TargetAuditAnswer begin(@Body NewAudit audit) throws TierException, ObjectStoreException {
         String target = RequestNamespace.qualify(audit.target());
-        return answer(engine.auditor().requestAudit(target).orElseThrow(() -> new TierException(
+        return toAnswer(engine.auditor().requestAudit(target).orElseThrow(() -> new TierException(
                 TargetRecords.members(target).size() > 1
                         ? target + " is a pair of targets; each has an audit of its own, so name one of them"
                         : "there is no target \"" + target + "\" that is in service here; spillway target list shows"
                                 + " why. A read-only target belongs to another site: audit it there")));
     }
 
-    private static TargetAuditAnswer answer(AuditReport report) {
+    private static TargetAuditAnswer toAnswer(AuditReport report) {
         return new TargetAuditAnswer(report.target(), state(report), report.waits().orElse(null),
                 report.began().orElse(null), report.ended().orElse(null), report.count(Figure.OBJECTS),
                 report.count(Figure.BYTES), report.count(Figure.DIGESTS), report.count(Figure.SAMPLES),
                 report.count(Figure.WHOLE), report.count(Figure.MOVED_ANEW), report.count(Figure.REPAIRED),
-                stray(report, Figure.UNOWNED, Optional.of(Figure.UNOWNED_BYTES)),
-                stray(report, Figure.FOREIGN, Optional.of(Figure.FOREIGN_BYTES)),
-                stray(report, Figure.LOCKED, Optional.empty()),
-                stray(report, Figure.REFUSED, Optional.empty()), report.count(Figure.REQUESTS),
+                toStrayObjectCount(report, Figure.UNOWNED, Optional.of(Figure.UNOWNED_BYTES)),
+                toStrayObjectCount(report, Figure.FOREIGN, Optional.of(Figure.FOREIGN_BYTES)),
+                toStrayObjectCount(report, Figure.LOCKED, Optional.empty()),
+                toStrayObjectCount(report, Figure.REFUSED, Optional.empty()), report.count(Figure.REQUESTS),
                 report.count(Figure.BYTES_READ),
                 report.troubles().stream().map(trouble -> new Trouble(
                         trouble.cause().name().toLowerCase(Locale.ROOT), trouble.objects(), trouble.versions(),
@@ -77,7 +77,7 @@ public class TargetAuditController {
         return report.over() ? "done" : report.waits().isPresent() ? "waiting" : "running";
     }
 
-    private static Stray stray(AuditReport report, Figure objects, Optional<Figure> bytes) {
+    private static Stray toStrayObjectCount(AuditReport report, Figure objects, Optional<Figure> bytes) {
         return new Stray(report.count(objects), bytes.map(report::count).orElse(0L), report.examples().get(objects));
     }
 

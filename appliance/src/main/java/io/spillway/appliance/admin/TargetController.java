@@ -64,14 +64,14 @@ public class TargetController {
     private final PolicyRegistry policies;
     private final BackupScheduler backups;
     private final TieringEngine engine;
-    private final Optional<SitePairs> pairs;
+    private final Optional<SitePairs> sitePairs;
 
     TargetController(PriceCatalog prices, LineSpeeds lines, TargetAdministration targets, PolicyRegistry policies,
             BackupScheduler backups, TargetForks forks,
-            TieringEngine engine, Optional<SitePairs> pairs) {
+            TieringEngine engine, Optional<SitePairs> sitePairs) {
         this.forks = forks;
         this.lines = lines;
-        this.pairs = pairs;
+        this.sitePairs = sitePairs;
         this.prices = prices;
         this.targets = targets;
         this.policies = policies;
@@ -84,7 +84,7 @@ public class TargetController {
     @Needs(Role.VIEWER)
     List<TargetAnswer> list() {
         return targets.list().stream()
-                .filter(target -> RequestNamespace.contains(target.record().name())).map(this::answer).toList();
+                .filter(target -> RequestNamespace.contains(target.record().name())).map(this::toAnswer).toList();
     }
 
     /** Claims a storage location and adds it as a target. Adding it again updates its credentials and class. */
@@ -92,15 +92,15 @@ public class TargetController {
     @Needs(Role.OPERATOR)
     TargetAnswer add(@Body NewTarget target) throws TierException {
         TargetAdministration.Added added = targets.add(target.request());
-        engine.retry(added.target().record().name());
-        return answer(added.target(), added.recoveryKey().map(RecoveryKey::text));
+        engine.retryTarget(added.target().record().name());
+        return toAnswer(added.target(), added.recoveryKey().map(RecoveryKey::text));
     }
 
     /** Changes a target's rate limits and budget. Client reads are never throttled. */
     @Post("/paces")
     @Needs(Role.OPERATOR)
     TargetAnswer pace(@Body NewPace pace) throws TierException {
-        return answer(targets.setRateLimit(RequestNamespace.qualify(pace.name() == null ? "" : pace.name()),
+        return toAnswer(targets.setRateLimit(RequestNamespace.qualify(pace.name() == null ? "" : pace.name()),
                 pace.given()));
     }
 
@@ -108,16 +108,16 @@ public class TargetController {
     @Post("/accounts")
     @Needs(Role.OPERATOR)
     TargetAnswer accounts(@Body ChangedAccounts change) throws TierException {
-        return answer(targets.accounts(RequestNamespace.qualify(change.name() == null ? "" : change.name()),
-                local(change.add()),
-                local(change.remove())));
+        return toAnswer(targets.accounts(RequestNamespace.qualify(change.name() == null ? "" : change.name()),
+                toLocalAccountNames(change.add()),
+                toLocalAccountNames(change.remove())));
     }
 
     /** Takes a target back from another node, and begins a backup of everything there. */
     @Post("/take-overs")
     @Needs(Role.OPERATOR)
     TargetAnswer takeOver(@Body TargetName target) throws TierException, ObjectStoreException {
-        Optional<Site> writes = pairs.flatMap(all -> all.find(RequestNamespace.current())).flatMap(SitePair::site)
+        Optional<Site> writes = sitePairs.flatMap(all -> all.find(RequestNamespace.current())).flatMap(SitePair::site)
                 .filter(site -> site.role() == SealedSite.Role.FOLLOWS);
         if (writes.isPresent()) {
             throw new TierException("site " + writes.get().name() + " is the primary and owns target " + target.given()
@@ -132,20 +132,20 @@ public class TargetController {
         for (String name : takeover.taken()) {
             backups.begin(name);
         }
-        return answer(takeover.target());
+        return toAnswer(takeover.target());
     }
 
     /** Makes a clone a separate appliance: from now on it only reads its targets, which stay with the original. */
     @Post("/detachments")
     @Needs(Role.OPERATOR)
     List<TargetAnswer> detach() throws TierException, ObjectStoreException {
-        if (pairs.flatMap(all -> all.find(RequestNamespace.current())).flatMap(SitePair::site).isPresent()) {
+        if (sitePairs.flatMap(all -> all.find(RequestNamespace.current())).flatMap(SitePair::site).isPresent()) {
             throw new TierException("a separate appliance cannot share the original's second site; first run here:"
                     + " spillway site remove");
         }
         List<TargetDescription> detached = forks.detach(RequestNamespace.current());
         engine.checkTargets();
-        return detached.stream().map(this::answer).toList();
+        return detached.stream().map(this::toAnswer).toList();
     }
 
     /** The branches of backups in a target, the current one last. There are several after a clone or a revert. */
@@ -201,17 +201,17 @@ public class TargetController {
     }
 
     /** A target's settings name accounts without the prefix of their namespace. */
-    private static List<String> local(@Nullable List<String> accounts) {
+    private static List<String> toLocalAccountNames(@Nullable List<String> accounts) {
         return accounts == null
                 ? List.of()
                 : accounts.stream().map(RequestNamespace::qualify).map(NamespaceName::local).toList();
     }
 
-    private TargetAnswer answer(TargetDescription target) {
-        return answer(target, Optional.empty());
+    private TargetAnswer toAnswer(TargetDescription target) {
+        return toAnswer(target, Optional.empty());
     }
 
-    private TargetAnswer answer(TargetDescription target, Optional<String> recoveryKey) {
+    private TargetAnswer toAnswer(TargetDescription target, Optional<String> recoveryKey) {
         Optional<OpenTargets.Use> use = targets.clusterUsage(target.record().name());
         CloudUsage usage = use.map(OpenTargets.Use::calls).orElse(new CloudUsage(Map.of()));
         Compression.Sent sent = use.map(OpenTargets.Use::sent).orElse(new Compression.Sent(0, 0));

@@ -58,7 +58,7 @@ public class TargetProbeController {
     ProbeAnswer begin(@Body NewProbe probe) throws TierException, ObjectStoreException {
         String name = RequestNamespace.qualify(probe.name() == null ? "" : probe.name());
         TargetProbe.Depth depth = Boolean.TRUE.equals(probe.full()) ? TargetProbe.Depth.FULL : TargetProbe.Depth.BASIC;
-        return answer(
+        return toAnswer(
                 Boolean.TRUE.equals(probe.line()) ? probes.beginWithLine(name, depth) : probes.begin(name, depth));
     }
 
@@ -73,7 +73,7 @@ public class TargetProbeController {
     @Get("/target-probes/{id}")
     @Needs(Role.VIEWER)
     ProbeAnswer find(@PathVariable String id) throws TierException {
-        return answer(probes.find(id).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
+        return toAnswer(probes.find(id).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                 "no probe " + id + " is known; begin another one")));
     }
 
@@ -81,13 +81,13 @@ public class TargetProbeController {
     public ProbeAnswer probeAndWait(TargetController.TargetName target) throws TierException {
         Probe probe = probes.begin(target.given(), TargetProbe.Depth.BASIC);
         ProbeReport _ = reportOf(probe);
-        return answer(probe);
+        return toAnswer(probe);
     }
 
-    private ProbeAnswer answer(Probe probe) throws TierException {
+    private ProbeAnswer toAnswer(Probe probe) throws TierException {
         UnaryOperator<String> safe = targets.find(probe.target()).map(target -> Redaction.of(target.record()))
                 .orElse(UnaryOperator.identity());
-        List<Step> steps = probe.steps().stream().map(step -> answer(step, safe)).toList();
+        List<Step> steps = probe.steps().stream().map(step -> toAnswer(step, safe)).toList();
         if (!probe.report().isDone()) {
             return new ProbeAnswer(probe.id(), probe.target(), false, "", false, steps, List.of(), List.of(), null,
                     null);
@@ -95,7 +95,7 @@ public class TargetProbeController {
         ProbeReport report = reportOf(probe);
         return new ProbeAnswer(probe.id(), probe.target(), true,
                 targets.find(probe.target()).map(TargetDescription::owner).orElse(""), report.usable(),
-                report.steps().stream().map(step -> answer(step, safe)).toList(),
+                report.steps().stream().map(step -> toAnswer(step, safe)).toList(),
                 report.abilities().stream().map(ability -> new Ability(ability.name(), ability.value())).toList(),
                 report.findings().stream()
                         .map(finding -> new Finding(finding.severity().name(), safe.apply(finding.what()),
@@ -115,7 +115,7 @@ public class TargetProbeController {
         }
     }
 
-    private static Step answer(ProbeStep step, UnaryOperator<String> safe) {
+    private static Step toAnswer(ProbeStep step, UnaryOperator<String> safe) {
         String words = step.action().words();
         long took = step.took().toMillis();
         return switch (step.outcome()) {

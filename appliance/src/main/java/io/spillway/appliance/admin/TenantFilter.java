@@ -52,7 +52,7 @@ public final class TenantFilter implements Ordered {
         this.connections = connections;
     }
 
-    static boolean decides(HttpRequest<?> request) {
+    static boolean isTenantRequest(HttpRequest<?> request) {
         return request.getHeaders().getAuthorization().orElse("").startsWith(SCHEME)
                 && RouteAttributes.getRouteInfo(request).isPresent()
                 && (request.getPath().startsWith(ROUTES + "/") || isForOwners(request));
@@ -64,11 +64,11 @@ public final class TenantFilter implements Ordered {
     }
 
     /** The account that a request concerns: a tenant's own, or the one that an administrator names. */
-    public static AccountName account(HttpRequest<?> request, @Nullable String named) {
-        Optional<AccountName> own = tenant(request).map(AccessKey::account);
+    public static AccountName resolveAccount(HttpRequest<?> request, @Nullable String named) {
+        Optional<AccountName> own = tenantKey(request).map(AccessKey::account);
         AccountName account = named == null
-                ? own.orElseGet(() -> RequestNamespace.account(AccountName.DEFAULT.value()))
-                : RequestNamespace.account(named);
+                ? own.orElseGet(() -> RequestNamespace.qualifyAccount(AccountName.DEFAULT.value()))
+                : RequestNamespace.qualifyAccount(named);
         if (!own.orElse(account).equals(account)) {
             throw new HttpStatusException(HttpStatus.FORBIDDEN,
                     "the access key belongs to another account; leave the account out");
@@ -95,11 +95,11 @@ public final class TenantFilter implements Ordered {
     }
 
     /** The tenant's key; empty for an administrator. */
-    public static Optional<AccessKey> tenant(HttpRequest<?> request) {
+    public static Optional<AccessKey> tenantKey(HttpRequest<?> request) {
         Optional<AccessKey> key = request.getAttribute(KEY, AccessKey.class);
         if (key.isEmpty()) {
             // Throws if neither filter has admitted the request.
-            var _ = AccessFilter.key(request);
+            var _ = AccessFilter.authenticatedKey(request);
         }
         return key;
     }
@@ -108,7 +108,7 @@ public final class TenantFilter implements Ordered {
     @ExecuteOn(TaskExecutors.BLOCKING)
     @Nullable
     HttpResponse<?> admit(HttpRequest<?> request) {
-        if (!decides(request)) {
+        if (!isTenantRequest(request)) {
             return null;
         }
         String[] parts = request.getHeaders().getAuthorization().orElseThrow().substring(SCHEME.length()).split(":", 2);
@@ -145,7 +145,7 @@ public final class TenantFilter implements Ordered {
 
     /**
      * Opens a route to an account's own unrestricted key. The route takes its account from
-     * {@link TenantFilter#account}.
+     * {@link TenantFilter#resolveAccount}.
      */
     @Retention(RetentionPolicy.RUNTIME)
     @Target(ElementType.METHOD)

@@ -85,7 +85,7 @@ public class TransferController {
     @Get("/transfers/{id}")
     @Needs(Role.VIEWER)
     TransferAnswer find(@PathVariable String id) {
-        return requests.jobs().find(id).map(job -> TransferAnswers.of(job, download(job)))
+        return requests.jobs().find(id).map(job -> TransferAnswers.of(job, estimateDownload(job)))
                 .orElseThrow(() -> new HttpStatusException(
                         HttpStatus.NOT_FOUND, "there is no transfer " + id + "; spillway job list shows them"));
     }
@@ -94,7 +94,7 @@ public class TransferController {
      * How long a planned export needs at most for tiered objects, over the slowest measured line. No target's limit
      * applies to it.
      */
-    private Optional<LineSpeeds.Estimate> download(TransferJob job) {
+    private Optional<LineSpeeds.Estimate> estimateDownload(TransferJob job) {
         if (!job.request().isExport() || job.state() != JobState.READY || lines.isEmpty()) {
             return Optional.empty();
         }
@@ -145,7 +145,7 @@ public class TransferController {
             throw new Refused("the request needs a \"rate\" in bytes a second; 0 removes the limit");
         }
         return TransferAnswers.of(requests.jobs().setRateLimit(find(id).transfer(),
-                TransferRequests.rate(wanted.rate())));
+                TransferRequests.validateRate(wanted.rate())));
     }
 
     @Error

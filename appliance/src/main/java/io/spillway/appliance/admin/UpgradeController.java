@@ -35,14 +35,14 @@ class UpgradeController {
     @Get
     @Needs(Role.VIEWER)
     UpgradeAnswer upgradeStatus() {
-        return answer(upgrade.status());
+        return toAnswer(upgrade.status());
     }
 
     /** Raises the format level. Earlier releases refuse the data and new backups from then on. */
     @Post("/finish")
     @Needs(Role.OPERATOR)
     UpgradeAnswer finishUpgrade() throws ObjectStoreException, IOException {
-        UpgradeAnswer after = answer(upgrade.finish());
+        UpgradeAnswer after = toAnswer(upgrade.finish());
         if (after.state() == State.WAITING) {
             throw new HttpStatusException(HttpStatus.CONFLICT,
                     "the format level stays " + after.level() + ". " + after.advice());
@@ -50,7 +50,7 @@ class UpgradeController {
         return after;
     }
 
-    private static UpgradeAnswer answer(Upgrade.Status status) {
+    private static UpgradeAnswer toAnswer(Upgrade.Status status) {
         State unfinished = status.allNodesSupportNewest() ? State.READY : State.WAITING;
         State raised = status.format1Files().isPresent() ? State.READY : State.FINISHED;
         return new UpgradeAnswer(status.level(), status.newest(), status.isFinished() ? raised : unfinished,

@@ -44,7 +44,8 @@ public class WebhookController {
     @Needs(Role.VIEWER)
     List<WebhookAnswer> list() {
         return webhooks.listInCluster().stream()
-                .filter(standing -> RequestNamespace.contains(standing.webhook().name())).map(WebhookController::answer)
+                .filter(standing -> RequestNamespace.contains(standing.webhook().name()))
+                .map(WebhookController::toAnswer)
                 .toList();
     }
 
@@ -56,8 +57,8 @@ public class WebhookController {
         Optional<AccountName> account = ALL.equals(webhook.account())
                 ? Optional.empty()
                 : Optional.of(RequestNamespace
-                        .account(Optional.ofNullable(webhook.account()).orElse(AccountName.DEFAULT.value())));
-        return answer(Parameter.read(url -> webhooks.put(new Webhook(name, account, URI.create(url),
+                        .qualifyAccount(Optional.ofNullable(webhook.account()).orElse(AccountName.DEFAULT.value())));
+        return toAnswer(Parameter.read(url -> webhooks.put(new Webhook(name, account, URI.create(url),
                 Boolean.TRUE.equals(webhook.inside()), Optional.ofNullable(webhook.token()).map(Secret::new))),
                 webhook.url()));
     }
@@ -84,7 +85,7 @@ public class WebhookController {
                 .map(event -> new FailureAnswer(event.time(), event.bucket(), event.what(), event.reason())).toList();
     }
 
-    private static WebhookAnswer answer(WebhookStatus standing) {
+    private static WebhookAnswer toAnswer(WebhookStatus standing) {
         Webhook webhook = standing.webhook();
         return new WebhookAnswer(webhook.name(), webhook.account().map(AccountName::value).orElse(ALL),
                 webhook.redactedUrl(), "arn:spillway:sqs:::" + NamespaceName.local(webhook.name()),

@@ -61,8 +61,8 @@ final class BillOptions {
 
     @Option(names = "--inventory", paramLabel = "FILE",
             description = "Work offline from another system's listing: a table with the columns key,size,modified, an"
-            + " S3 inventory"
-            + " or its manifest.json, or the output of aws s3 ls, list-objects-v2, rclone, mc or find.")
+                    + " S3 inventory"
+                    + " or its manifest.json, or the output of aws s3 ls, list-objects-v2, rclone, mc or find.")
     private Optional<Path> inventory = Optional.empty();
 
     @Option(names = "--encoding", paramLabel = "NAME",
@@ -73,13 +73,14 @@ final class BillOptions {
             description = "Whether 3/4/2019 in the inventory has the day or the month first, if no row shows it.")
     private Optional<DateOrder> dateOrder = Optional.empty();
 
-    @Option(names = "--strip-prefix", paramLabel = "FOLDER", description =
-            "The folder of the inventory's paths that will be the root of the bucket, such as /mnt/share.")
+    @Option(names = "--strip-prefix", paramLabel = "FOLDER",
+            description = "The folder of the inventory's paths that will be the root of the bucket, such as"
+                    + " /mnt/share.")
     private Optional<String> prefix = Optional.empty();
 
     @Option(names = "--target", paramLabel = "NAME=PLACE",
             description = "The location of a target that has not been added yet: PROVIDER:REGION:CLASS, such as"
-            + " cold=aws:us-east-1:GLACIER_IR.")
+                    + " cold=aws:us-east-1:GLACIER_IR.")
     private Map<String, String> targets = new HashMap<>();
 
     @Option(names = "--local-cost", paramLabel = "PRICE",
@@ -96,7 +97,7 @@ final class BillOptions {
 
     @Option(names = "--until", paramLabel = "INSTANT", converter = InstantConverter.class,
             description = "When the objects are deleted: "
-            + InstantConverter.FORMATS_HELP + ".")
+                    + InstantConverter.FORMATS_HELP + ".")
     private Optional<Instant> until = Optional.empty();
 
     @Option(names = "--speed", paramLabel = "SIZE", converter = SizeConverter.class,
@@ -151,7 +152,7 @@ final class BillOptions {
                             : ""));
         };
         Simulation simulation = new Simulation(policy, terms);
-        FolderTotals folders = folders(list, policy);
+        FolderTotals folders = computeFolderTotals(list, policy);
         Inventory.ReadSummary left = read(list, policy,
                 facts -> simulation.add(folders.addTo(facts), Optional.empty(), Optional.empty()));
         List<String> warnings = new ArrayList<>();
@@ -195,7 +196,7 @@ final class BillOptions {
     }
 
     /** Rows come in any order, so folders take a pass of their own. */
-    private FolderTotals folders(Path list, Policy policy) throws Exception {
+    private FolderTotals computeFolderTotals(Path list, Policy policy) throws Exception {
         var folders = new FolderTotals(policy.folderDepths());
         if (!policy.folderDepths().isEmpty()) {
             if (Files.exists(list) && !Files.isRegularFile(list) && !Files.isDirectory(list)) {

@@ -38,9 +38,10 @@ record ClusterRecovery(NodeConfiguration node, Confirmation confirmation, PrintW
         try (DataDirectory _ = DataDirectory.claim(data)) {
             NativeLibraries.useFolder(data.resolve(NodeFolders.NATIVE));
             var recovery = new QuorumRecovery(data, data.resolve(NodeFolders.DIRECTORY), identity, Clock.systemUTC());
-            List<VolumeIdentity> volumes = volumes(identity);
+            List<VolumeIdentity> volumes = loadVerifiedVolumes(identity);
             out.println(
-                    report(recovery.survey(volumes.stream().map(VolumeIdentity::volume).collect(Collectors.toSet())),
+                    formatReport(
+                            recovery.survey(volumes.stream().map(VolumeIdentity::volume).collect(Collectors.toSet())),
                             recovery.otherMembers(), recovery.keepsNodes()));
             out.flush();
             confirmation.requireWord(
@@ -58,7 +59,7 @@ record ClusterRecovery(NodeConfiguration node, Confirmation confirmation, PrintW
         }
     }
 
-    private List<VolumeIdentity> volumes(NodeIdentity identity) throws StartException {
+    private List<VolumeIdentity> loadVerifiedVolumes(NodeIdentity identity) throws StartException {
         List<VolumeIdentity> volumes = new NodeFolders(node, Clock.systemUTC()).usedVolumes();
         for (VolumeIdentity volume : volumes) {
             if (!volume.cluster().equals(identity.cluster())) {
@@ -72,7 +73,7 @@ record ClusterRecovery(NodeConfiguration node, Confirmation confirmation, PrintW
         return volumes;
     }
 
-    private static String report(ForcedQuorum.Survey survey, List<Peer> others, boolean keepsNodes) {
+    private static String formatReport(ForcedQuorum.Survey survey, List<Peer> others, boolean keepsNodes) {
         List<String> lines = new ArrayList<>();
         others.forEach(peer -> lines
                 .add((keepsNodes ? "Leaves the root group: " : "Node to remove: ") + GroupMember.nodeOf(peer.name())

@@ -173,12 +173,12 @@ final class CommandTree {
      */
     static void addTo(CommandLine root, List<String> words) {
         List<Branch> nouns = SECTIONS.stream().flatMap(section -> section.nouns.stream()).toList();
-        add(root, named(OldSpellings.LEGACY_COMMANDS, words).map(List::of).orElse(nouns), words);
+        add(root, findBranch(OldSpellings.LEGACY_COMMANDS, words).map(List::of).orElse(nouns), words);
         root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandTree::groupedHelp);
     }
 
     private static void add(CommandLine parent, List<Branch> branches, List<String> words) {
-        Optional<Branch> wanted = named(branches, words);
+        Optional<Branch> wanted = findBranch(branches, words);
         for (Branch branch : wanted.map(List::of).orElse(branches)) {
             CommandLine command = new CommandLine(branch.command.get());
             parent.addSubcommand(command);
@@ -189,7 +189,7 @@ final class CommandTree {
         }
     }
 
-    private static Optional<Branch> named(List<Branch> branches, List<String> words) {
+    private static Optional<Branch> findBranch(List<Branch> branches, List<String> words) {
         return branches.stream().filter(branch -> !words.isEmpty() && branch.name.equals(words.getFirst())).findFirst();
     }
 

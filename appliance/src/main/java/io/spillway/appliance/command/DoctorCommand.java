@@ -51,7 +51,7 @@ final class DoctorCommand extends ConsoleCommand implements Callable<Integer> {
         List<Finding> findings = new ArrayList<>(
                 new Doctor(configuration, Clock.systemUTC()).examine(running.map(RunFile::process)));
         if (running.isPresent()) {
-            findings.addAll(alarms(configuration, running.get()));
+            findings.addAll(fetchAlarmFindings(configuration, running.get()));
         } else {
             findings.add(new Finding(Severity.WARNING, "the appliance is not running, so its targets were not checked",
                     "start it: spillway serve"));
@@ -60,7 +60,7 @@ final class DoctorCommand extends ConsoleCommand implements Callable<Integer> {
                 finding -> new FindingLine(finding.grade().name().toLowerCase(Locale.ROOT), finding.what(),
                         finding.remedy()))
                 .toList();
-        answer.print(AdminClient.write(lines), () -> text(findings));
+        answer.print(AdminClient.write(lines), () -> formatFindings(findings));
         Severity worst = findings.stream().map(Finding::grade).max(Severity::compareTo).orElse(Severity.OK);
         return switch (worst) {
             case OK -> ExitCode.DONE;
@@ -70,7 +70,8 @@ final class DoctorCommand extends ConsoleCommand implements Callable<Integer> {
     }
 
     /** Returns the running appliance's alarms as findings. */
-    private static List<Finding> alarms(Configuration configuration, RunFile running) throws CredentialsException {
+    private static List<Finding> fetchAlarmFindings(Configuration configuration, RunFile running)
+            throws CredentialsException {
         Secret token = AdminToken.read(configuration.node().data());
         try (AdminClient client = AdminClient.at(running.admin(), token, running.certificate())) {
             StatusAnswer status = client.call(ClusterCalls.status());
@@ -100,7 +101,7 @@ final class DoctorCommand extends ConsoleCommand implements Callable<Integer> {
         }
     }
 
-    private static String text(List<Finding> findings) {
+    private static String formatFindings(List<Finding> findings) {
         StringBuilder text = new StringBuilder();
         for (Finding finding : findings) {
             String mark = switch (finding.grade()) {

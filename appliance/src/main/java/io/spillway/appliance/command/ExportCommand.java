@@ -19,9 +19,10 @@ import picocli.CommandLine.Parameters;
         "Tiered objects are read from their target, and stay there. Nothing in the folder is deleted, and newer"
                 + " files are kept."
                 + " Like an import, an export is planned, runs in the background, and copies only changes the"
-                + " second time."}, footer = {
-                        "%nExamples:", "  spillway bucket export archive/share /mnt/restored --wait",
-                        "  spillway bucket export archive /mnt/restored --plan"})
+                + " second time."},
+        footer = {
+                "%nExamples:", "  spillway bucket export archive/share /mnt/restored --wait",
+                "  spillway bucket export archive /mnt/restored --plan"})
 final class ExportCommand extends ConsoleCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "BUCKET[/PREFIX]",
             description = "The objects to export. The prefix does not become part of the paths.")
@@ -36,7 +37,7 @@ final class ExportCommand extends ConsoleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Map<String, Object> request = transfer.request(source);
+        Map<String, Object> request = transfer.toRequestFields(source);
         request.put("folder", destination);
         if (transfer.isLocal() && !destination.isEmpty()) {
             try {

@@ -38,7 +38,7 @@ final class FolderCommand extends ConsoleCommand {
             return export ? "export.folders" : "import.folders";
         }
 
-        private boolean change(BiPredicate<Set<Path>, Path> edit) throws RefusedException {
+        private boolean editFolderList(BiPredicate<Set<Path>, Path> edit) throws RefusedException {
             if (!Files.exists(data.resolve("identity"))) {
                 throw new RefusedException(data
                         + " is not a data directory that you may open; name it with --data, as root or the"
@@ -62,7 +62,7 @@ final class FolderCommand extends ConsoleCommand {
         if (!Files.isDirectory(choice.folder)) {
             throw new RefusedException(choice.folder + " is not a folder; create or mount it first");
         }
-        choice.change(Set::add);
+        choice.editFolderList(Set::add);
         out().append("Added to " + choice.setting() + " on this node.\n").flush();
         return ExitCode.DONE;
     }
@@ -70,7 +70,7 @@ final class FolderCommand extends ConsoleCommand {
     @Command(description = "Withdraws a folder that was added on this node. Transfers that use it fail.", footer = {
             "%nExample:", "  spillway node folder remove /mnt/share"})
     int remove(@Mixin Choice choice) throws RefusedException {
-        if (!choice.change(Set::remove)) {
+        if (!choice.editFolderList(Set::remove)) {
             throw new RefusedException(choice.folder + " was not added here; if the configuration lists it under "
                     + choice.setting() + ", remove it there and restart");
         }

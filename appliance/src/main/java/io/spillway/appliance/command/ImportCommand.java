@@ -23,11 +23,12 @@ import picocli.CommandLine.Parameters;
                 + " ETags, metadata, tags and locks.",
         "The plan comes first, with what the active rules would move or expire on arrival. The appliance"
                 + " then copies in the background, also after a restart, and compares the copy with the source; see"
-                + " \"spillway job list\". A second run copies only changes. The source is never changed."}, footer = {
-                        "%nExamples:",
-                        "  spillway bucket import /mnt/share archive/share --plan",
-                        "  spillway bucket import /mnt/share archive/share --rate 50MB --wait",
-                        "  spillway bucket import s3://old new --endpoint https://minio:9000 --credentials keys"})
+                + " \"spillway job list\". A second run copies only changes. The source is never changed."},
+        footer = {
+                "%nExamples:",
+                "  spillway bucket import /mnt/share archive/share --plan",
+                "  spillway bucket import /mnt/share archive/share --rate 50MB --wait",
+                "  spillway bucket import s3://old new --endpoint https://minio:9000 --credentials keys"})
 final class ImportCommand extends ConsoleCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "SOURCE",
             description = "A folder on the appliance's machine, or s3://BUCKET[/PREFIX].")
@@ -43,7 +44,7 @@ final class ImportCommand extends ConsoleCommand implements Callable<Integer> {
 
     @Option(names = "--all-folders",
             description = "Store an object for every folder, so that export restores its owner, mode and time. By"
-            + " default only empty folders get one.")
+                    + " default only empty folders get one.")
     private boolean allFolders;
 
     @Option(names = "--endpoint", paramLabel = "URL", description = "The S3 service of the source, if it is not AWS.")
@@ -55,7 +56,7 @@ final class ImportCommand extends ConsoleCommand implements Callable<Integer> {
 
     @Option(names = "--credentials", paramLabel = "FILE",
             description = "A file with an access key for the S3 source: INI, CSV or JSON. FILE#NAME selects a"
-            + " profile. A public bucket needs none.")
+                    + " profile. A public bucket needs none.")
     private Optional<Path> credentials = Optional.empty();
 
     @Option(names = "--source-ca", paramLabel = "FILE", description = "PEM file with the private CA of an S3 source.")
@@ -63,12 +64,12 @@ final class ImportCommand extends ConsoleCommand implements Callable<Integer> {
 
     @Option(names = "--opaque-etags",
             description = "The ETags of the S3 source are not MD5s. Accept an object that contradicts its ETag if two"
-            + " downloads are equal.")
+                    + " downloads are equal.")
     private boolean opaqueEtags;
 
     @Option(names = "--retain-from-mtime",
             description = "Count the bucket's default retention from each object's modification time, not from"
-            + " the import.")
+                    + " the import.")
     private boolean retainFromMtime;
 
     @Mixin
@@ -76,7 +77,7 @@ final class ImportCommand extends ConsoleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Map<String, Object> request = transfer.request(destination);
+        Map<String, Object> request = transfer.toRequestFields(destination);
         request.putAll(Map.of("source", source, "allFolders", allFolders));
         if (opaqueEtags) {
             request.put("opaqueEtags", true);

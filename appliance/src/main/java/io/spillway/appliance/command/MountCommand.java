@@ -32,7 +32,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "mount", description = {"Mounts a bucket as a file system, on any Linux machine with fuse3.",
-        "It stays in the foreground until the folder is unmounted, or until SIGTERM or Ctrl-C unmounts it."}, footer = {
+        "It stays in the foreground until the folder is unmounted, or until SIGTERM or Ctrl-C unmounts it."},
+        footer = {
                 "%nExample:",
                 "  spillway bucket mount archive/share /mnt/share --endpoint http://node1:9320 --credentials keys"})
 final class MountCommand extends ConsoleCommand implements Callable<Integer> {
@@ -56,7 +57,7 @@ final class MountCommand extends ConsoleCommand implements Callable<Integer> {
 
     @Option(names = "--certificate", paramLabel = "FILE",
             description = "PEM file with the nodes' TLS certificates or their CA, if this machine does not trust"
-            + " them already.")
+                    + " them already.")
     private Optional<Path> certificate = Optional.empty();
 
     @Option(names = "--cache", paramLabel = "DIR",

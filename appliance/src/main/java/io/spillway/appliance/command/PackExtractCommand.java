@@ -45,14 +45,15 @@ import picocli.CommandLine.Parameters;
 @Command(name = "extract", modelTransformer = TargetOptions.ForReading.class, description = {
         "Salvages files from the packs in a target, without an appliance or a backup. Only reads the target.",
         "Packs know nothing of deletes, renames, metadata or server-side encryption, so check the files before"
-                + " you use them."}, footer = {
-                        "%nExample:",
-                        "  spillway target extract --from archive --type directory --path /mnt/archive \\",
-                        "      --to /srv/salvage"})
+                + " you use them."},
+        footer = {
+                "%nExample:",
+                "  spillway target extract --from archive --type directory --path /mnt/archive \\",
+                "      --to /srv/salvage"})
 final class PackExtractCommand extends ConsoleCommand implements Callable<Integer> {
     private static final String LABEL = "SALVAGE.txt";
-    private static final String CAUTION =
-            "This is salvage. Deleted objects reappear, renamed ones may have their old names,"
+    private static final String CAUTION = "This is salvage. Deleted objects reappear, renamed ones may have"
+            + " their old names,"
             + " and those with server-side encryption are ciphertext.";
 
     @Parameters(paramLabel = "PACK",
@@ -71,7 +72,7 @@ final class PackExtractCommand extends ConsoleCommand implements Callable<Intege
 
     @Option(names = "--to", required = true, paramLabel = "DIR",
             description = "A new or empty folder. Each key's newest version goes to newest/ACCOUNT/BUCKET/KEY, and"
-            + " others to versions/.")
+                    + " others to versions/.")
     private Path folder = Path.of("");
 
     @Mixin
@@ -100,7 +101,7 @@ final class PackExtractCommand extends ConsoleCommand implements Callable<Intege
                 }
             }
             SalvagedFiles result = extract(versions, problems);
-            answer.print(AdminClient.write(result), () -> text(result));
+            answer.print(AdminClient.write(result), () -> formatSummary(result));
             return problems.isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
         } catch (CloudException | IOException e) {
             throw new RefusedException("the extraction has stopped: " + e + "; run it again into an empty folder");
@@ -122,7 +123,7 @@ final class PackExtractCommand extends ConsoleCommand implements Callable<Intege
         Files.createDirectories(folder,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         Map<String, Instant> newest = new HashMap<>();
-        versions.all().forEach(version -> newest.merge(path(version.identity()),
+        versions.all().forEach(version -> newest.merge(objectPath(version.identity()),
                 version.identity().version().writtenAt(), BinaryOperator.maxBy(Comparator.naturalOrder())));
         long files = 0;
         long bytes = 0;
@@ -137,28 +138,28 @@ final class PackExtractCommand extends ConsoleCommand implements Callable<Intege
                     }
                     Files.setLastModifiedTime(partial, FileTime.from(is.version().writtenAt()));
                     String file = moveIntoPlace(partial, version, is.version().writtenAt()
-                            .equals(newest.get(path(is))));
-                    label.write(file + "\t" + is.version() + "\t" + path(is) + "\n");
+                            .equals(newest.get(objectPath(is))));
+                    label.write(file + "\t" + is.version() + "\t" + objectPath(is) + "\n");
                     files++;
                     bytes += version.size();
                 } catch (CloudException | IOException e) {
                     Files.deleteIfExists(partial);
-                    problems.add(path(is) + ", version " + is.version() + ": " + e.getMessage());
+                    problems.add(objectPath(is) + ", version " + is.version() + ": " + e.getMessage());
                 }
             }
         }
         return new SalvagedFiles(versions.packs(), files, bytes, problems);
     }
 
-    private static String path(PackIdentity is) {
+    private static String objectPath(PackIdentity is) {
         return is.account() + "/" + is.container() + "/" + is.key();
     }
 
     /** Moves a file to its first usable path. A key may be an invalid path, or collide with another key's folder. */
     private String moveIntoPlace(Path partial, PackedVersions.Version version, boolean isNewest) throws IOException {
         PackIdentity is = version.identity();
-        String older = "versions/" + is.version() + "/" + path(is);
-        for (String file : isNewest ? List.of("newest/" + path(is), older) : List.of(older)) {
+        String older = "versions/" + is.version() + "/" + objectPath(is);
+        for (String file : isNewest ? List.of("newest/" + objectPath(is), older) : List.of(older)) {
             if (ExportedFile.invalidPathReason(file, version.size()).isEmpty()) {
                 Path wanted = FileNames.path(FileNames.text(folder) + "/" + file);
                 try {
@@ -174,7 +175,7 @@ final class PackExtractCommand extends ConsoleCommand implements Callable<Intege
         return folder.relativize(Files.move(partial, unnamed, StandardCopyOption.REPLACE_EXISTING)).toString();
     }
 
-    private String text(SalvagedFiles result) {
+    private String formatSummary(SalvagedFiles result) {
         StringBuilder text = new StringBuilder("salvaged %s (%s) from %s; %s lists them%n%s%n".formatted(
                 Plural.count(result.files(), "file"), new DataSize(result.bytes()),
                 Plural.count(result.packs(), "pack"), folder.resolve(LABEL), CAUTION));

@@ -53,7 +53,7 @@ final class PolicyDiffCommand extends ConsoleCommand implements Callable<Integer
         PolicyFile after = PolicyFile.read(next);
         PrintWriter err = err();
         var both = new Both(options.estimate(before, err), options.estimate(after, err));
-        answer.print(AdminClient.write(both), () -> text(both));
+        answer.print(AdminClient.write(both), () -> formatDiff(both));
         return both.old().unread() == null && both.next().unread() == null ? ExitCode.DONE : ExitCode.PARTLY;
     }
 
@@ -61,7 +61,7 @@ final class PolicyDiffCommand extends ConsoleCommand implements Callable<Integer
     @Serdeable
     record Both(BillAnswer old, BillAnswer next) {}
 
-    private static String text(Both both) {
+    private static String formatDiff(Both both) {
         Map<String, Line> before = byRule(both.old());
         Map<String, Line> after = byRule(both.next());
         Set<String> rules = new LinkedHashSet<>(before.keySet());
@@ -88,10 +88,10 @@ final class PolicyDiffCommand extends ConsoleCommand implements Callable<Integer
 
     private static void add(TextTable table, String name, @Nullable Line before,
             @Nullable Line after) {
-        long objects = value(after, Line::objects) - value(before, Line::objects);
-        long bytes = value(after, Line::bytes) - value(before, Line::bytes);
-        double once = amount(after, Line::oneOff) - amount(before, Line::oneOff);
-        double year = amount(after, Line::firstYear) - amount(before, Line::firstYear);
+        long objects = valueOrZero(after, Line::objects) - valueOrZero(before, Line::objects);
+        long bytes = valueOrZero(after, Line::bytes) - valueOrZero(before, Line::bytes);
+        double once = amountOrZero(after, Line::oneOff) - amountOrZero(before, Line::oneOff);
+        double year = amountOrZero(after, Line::firstYear) - amountOrZero(before, Line::firstYear);
         Line known = after == null ? before : after;
         table.add(name, "%+,d".formatted(objects), (bytes < 0 ? "-" : "+") + new DataSize(Math.abs(bytes)),
                 isKnown(before, after) ? "%+,.2f".formatted(once) : "unknown",
@@ -106,11 +106,11 @@ final class PolicyDiffCommand extends ConsoleCommand implements Callable<Integer
         return (before == null || before.complete()) && (after == null || after.complete());
     }
 
-    private static long value(@Nullable Line line, ToLongFunction<Line> of) {
+    private static long valueOrZero(@Nullable Line line, ToLongFunction<Line> of) {
         return line == null ? 0 : of.applyAsLong(line);
     }
 
-    private static double amount(@Nullable Line line,
+    private static double amountOrZero(@Nullable Line line,
             ToDoubleFunction<Line> of) {
         return line == null ? 0 : of.applyAsDouble(line);
     }

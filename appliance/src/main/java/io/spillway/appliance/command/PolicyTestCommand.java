@@ -37,7 +37,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "test", description = {
         "Runs a policy's test cases, and reports the rules and conditions that they do not cover.",
-        "The cases of archive.yaml are in archive.cases.yaml. Works offline."}, footer = {"%nExamples:",
+        "The cases of archive.yaml are in archive.cases.yaml. Works offline."},
+        footer = {"%nExamples:",
                 "  spillway policy test archive.yaml", "  spillway policy test archive.yaml --cases more.yaml"})
 final class PolicyTestCommand extends ConsoleCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The policy.")
@@ -48,7 +49,7 @@ final class PolicyTestCommand extends ConsoleCommand implements Callable<Integer
 
     @Option(names = "--target", paramLabel = "NAME=PLACE",
             description = "A target's location, for conditions that ask whether a move is worthwhile:"
-            + " PROVIDER:REGION:CLASS.")
+                    + " PROVIDER:REGION:CLASS.")
     private Map<String, String> targets = Map.of();
 
     @Option(names = "--local-cost", paramLabel = "PRICE",
@@ -64,19 +65,20 @@ final class PolicyTestCommand extends ConsoleCommand implements Callable<Integer
         Policy policy = switch (new PolicyChecker().check(written.format(), prices())) {
             case CheckResult.Accepted(Policy accepted) -> accepted;
             case CheckResult.Rejected(List<Problem> problems) ->
-                throw refused(written.path(), written.format(), problems);
+                throw toRefusedException(written.path(), written.format(), problems);
         };
         Path beside = cases.orElseGet(() -> file.resolveSibling(file.getFileName().toString().replaceFirst(
                 "[.]ya?ml$", "") + ".cases.yaml"));
         String text = PolicyCommand.readText(beside, "file of cases");
         PolicyCases.Result result = switch (PolicyCases.read(text, policy)) {
             case PolicyCases.ParseResult.Accepted(PolicyCases read) -> read.run(policy);
-            case PolicyCases.ParseResult.Rejected(List<Problem> problems) -> throw refused(beside, text, problems);
+            case PolicyCases.ParseResult.Rejected(List<Problem> problems) ->
+                throw toRefusedException(beside, text, problems);
         };
         Answer found = new Answer(result.passed(), result.outcomes().stream().map(outcome -> new Case(outcome.name(),
                 outcome.line(), outcome.failure().orElse(null))).toList(), result.coverage().undecided(), result
                         .coverage().parts());
-        answer.print(AdminClient.write(found), () -> text(beside, result));
+        answer.print(AdminClient.write(found), () -> formatResults(beside, result));
         return result.passed() ? ExitCode.DONE : ExitCode.FAILED;
     }
 
@@ -87,12 +89,12 @@ final class PolicyTestCommand extends ConsoleCommand implements Callable<Integer
         return BreakEven.of(terms.targets(), terms.sourceTariff(), terms.layout());
     }
 
-    private static RefusedException refused(Path file, String text, List<Problem> problems) {
+    private static RefusedException toRefusedException(Path file, String text, List<Problem> problems) {
         return new RefusedException(problems.stream().map(problem -> problem.render(file.toString(), text)).collect(
                 Collectors.joining()).strip());
     }
 
-    private static String text(Path file, PolicyCases.Result result) {
+    private static String formatResults(Path file, PolicyCases.Result result) {
         StringBuilder text = new StringBuilder();
         result.outcomes().forEach(outcome -> outcome.failure().ifPresent(why -> text.append("%s:%d: %s: %s%n".formatted(
                 file, outcome.line(), outcome.name(), why))));

@@ -36,7 +36,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "prices", description = {"Shows list prices, and sets a target's own.",
-        "Cost estimates use these built-in prices. Your own price book can add or override prices."}, footer = {
+        "Cost estimates use these built-in prices. Your own price book can add or override prices."},
+        footer = {
                 "%nExamples:", "  spillway target prices list",
                 "  spillway target prices show aws:us-east-1:GLACIER_IR",
                 "  spillway target prices check contract.yaml"})
@@ -47,7 +48,7 @@ final class PricesCommand extends ConsoleCommand {
             @Option(names = "--prices", paramLabel = "FILE",
                     description = "A price book that adds or overrides prices.") Optional<Path> file,
             @Mixin AnswerOptions answer) throws Exception {
-        List<Prices> all = books(file).all().stream().map(Prices::of).toList();
+        List<Prices> all = loadPriceBooks(file).all().stream().map(Prices::of).toList();
         answer.print(AdminClient.write(all), () -> {
             TextTable table = new TextTable("PLACE", "GB-MONTH", "PUT/1000", "GB READ", "DAYS", "OF");
             all.forEach(one -> table.add(one.place(), text(one.storage()), text(one.put()), text(one.retrieval()), one
@@ -61,12 +62,12 @@ final class PricesCommand extends ConsoleCommand {
             "  spillway target prices show aws:us-east-1:DEEP_ARCHIVE"})
     int show(@Parameters(paramLabel = "PLACE", description = "PROVIDER:REGION:CLASS") String written,
             @Option(names = "--prices", paramLabel = "FILE",
-            description = "A price book that adds or overrides prices.") Optional<Path> file,
+                    description = "A price book that adds or overrides prices.") Optional<Path> file,
             @Mixin AnswerOptions answer) throws Exception {
         TariffId place = TariffId.parse(written).orElseThrow(() -> new RefusedException("\"" + written
                 + "\" is not a valid location; "
                 + TariffId.REMEDY));
-        PriceBooks books = books(file);
+        PriceBooks books = loadPriceBooks(file);
         Tariff tariff = books.find(place).orElseThrow(() -> new RefusedException("no prices are known for " + place
                 + "; " + books.remedy(place)));
         answer.print(AdminClient.write(Prices.of(tariff)), () -> text(tariff));
@@ -74,7 +75,8 @@ final class PricesCommand extends ConsoleCommand {
     }
 
     @Command(description = "Validates a price book's syntax, names and numbers. Reports each problem with line,"
-            + " column and remedy.", footer = {
+            + " column and remedy.",
+            footer = {
                     "%nExamples:", "  spillway target prices check contract.yaml"})
     int check(@Parameters(paramLabel = "FILE", description = "The price book.") Path file) throws RefusedException {
         String text = text(file);
@@ -100,38 +102,39 @@ final class PricesCommand extends ConsoleCommand {
     }
 
     @Command(description = {"Enters a target's prices, in place of those entered before.",
-            "What you leave out keeps its list price, and is free if there is none."}, footer = {"%nExample:",
+            "What you leave out keeps its list price, and is free if there is none."},
+            footer = {"%nExample:",
                     "  spillway target prices set cold --storage 0.006 --download 0.01"})
     int set(@Parameters(paramLabel = "TARGET", description = "The target's name.") String target,
             @Option(names = "--storage", paramLabel = "AMOUNT", required = true,
-            description = "Per GB and month.") String storage,
+                    description = "Per GB and month.") String storage,
             @Option(names = "--download", paramLabel = "AMOUNT",
-            description = "Per GB read.") Optional<String> download,
+                    description = "Per GB read.") Optional<String> download,
             @Option(names = "--put", paramLabel = "AMOUNT", description = "Per 1,000 uploads.") Optional<String> put,
             @Option(names = "--get", paramLabel = "AMOUNT", description = "Per 1,000 reads.") Optional<String> get,
             @Option(names = "--currency", paramLabel = "CODE", defaultValue = "USD",
-            description = "The same for all targets (default: USD).") String currency,
+                    description = "The same for all targets (default: USD).") String currency,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> fields = new HashMap<>(Map.of("storage", storage, "currency", currency));
         Map.of("download", download, "put", put, "get", get)
                 .forEach((key, value) -> value.ifPresent(amount -> fields.put(key, amount)));
-        return answer.show(appliance, TargetCalls.setPrice(target, fields), PricesCommand::table);
+        return answer.show(appliance, TargetCalls.setPrice(target, fields), PricesCommand::formatPriceTable);
     }
 
     @Command(description = "Deletes a target's entered prices.", footer = {"%nExample:",
             "  spillway target prices delete cold"})
     int delete(@Parameters(paramLabel = "TARGET", description = "The target's name.") String target,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, TargetCalls.deletePrice(target), PricesCommand::table);
+        return answer.show(appliance, TargetCalls.deletePrice(target), PricesCommand::formatPriceTable);
     }
 
     @Command(description = "Shows the prices that were entered for each target.", footer = {"%nExample:",
             "  spillway target prices entered"})
     int entered(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, TargetCalls.prices(), PricesCommand::table);
+        return answer.show(appliance, TargetCalls.prices(), PricesCommand::formatPriceTable);
     }
 
-    private static String table(PriceAnswer... prices) {
+    private static String formatPriceTable(PriceAnswer... prices) {
         TextTable table = new TextTable("TARGET", "PRICES");
         for (PriceAnswer price : prices) {
             table.add(price.target(), price.entered().isEmpty()
@@ -146,7 +149,7 @@ final class PricesCommand extends ConsoleCommand {
         return PolicyCommand.readText(file, "price book");
     }
 
-    private static PriceBooks books(Optional<Path> file) throws RefusedException, TierException {
+    private static PriceBooks loadPriceBooks(Optional<Path> file) throws RefusedException, TierException {
         return file.isPresent()
                 ? BillRequest.addPriceBook(PriceBooks.builtIn(), text(file.get()))
                 : PriceBooks.builtIn();
@@ -165,28 +168,28 @@ final class PricesCommand extends ConsoleCommand {
                 tariff.book().month().isZero() ? "a calendar month" : tariff.book().month().toHours() + " hours"));
         TextTable table = new TextTable("WHAT", "PRICE", "FOR");
         for (Tariff.PriceTier step : tariff.storage()) {
-            table.add("storage" + upTo(step), price(step.price()), "a GB and month");
+            table.add("storage" + upTo(step), formatPrice(step.price()), "a GB and month");
         }
-        table.add("upload", price(tariff.put()), "1,000");
-        table.add("part of a large upload", price(tariff.part()), "1,000");
-        table.add("GET, HEAD", price(tariff.get()), "1,000");
-        table.add("bytes read", price(tariff.retrieval()), "a GB");
+        table.add("upload", formatPrice(tariff.put()), "1,000");
+        table.add("part of a large upload", formatPrice(tariff.part()), "1,000");
+        table.add("GET, HEAD", formatPrice(tariff.get()), "1,000");
+        table.add("bytes read", formatPrice(tariff.retrieval()), "a GB");
         tariff.restores().forEach(restore -> {
             table.add("restore, " + restore.speed() + ", up to " + restore.hours() + " h"
                     + (restore.rate() == 0 ? "" : " for each %,.0f GB".formatted(restore.rate())),
-                    price(restore.retrieval()),
+                    formatPrice(restore.retrieval()),
                     "a GB");
-            table.add("restore, " + restore.speed(), price(restore.requests()), "1,000");
+            table.add("restore, " + restore.speed(), formatPrice(restore.requests()), "1,000");
         });
         tariff.restores().stream().map(Tariff.Restore::copy).filter(copy -> copy.amount() > 0).distinct()
-                .forEach(copy -> table.add("restored copy", price(copy), "a GB and month"));
+                .forEach(copy -> table.add("restored copy", formatPrice(copy), "a GB and month"));
         if (!tariff.autoTiering().unread().isEmpty()) {
-            table.add("watching", price(tariff.autoTiering().fee()), "1,000 a month");
+            table.add("watching", formatPrice(tariff.autoTiering().fee()), "1,000 a month");
             tariff.autoTiering().unread().forEach(unread -> table.add("storage, unread for " + unread.days() + " days",
-                    price(unread.price()), "a GB and month"));
+                    formatPrice(unread.price()), "a GB and month"));
         }
         for (Tariff.PriceTier step : tariff.download().steps()) {
-            table.add("to the internet" + upTo(step), price(step.price()), "a GB");
+            table.add("to the internet" + upTo(step), formatPrice(step.price()), "a GB");
         }
         text.append(table).append('\n');
         if (tariff.minimums().size() > 0) {
@@ -197,7 +200,7 @@ final class PricesCommand extends ConsoleCommand {
         }
         if (tariff.overhead().own() > 0) {
             text.append("Each object is billed with %d KiB more, %d of them at %s.%n".formatted((tariff.overhead().own()
-                    + tariff.overhead().index()) >> 10, tariff.overhead().index() >> 10, price(tariff.overhead()
+                    + tariff.overhead().index()) >> 10, tariff.overhead().index() >> 10, formatPrice(tariff.overhead()
                             .indexPrice())));
         }
         if (tariff.download().free() > 0) {
@@ -213,7 +216,7 @@ final class PricesCommand extends ConsoleCommand {
         return Double.isInfinite(step.upTo()) ? "" : ", up to %,.0f GB".formatted(step.upTo());
     }
 
-    private static String price(Money price) {
+    private static String formatPrice(Money price) {
         return text(price.complete() ? price.amount() : null);
     }
 
@@ -222,15 +225,18 @@ final class PricesCommand extends ConsoleCommand {
     record Prices(String place, String currency, @Nullable Double storage, @Nullable Double put, @Nullable Double get,
             @Nullable Double retrieval, long leastSize, int leastDays, String source, String date) {
         static Prices of(Tariff tariff) {
-            return new Prices(tariff.place().toString(), tariff.book().currency(), known(tariff.storage().getFirst()
-                    .price().amount() == 0 ? tariff.storage().getLast().price() : tariff.storage().getFirst().price()),
-                    known(tariff.put()), known(tariff.get()), known(tariff.restores().isEmpty()
+            return new Prices(tariff.place().toString(), tariff.book().currency(),
+                    amountIfKnown(tariff.storage().getFirst()
+                            .price().amount() == 0
+                                    ? tariff.storage().getLast().price()
+                                    : tariff.storage().getFirst().price()),
+                    amountIfKnown(tariff.put()), amountIfKnown(tariff.get()), amountIfKnown(tariff.restores().isEmpty()
                             ? tariff.retrieval()
                             : tariff.restores().getFirst().retrieval()),
                     tariff.minimums().size(), tariff.minimums().days(), tariff.book().source(), tariff.book().date());
         }
 
-        private static @Nullable Double known(Money price) {
+        private static @Nullable Double amountIfKnown(Money price) {
             return price.complete() ? price.amount() : null;
         }
     }

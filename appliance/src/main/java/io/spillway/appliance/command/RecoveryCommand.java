@@ -26,15 +26,17 @@ import picocli.CommandLine.Option;
 @Command(name = "recovery", description = {
         "Checks and rotates the recovery key, which \"spillway backup restore\" needs to read encrypted backups.",
         "It is shown once, when the first encrypted target is added. Keep it on paper or in a vault, never"
-                + " on the node."}, footer = {
-                        "%nExamples:", "  spillway key recovery check", "  spillway key recovery rotate"})
+                + " on the node."},
+        footer = {
+                "%nExamples:", "  spillway key recovery check", "  spillway key recovery rotate"})
 final class RecoveryCommand extends ConsoleCommand {
     @Command(description = {
             "Checks a recovery key. Prompts for the key, or reads it from standard input.",
             "The key itself is not sent to the appliance. \"spillway status\" reminds you until this has"
-                    + " succeeded once."}, footer = {
-                            "%nExamples:", "  spillway key recovery check",
-                            "  spillway key recovery check --recovery-key /mnt/usb/key"})
+                    + " succeeded once."},
+            footer = {
+                    "%nExamples:", "  spillway key recovery check",
+                    "  spillway key recovery check --recovery-key /mnt/usb/key"})
     int check(
             @Option(names = "--recovery-key", paramLabel = "FILE",
                     description = "A file with the key, instead of asking for it.") Optional<Path> file,
@@ -47,7 +49,8 @@ final class RecoveryCommand extends ConsoleCommand {
 
     @Command(description = {
             "Creates a new recovery key and shows it once. The old key stops working when you confirm the new one.",
-            "Keys are re-wrapped in every target; no object data is rewritten."}, footer = {"%nExamples:",
+            "Keys are re-wrapped in every target; no object data is rewritten."},
+            footer = {"%nExamples:",
                     "  spillway key recovery rotate"})
     int rotate(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {

@@ -22,7 +22,7 @@ import picocli.CommandLine.ParseResult;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** A restore to run on a cloud instance, validated locally before any charge is incurred. */
-record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder order) {
+record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder toRestoreOrder) {
     private static final Set<String> FILE_OPTIONS = Set.of("--credentials", "--recovery-key", "--former-recovery-key",
             "--master-key", "--ca");
     /** The other options describe this machine, or leave nothing to serve. */
@@ -36,11 +36,11 @@ record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder order) {
             throws RefusedException, CredentialsException, TierException, IOException {
         var command = new RestoreCommand();
         ParseResult parsed = new CommandLine(command).parseArgs(words.toArray(String[]::new));
-        RestoreOrder order = order(parsed);
+        RestoreOrder order = toRestoreOrder(parsed);
         return new RemoteRestore(command.check(), parsed.hasMatchedOption("--read-only"), order);
     }
 
-    static RestoreOrder order(ParseResult parsed) throws RefusedException {
+    static RestoreOrder toRestoreOrder(ParseResult parsed) throws RefusedException {
         List<String> arguments = new ArrayList<>();
         List<RestoreOrder.FileOption> files = new ArrayList<>();
         for (OptionSpec option : parsed.matchedOptionsSet()) {

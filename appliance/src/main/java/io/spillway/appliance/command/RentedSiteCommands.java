@@ -91,7 +91,7 @@ final class RentedSiteCommands {
             try (AdminClient client = appliance.connect();
                     Progress progress = new Progress(spec.commandLine().getErr());
                     SiteInstance instance = new SiteInstance(name, provider, region,
-                            owner(client),
+                            ownerId(client),
                             progress::update)) {
                 work.with(client, instance, progress);
                 return ExitCode.DONE;
@@ -103,7 +103,7 @@ final class RentedSiteCommands {
     }
 
     /** Tags the cloud resources. Two namespaces may call their sites the same, and must not find each other's. */
-    private static String owner(AdminClient appliance) throws UnreachableException, RefusedException {
+    private static String ownerId(AdminClient appliance) throws UnreachableException, RefusedException {
         String cluster = appliance.call(ClusterCalls.status()).cluster();
         return appliance.namespace().isDefault()
                 ? cluster
@@ -119,7 +119,7 @@ final class RentedSiteCommands {
                         .findFirst().orElseThrow().region();
     }
 
-    private static SiteAnswer site(AdminClient appliance) throws UnreachableException, RefusedException {
+    private static SiteAnswer fetchSiteStatus(AdminClient appliance) throws UnreachableException, RefusedException {
         return appliance.call(SiteCalls.status());
     }
 
@@ -157,17 +157,17 @@ final class RentedSiteCommands {
 
         @Option(names = "--from", paramLabel = "ADDRESS",
                 description = "This site's source addresses, such as 203.0.113.7/32; all others are blocked (default:"
-                + " detected through the provider).")
+                        + " detected through the provider).")
         private Optional<String> from = Optional.empty();
 
         @Option(names = "--package", paramLabel = "FILE",
                 description = "The Spillway package to install, such as one for another CPU architecture (default:"
-                + " this build).")
+                        + " this build).")
         private Optional<Path> file = Optional.empty();
 
         @Option(names = "--restore",
                 description = "Restore from a target instead of following this site. The options of \"spillway backup"
-                + " restore\" follow after --.")
+                        + " restore\" follow after --.")
         private boolean restore;
 
         @Parameters(index = "1..*", paramLabel = "RESTORE-OPTION",
@@ -204,7 +204,7 @@ final class RentedSiteCommands {
                             ? ""
                             : " It takes over all targets of cluster " + wanted.cluster()
                                     + ": a node of that cluster that still runs can no longer write there."));
-                    instance.launch(size, from, file, wanted.order());
+                    instance.launch(size, from, file, wanted.toRestoreOrder());
                 }
                 endpoint = instance.awaitRestore();
             } catch (CloudException | ProvisioningException e) {
@@ -218,7 +218,7 @@ final class RentedSiteCommands {
         }
 
         private void launch(AdminClient appliance, SiteInstance instance, Progress progress) throws Exception {
-            SiteAnswer now = site(appliance);
+            SiteAnswer now = fetchSiteStatus(appliance);
             if (now.name() != null && !now.name().equals(rented.name)) {
                 throw new RefusedException("this site is already paired with " + now.name()
                         + "; first unpair them with: spillway site remove");
@@ -257,14 +257,14 @@ final class RentedSiteCommands {
                 appliance.execute(SiteCalls.replicate(patterns));
             }
             long end = System.nanoTime() + TIMEOUT.toNanos();
-            SiteAnswer now = site(appliance);
+            SiteAnswer now = fetchSiteStatus(appliance);
             while ((now.heard() == null || !now.buckets().stream().allMatch(BucketAnswer::whole))
                     && System.nanoTime() - end < 0) {
                 progress.update(
                         "site " + rented.name + " has " + now.buckets().stream().filter(BucketAnswer::whole).count()
                                 + " of " + now.buckets().size() + " buckets");
                 TimeUnit.SECONDS.sleep(POLL_SECONDS);
-                now = site(appliance);
+                now = fetchSiteStatus(appliance);
             }
             progress.close();
             out().println("site " + rented.name + " is the secondary, at " + now.endpoint() + (now.patterns().isEmpty()
@@ -278,7 +278,7 @@ final class RentedSiteCommands {
     /** Returns the replication status, and fails if the named site is the primary. */
     private static SiteAnswer requireSecondary(AdminClient appliance, String name)
             throws UnreachableException, RefusedException {
-        SiteAnswer now = site(appliance);
+        SiteAnswer now = fetchSiteStatus(appliance);
         if (name.equals(now.name()) && !now.role().equals("WRITES")) {
             throw new RefusedException("site " + name + " is the primary; fail back first with: spillway site promote");
         }
@@ -287,7 +287,8 @@ final class RentedSiteCommands {
 
     @Command(name = "stop", description = {
             "Stops a launched site's instance. Its disk is kept and still charged.",
-            "Changes queue here until it is started again. Refused while that site is the primary."}, footer = {
+            "Changes queue here until it is started again. Refused while that site is the primary."},
+            footer = {
                     "%nExample:",
                     "  spillway site stop cloud"})
     static final class StopCommand extends ConsoleCommand implements Callable<Integer> {
@@ -309,7 +310,8 @@ final class RentedSiteCommands {
 
     @Command(name = "start", description = {
             "Starts a stopped site's instance, and connects to its new address.",
-            "Also run it when this site's address changes, to update the instance's firewall."}, footer = {
+            "Also run it when this site's address changes, to update the instance's firewall."},
+            footer = {
                     "%nExample:", "  spillway site start cloud"})
     static final class StartCommand extends ConsoleCommand implements Callable<Integer> {
         @Mixin
@@ -317,13 +319,13 @@ final class RentedSiteCommands {
 
         @Option(names = "--from", paramLabel = "ADDRESS",
                 description = "This site's source addresses, such as 203.0.113.7/32 (default: detected through"
-                + " the provider).")
+                        + " the provider).")
         private Optional<String> from = Optional.empty();
 
         @Override
         public Integer call() throws Exception {
             return rented.run((appliance, instance, progress) -> {
-                if (!rented.name.equals(site(appliance).name())) {
+                if (!rented.name.equals(fetchSiteStatus(appliance).name())) {
                     throw new RefusedException(
                             "site " + rented.name + " has not joined yet; continue with: spillway site launch "
                                     + rented.name);

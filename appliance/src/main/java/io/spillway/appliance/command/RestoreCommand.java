@@ -63,17 +63,18 @@ import picocli.CommandLine.Spec;
         "--rehearse only reads the targets, and is safe while the appliance runs. It reports what a restore"
                 + " would recover and how long it would take.",
         "--read-only opens the backups beside the running appliance, for S3 reads and exports, and changes"
-                + " nothing there."}, footer = {
-                        "%nExamples:",
-                        "  spillway backup restore --rehearse --from archive --type directory --path /mnt/archive \\",
-                        "      --data /tmp/rehearsal",
-                        "  spillway backup restore --read-only --as-of 2027-01-05T09:00:00Z --from archive \\",
-                        "      --type directory --path /mnt/archive --data /srv/view",
-                        "  spillway backup restore --from archive --type directory --path /mnt/archive --data"
-                                + " /srv/spillway",
-                        "  spillway backup restore --from cold --type s3 --bucket my-archive \\",
-                        "      --credentials ~/.aws/archive-credentials --data /srv/spillway \\",
-                        "      --recovery-key /mnt/keys/recovery --master-key /mnt/keys/master.key"})
+                + " nothing there."},
+        footer = {
+                "%nExamples:",
+                "  spillway backup restore --rehearse --from archive --type directory --path /mnt/archive \\",
+                "      --data /tmp/rehearsal",
+                "  spillway backup restore --read-only --as-of 2027-01-05T09:00:00Z --from archive \\",
+                "      --type directory --path /mnt/archive --data /srv/view",
+                "  spillway backup restore --from archive --type directory --path /mnt/archive --data"
+                        + " /srv/spillway",
+                "  spillway backup restore --from cold --type s3 --bucket my-archive \\",
+                "      --credentials ~/.aws/archive-credentials --data /srv/spillway \\",
+                "      --recovery-key /mnt/keys/recovery --master-key /mnt/keys/master.key"})
 final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
     @Option(names = "--from", required = true, paramLabel = "NAME",
             description = "The target's name in the lost appliance.")
@@ -99,17 +100,17 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
 
     @Option(names = "--former-owner", paramLabel = "CLUSTER",
             description = "Restore a cluster that owned the target before, to copy its buckets. Takes nothing over:"
-            + " the restored appliance only reads its targets.")
+                    + " the restored appliance only reads its targets.")
     private Optional<String> formerOwner = Optional.empty();
 
     @Option(names = "--branch", paramLabel = "NAME",
             description = "The branch of backups to restore, after a clone or a revert."
-            + " If there are several, a restore without this option lists them and stops.")
+                    + " If there are several, a restore without this option lists them and stops.")
     private Optional<String> branch = Optional.empty();
 
     @Option(names = "--without-recovery-key",
             description = "Restore from an unencrypted target without the recovery key, abandoning encrypted data in"
-            + " other targets.")
+                    + " other targets.")
     private boolean withoutRecoveryKey;
 
     @Option(names = "--trust-plain-backups",
@@ -118,17 +119,17 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
 
     @Option(names = "--rehearse",
             description = "Dry run: change nothing outside the data directory, and leave in it only the list of"
-            + " objects that would be lost.")
+                    + " objects that would be lost.")
     private boolean rehearse;
 
     @Option(names = "--read-only",
             description = "Make an appliance that only reads: it takes nothing over, refuses writes, runs no policies"
-            + " or jobs, and has only a new root key.")
+                    + " or jobs, and has only a new root key.")
     private boolean readOnly;
 
     @Option(names = "--as-of", paramLabel = "TIME", converter = MomentConverter.class,
             description = "With --read-only: take each bucket's last backup up to this time, "
-            + MomentConverter.FORMATS_HELP + " (default: the newest).")
+                    + MomentConverter.FORMATS_HELP + " (default: the newest).")
     private Optional<Instant> asOf = Optional.empty();
 
     @Spec
@@ -177,9 +178,9 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                         purpose);
                 moved = watch.summary();
             }
-            RestoreAnswer result = answer(restored, from.branchNotes(),
+            RestoreAnswer result = toAnswer(restored, from.branchNotes(),
                     Duration.ofNanos(System.nanoTime() - begun).toSeconds() + 1);
-            answer.print(AdminClient.write(result), () -> text(result, node.data(), moved));
+            answer.print(AdminClient.write(result), () -> formatSummary(result, node.data(), moved));
             return result.complete() ? ExitCode.DONE : ExitCode.PARTLY;
         }
     }
@@ -217,7 +218,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
         return rehearse ? NodeRestore.Purpose.REHEARSAL : NodeRestore.Purpose.NODE;
     }
 
-    private RestoreAnswer answer(NodeRestore.RestoreResult restored, List<String> branches, long seconds) {
+    private RestoreAnswer toAnswer(NodeRestore.RestoreResult restored, List<String> branches, long seconds) {
         RebuildResult rebuilt = restored.report().rebuilt();
         List<String> problems = RestoreProblems.of(restored);
         return new RestoreAnswer(restored.identity().cluster().toString(), restored.identity().node().toString(), name,
@@ -238,7 +239,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                 restored.view().map(ReadOnlyView::safeUntil).orElse(null));
     }
 
-    private String text(RestoreAnswer restored, Path data, String moved) {
+    private String formatSummary(RestoreAnswer restored, Path data, String moved) {
         TextTable buckets = new TextTable("BUCKET", "ACCOUNT", "OBJECTS", "BYTES", "FROM", "AS OF");
         restored.buckets().forEach(bucket -> buckets.add(bucket.name(), bucket.account(), bucket.objects(),
                 new DataSize(bucket.bytes()), bucket.target(), bucket.asOf().truncatedTo(ChronoUnit.SECONDS)));

@@ -70,7 +70,7 @@ final class RestoreProblems {
                             .formatted(Plural.count(rebuilt.dropped().accessKeys().size(), "access key"))
                             + " create --account NAME");
         }
-        List<String> uncertain = inherited(report).filter(bucket -> !bucket.certain())
+        List<String> uncertain = inheritedFindings(report).filter(bucket -> !bucket.certain())
                 .map(bucket -> bucket.name().value()).toList();
         if (!uncertain.isEmpty()) {
             problems.add(
@@ -111,7 +111,7 @@ final class RestoreProblems {
         return finding instanceof Finding.Inherited || finding instanceof Finding.DeletedCopy;
     }
 
-    private static Stream<Finding.Inherited> inherited(RestoreReport report) {
+    private static Stream<Finding.Inherited> inheritedFindings(RestoreReport report) {
         return report.rebuilt().findings().stream().filter(Finding.Inherited.class::isInstance)
                 .map(Finding.Inherited.class::cast);
     }
@@ -125,7 +125,7 @@ final class RestoreProblems {
                         .map(target -> "some of its objects are only in target " + target + ", which was not read"));
     }
 
-    private static String protection(NodeRestore.RestoreResult restored, RebuildResult.Container bucket,
+    private static String describeProtection(NodeRestore.RestoreResult restored, RebuildResult.Container bucket,
             RebuildResult.Protected how) {
         RebuildResult rebuilt = restored.report().rebuilt();
         // Another bucket's loss may be the segments of this one's large objects.
@@ -159,7 +159,7 @@ final class RestoreProblems {
                         + " and are not authenticated; if others can write there, review accounts, targets"
                         + " and policies"));
         report.rebuilt().containers()
-                .forEach(bucket -> bucket.protection().map(how -> protection(restored, bucket, how))
+                .forEach(bucket -> bucket.protection().map(how -> describeProtection(restored, bucket, how))
                         .ifPresent(notes::add));
         restored.unchecked().forEach((target, why) -> notes.add("target " + target
                 + " was not checked for missing packs (" + why + "); run: spillway target audit " + target));

@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
 @Command(name = "serve", description = {"Runs the appliance until SIGTERM or Ctrl-C.",
         "Creates the data directory, with one volume inside, if it does not exist.",
         "When ready, it prints: ready s3=URL admin=URL data=DIR",
-        "and the URL of the dashboard."}, footer = {"%nExamples:",
+        "and the URL of the dashboard."},
+        footer = {"%nExamples:",
                 "  spillway serve", "  spillway serve --data /srv/spillway --s3 0.0.0.0:9320",
                 "  spillway serve --config spillway.yaml --set tier.release-grace=10m"})
 final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
@@ -41,15 +42,15 @@ final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
 
     @Option(names = "--join", paramLabel = "TOKEN",
             description = "Joins the cluster that issued this token (see \"spillway node invite\"). The data"
-            + " directory must be"
-            + " new; if the join fails, repeat the command. Later starts need no token.")
+                    + " directory must be"
+                    + " new; if the join fails, repeat the command. Later starts need no token.")
     private Optional<String> join = Optional.empty();
 
     @Override
     public Integer call() throws Exception {
         Configuration.Builder builder = options.builder();
         s3.ifPresent(builder::s3);
-        admin.ifPresent(builder::admin);
+        admin.ifPresent(builder::adminAddress);
         Appliance appliance = Appliance.start(builder.build(), Release.VERSION, System.getenv(), Clock.systemUTC(),
                 join);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(appliance), "stop"));
@@ -107,7 +108,7 @@ final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
             for (String assignment : assignments) {
                 builder.set(assignment);
             }
-            data.ifPresent(builder::data);
+            data.ifPresent(builder::dataDirectory);
             return builder;
         }
     }

@@ -30,11 +30,11 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(name = "spillway", mixinStandardHelpOptions = true, scope = ScopeType.INHERIT, versionProvider = Release.class,
         synopsisSubcommandLabel = "COMMAND", description = "An object store that tiers cold data to cloud storage.",
         footer = {
-        "%nExit codes: 0 done, 1 failed, 2 usage error, 3 appliance unreachable, 4 partly done.",
-        "%nExamples:", "  spillway serve",
-        "  spillway serve --config spillway.yaml --s3 0.0.0.0:9320",
-        "  spillway status",
-        "%nIn a clone of the project, ./spillway demo shows all of this on real files."})
+                "%nExit codes: 0 done, 1 failed, 2 usage error, 3 appliance unreachable, 4 partly done.",
+                "%nExamples:", "  spillway serve",
+                "  spillway serve --config spillway.yaml --s3 0.0.0.0:9320",
+                "  spillway status",
+                "%nIn a clone of the project, ./spillway demo shows all of this on real files."})
 public final class SpillwayCommand {
     private SpillwayCommand() {}
 
@@ -90,7 +90,7 @@ public final class SpillwayCommand {
 
     @Command(name = "version",
             description = "Prints the versions of Spillway, of Java and of the data directory's format.", footer = {
-            "%nExample:", "  spillway node version"})
+                    "%nExample:", "  spillway node version"})
     static final class VersionCommand extends ConsoleCommand implements Callable<Integer> {
         @Override
         public Integer call() {
@@ -109,9 +109,11 @@ public final class SpillwayCommand {
             int code = switch (e) {
                 case ConfigurationException _ -> ExitCode.USAGE;
                 case UnreachableException _ -> ExitCode.UNREACHABLE;
-                case RefusedException _,CredentialsException _,DataDirectoryException _,StartException _,
+                // spotless:off
+                case RefusedException _, CredentialsException _, DataDirectoryException _, StartException _,
                         TierException _ ->
                     ExitCode.FAILED;
+                // spotless:on
                 default -> {
                     e.printStackTrace(command.getErr());
                     yield ExitCode.FAILED;

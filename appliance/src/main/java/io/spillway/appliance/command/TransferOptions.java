@@ -44,7 +44,7 @@ final class TransferOptions {
 
     @Option(names = "--wait",
             description = "Show the progress until the end, then the report. Interrupting the command does not stop"
-            + " the transfer.")
+                    + " the transfer.")
     private boolean waits;
 
     @Option(names = "--timeout", paramLabel = "DURATION", converter = Waiting.DurationConverter.class,
@@ -60,7 +60,7 @@ final class TransferOptions {
 
     @Option(names = "--exclude", paramLabel = "PATTERN",
             description = "Exclude this name at any depth (.snapshot, *.tmp), or this path from the root"
-            + " (scratch/old). May be repeated.")
+                    + " (scratch/old). May be repeated.")
     private List<String> excludes = new ArrayList<>();
 
     @Option(names = "--overwrite", description = "Also replace what is newer at the destination.")
@@ -68,7 +68,7 @@ final class TransferOptions {
 
     @Option(names = "--checksum",
             description = "Read the folder's files to compare their contents, not only sizes and times. From S3,"
-            + " download twice what has no usable ETag or checksum.")
+                    + " download twice what has no usable ETag or checksum.")
     private boolean checksum;
 
     @Mixin
@@ -86,7 +86,7 @@ final class TransferOptions {
     }
 
     /** The fields of a request that both directions have. */
-    Map<String, Object> request(String bucketAndPrefix) {
+    Map<String, Object> toRequestFields(String bucketAndPrefix) {
         String[] parts = bucketAndPrefix.replaceFirst("^s3://", "").split("/", 2);
         return new HashMap<>(Map.of("bucket", parts[0], "prefix", parts.length > 1 ? parts[1] : "", "rate", rate,
                 "exclude", excludes, "overwrite", overwrite, "checksum", checksum));

@@ -17,10 +17,10 @@ final class TypedArguments {
         register(line, int.class, Integer.class, Integer::valueOf, "a whole number, such as 3");
         register(line, long.class, Long.class, Long::valueOf, "a whole number, such as 3");
         register(line, double.class, Double.class, Double::valueOf, "a number, such as 0.5");
-        line.registerConverter(URI.class, TypedArguments::url);
+        line.registerConverter(URI.class, TypedArguments::parseUrl);
     }
 
-    private static URI url(String text) {
+    private static URI parseUrl(String text) {
         try {
             return new URI(text);
         } catch (URISyntaxException _) {

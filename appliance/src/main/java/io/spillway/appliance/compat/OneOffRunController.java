@@ -64,10 +64,10 @@ class OneOffRunController {
             throw new TierException("say whether the run is dry: \"dryRun\": true or false");
         }
         String text = Objects.requireNonNullElse(request.text(), "");
-        Policy policy = PolicyPlanController.accepted(policies.check(RequestNamespace.current(), text));
-        Optional<Instant> at = Parameter.instant(request.at());
+        Policy policy = PolicyPlanController.requireValidPolicy(policies.check(RequestNamespace.current(), text));
+        Optional<Instant> at = Parameter.parseInstant(request.at());
         return request.dryRun()
-                ? dry(plans.plan(policy, text, at).id())
+                ? dryRunAnswer(plans.plan(policy, text, at).id())
                 : OneOffRunAnswer.of(runRoutes.look(policy.name(), runs.registerAndRequestRun(policy, text,
                         at).run().number()));
     }
@@ -76,7 +76,9 @@ class OneOffRunController {
     @Get(ID)
     @Needs(Role.VIEWER)
     OneOffRunAnswer findOneOffRun(@PathVariable String id) throws ObjectStoreException {
-        return id.endsWith("." + DRY) ? dry(subject(id)) : OneOffRunAnswer.of(runRoutes.look(subject(id), number(id)));
+        return id.endsWith("." + DRY)
+                ? dryRunAnswer(subjectOfRunId(id))
+                : OneOffRunAnswer.of(runRoutes.look(subjectOfRunId(id), parseRunNumber(id)));
     }
 
     /** Waits up to a timeout for the run's pending and due moves to finish. */
@@ -86,19 +88,19 @@ class OneOffRunController {
     OneOffRunAnswer settleOneOffRun(@PathVariable String id, @Body PolicyController.Patience timeout)
             throws ObjectStoreException, InterruptedException {
         return id.endsWith("." + DRY)
-                ? dry(subject(id))
-                : OneOffRunAnswer.of(runRoutes.settle(subject(id), number(id), timeout));
+                ? dryRunAnswer(subjectOfRunId(id))
+                : OneOffRunAnswer.of(runRoutes.settle(subjectOfRunId(id), parseRunNumber(id), timeout));
     }
 
-    private OneOffRunAnswer dry(String plan) {
+    private OneOffRunAnswer dryRunAnswer(String plan) {
         return OneOffRunAnswer.of(planRoutes.look(plan), planRoutes.find(plan).change().plan().instant());
     }
 
-    private static String subject(String id) {
+    private static String subjectOfRunId(String id) {
         return id.substring(0, id.lastIndexOf('.'));
     }
 
-    private static long number(String id) {
+    private static long parseRunNumber(String id) {
         String number = id.substring(id.lastIndexOf('.') + 1);
         if (!number.matches("[0-9]{1,18}")) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, id + " is not the id of a run; write POLICY.NUMBER");

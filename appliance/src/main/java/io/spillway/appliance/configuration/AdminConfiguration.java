@@ -27,7 +27,7 @@ public record AdminConfiguration(HostPort address, Optional<Tls> tls, Metrics me
 
     static AdminConfiguration from(Settings settings) throws ConfigurationException {
         return new AdminConfiguration(settings.get(Keys.ADMIN_ADDRESS),
-                S3Configuration.tls(settings, Keys.ADMIN_TLS_CERTIFICATE, Keys.ADMIN_TLS_KEY),
+                S3Configuration.readTlsSettings(settings, Keys.ADMIN_TLS_CERTIFICATE, Keys.ADMIN_TLS_KEY),
                 settings.get(Keys.ADMIN_METRICS));
     }
 }

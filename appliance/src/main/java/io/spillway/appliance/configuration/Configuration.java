@@ -88,7 +88,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
             return this;
         }
 
-        public Builder data(String value) {
+        public Builder dataDirectory(String value) {
             return option(Keys.DATA, "--data", value);
         }
 
@@ -96,7 +96,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
             return option(Keys.S3_ADDRESS, "--s3", value);
         }
 
-        public Builder admin(String value) {
+        public Builder adminAddress(String value) {
             return option(Keys.ADMIN_ADDRESS, "--admin", value);
         }
 

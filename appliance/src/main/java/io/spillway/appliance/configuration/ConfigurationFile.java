@@ -34,7 +34,7 @@ final class ConfigurationFile {
 
     private final Path path;
     private final List<Setting> settings = new ArrayList<>();
-    private final Map<String, Integer> lines = new HashMap<>();
+    private final Map<String, Integer> lineNumbersByKey = new HashMap<>();
 
     private ConfigurationFile(Path path) {
         this.path = path;
@@ -44,7 +44,7 @@ final class ConfigurationFile {
         ConfigurationFile file = new ConfigurationFile(path);
         Optional<Node> root = file.compose();
         if (root.isPresent()) {
-            file.collect("", root.get(), 0);
+            file.collectSettings("", root.get(), 0);
         }
         return file.settings;
     }
@@ -77,59 +77,61 @@ final class ConfigurationFile {
      * An unquoted word must not begin or end with a character that only looks like a blank or a quote. After a colon,
      * it hides a key.
      */
-    private String text(ScalarNode scalar) throws ConfigurationException {
+    private String scalarText(ScalarNode scalar) throws ConfigurationException {
         Optional<String> odd = LookalikeCharacters.findAtEnds(scalar.getValue())
                 .or(() -> LookalikeCharacters.findAsSeparator(scalar.getValue())).filter(_ -> scalar.isPlain());
         if (odd.isPresent()) {
-            throw new ConfigurationException(at(scalar) + " has " + odd.get());
+            throw new ConfigurationException(describeLocation(scalar) + " has " + odd.get());
         }
         return scalar.getValue();
     }
 
-    private void collect(String key, Node node, int depth) throws ConfigurationException {
+    private void collectSettings(String key, Node node, int depth) throws ConfigurationException {
         switch (node) {
             case MappingNode mapping when depth < MAX_DEPTH -> {
                 for (NodeTuple entry : mapping.getValue()) {
-                    String name = scalar(entry.getKeyNode(), "the name of a key");
-                    collect(key.isEmpty() ? name : key + "." + name, entry.getValueNode(), depth + 1);
+                    String name = requireScalar(entry.getKeyNode(), "the name of a key");
+                    collectSettings(key.isEmpty() ? name : key + "." + name, entry.getValueNode(), depth + 1);
                 }
             }
             case SequenceNode sequence when !key.isEmpty() -> {
                 List<String> values = new ArrayList<>();
                 for (Node value : sequence.getValue()) {
-                    values.add(scalar(value, "an entry of " + key));
+                    values.add(requireScalar(value, "an entry of " + key));
                 }
                 add(key, values, node);
             }
-            case ScalarNode scalar when !key.isEmpty() -> add(key, List.of(text(scalar)), node);
-            case ScalarNode scalar when text(scalar).isEmpty() -> {
+            case ScalarNode scalar when !key.isEmpty() -> add(key, List.of(scalarText(scalar)), node);
+            case ScalarNode scalar when scalarText(scalar).isEmpty() -> {
                 // A document with nothing but its marker and comments.
             }
             case null, default -> throw new ConfigurationException(
-                    at(node) + ": write KEY: VALUE pairs, nested at most " + MAX_DEPTH + " deep");
+                    describeLocation(node) + ": write KEY: VALUE pairs, nested at most " + MAX_DEPTH + " deep");
         }
     }
 
     private void add(String key, List<String> values, Node node) throws ConfigurationException {
-        Integer earlier = lines.putIfAbsent(key, line(node));
+        Integer earlier = lineNumbersByKey.putIfAbsent(key, lineNumber(node));
         if (earlier != null) {
-            throw new ConfigurationException(at(node) + ": " + key + " was given on line " + earlier + " already");
+            throw new ConfigurationException(
+                    describeLocation(node) + ": " + key + " was given on line " + earlier + " already");
         }
-        settings.add(new Setting(key, values, at(node)));
+        settings.add(new Setting(key, values, describeLocation(node)));
     }
 
-    private String scalar(Node node, String what) throws ConfigurationException {
+    private String requireScalar(Node node, String what) throws ConfigurationException {
         if (node instanceof ScalarNode scalar) {
-            return text(scalar);
+            return scalarText(scalar);
         }
-        throw new ConfigurationException(at(node) + ": " + what + " is one word or text in quotes, not a list or map");
+        throw new ConfigurationException(
+                describeLocation(node) + ": " + what + " is one word or text in quotes, not a list or map");
     }
 
-    private String at(Node node) {
-        return path + " line " + line(node);
+    private String describeLocation(Node node) {
+        return path + " line " + lineNumber(node);
     }
 
-    private static int line(Node node) {
+    private static int lineNumber(Node node) {
         return node.getStartMark().map(Mark::getLine).orElse(0) + 1;
     }
 }

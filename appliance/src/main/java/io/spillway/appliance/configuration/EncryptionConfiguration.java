@@ -16,10 +16,10 @@ public record EncryptionConfiguration(boolean always, boolean existing, boolean 
 
     static EncryptionConfiguration from(Settings settings) throws ConfigurationException {
         return new EncryptionConfiguration(settings.get(Keys.ENCRYPT_ALWAYS), settings.get(Keys.ENCRYPT_EXISTING),
-                settings.get(Keys.SSE_C_OVER_HTTP), vault(settings));
+                settings.get(Keys.SSE_C_OVER_HTTP), readVaultSettings(settings));
     }
 
-    private static Optional<Vault> vault(Settings settings) throws ConfigurationException {
+    private static Optional<Vault> readVaultSettings(Settings settings) throws ConfigurationException {
         Optional<String> address = settings.get(Keys.VAULT_ADDRESS);
         Optional<Path> token = settings.get(Keys.VAULT_TOKEN_FILE);
         Optional<Path> authorities = settings.get(Keys.VAULT_CA);

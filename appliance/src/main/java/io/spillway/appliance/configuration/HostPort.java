@@ -24,7 +24,7 @@ public record HostPort(String host, int port) {
             throw new IllegalArgumentException("write an IPv6 address in brackets, such as [::1]:9320");
         }
         return new HostPort(bracketed ? host.substring(1, host.length() - 1) : host,
-                port(text.substring(colon + 1)));
+                parsePort(text.substring(colon + 1)));
     }
 
     public HostPort withPort(int bound) {
@@ -36,7 +36,7 @@ public record HostPort(String host, int port) {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }
 
-    private static int port(String text) {
+    private static int parsePort(String text) {
         try {
             return Integer.parseInt(text);
         } catch (NumberFormatException e) {

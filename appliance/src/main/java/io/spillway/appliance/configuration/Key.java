@@ -31,7 +31,7 @@ record Key<T>(String name, Shape shape, ValueType<T> type, String defaultValue, 
         return name.substring(0, name.length() - FAMILY_SUFFIX.length());
     }
 
-    boolean covers(String given) {
+    boolean matchesName(String given) {
         return shape == Shape.FAMILY
                 ? given.startsWith(prefix()) && given.length() > prefix().length()
                 : given.equals(name);

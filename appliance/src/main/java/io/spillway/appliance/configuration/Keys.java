@@ -45,7 +45,8 @@ final class Keys {
                     + " \"copies(2) on flash or disk, at most 1 a rack\" uses the first"
                     + " device class with free space, in two racks.");
     static final Key<Optional<String>> DEFAULT_STORAGE_POLICY = new Key<>("storage-policy.default", SINGLE,
-            ValueType.optional(ValueType.text("name", ".+", "write the name of one of the storage-policies")), "",
+            ValueType.optional(ValueType.textMatching("name", ".+", "write the name of one of the storage-policies")),
+            "",
             "The storage policy of objects whose request and bucket name none. If unset: single, or double"
                     + " with three or more nodes.");
     static final Key<DataSize> METACHUNK_SIZE = new Key<>("metachunk.size", SINGLE, ValueType.SIZE, "64MiB",
@@ -57,11 +58,12 @@ final class Keys {
             "A multipart upload that receives no part for this long is aborted, and its parts are deleted;"
                     + " at least 1d.");
     static final Key<Integer> KEPT_CHANGES = new Key<>("store.max-change-backlog", SINGLE,
-            ValueType.number(1000, 1_000_000_000), "10000000",
+            ValueType.numberInRange(1000, 1_000_000_000), "10000000",
             "The maximum backlog of webhooks, functions and site replication, in changes of about 300 bytes"
                     + " each. Beyond it,"
                     + " the slowest one loses its backlog.");
-    static final Key<Integer> OPEN_BUCKETS = new Key<>("store.open-buckets", SINGLE, ValueType.number(0, 100_000), "0",
+    static final Key<Integer> OPEN_BUCKETS = new Key<>("store.open-buckets", SINGLE,
+            ValueType.numberInRange(0, 100_000), "0",
             "How many buckets' metadata files stay open: at least 8, or 0 for the profile's 64 or 256. Each takes"
                     + " up to 1 MiB"
                     + " outside the heap, and 7 file descriptors.");
@@ -73,13 +75,13 @@ final class Keys {
             "The scrub interval: every chunk is read and verified against its checksums within this time;"
                     + " at least 1d.");
     static final Key<Integer> ACCOUNT_BUCKETS = new Key<>("account.buckets", SINGLE,
-            ValueType.number(1, 1_000_000), "1000",
+            ValueType.numberInRange(1, 1_000_000), "1000",
             "How many buckets an account may have. \"spillway account quota\" sets this and the next three for"
                     + " one account.");
     static final Key<Integer> ACCOUNT_UPLOADS = new Key<>("account.uploads", SINGLE,
-            ValueType.number(1, 1_000_000), "10000", "How many multipart uploads an account may have open.");
+            ValueType.numberInRange(1, 1_000_000), "10000", "How many multipart uploads an account may have open.");
     static final Key<Optional<Integer>> ACCOUNT_OBJECTS = new Key<>("account.objects", SINGLE,
-            ValueType.optional(ValueType.number(0, 999_999_999)), "",
+            ValueType.optional(ValueType.numberInRange(0, 999_999_999)), "",
             "How many objects an account may have; unlimited if unset.");
     static final Key<Optional<DataSize>> ACCOUNT_BYTES = new Key<>("account.bytes", SINGLE,
             ValueType.optional(ValueType.SIZE), "",
@@ -97,7 +99,7 @@ final class Keys {
     static final Key<Duration> ERASE_WITHIN = new Key<>("tier.erase-within", SINGLE, ValueType.DURATION, "90d",
             "The deadline for erasing a deleted object from its target, even if it shares a pack.");
     static final Key<Integer> PARALLEL_MOVES = new Key<>("tier.parallel-moves", SINGLE,
-            ValueType.number(1, 256), "64",
+            ValueType.numberInRange(1, 256), "64",
             "The maximum number of concurrent moves of objects or packs for each source and destination (a"
                     + " target or the local volumes). Spillway uses as many as fill the line.");
     static final Key<DataSize> CACHE_SIZE = new Key<>("tier.cache-size", SINGLE, ValueType.SIZE, "10GiB",
@@ -117,7 +119,7 @@ final class Keys {
             "How often the objects in each target are verified, within the next two limits. Between audits,"
                     + " a quarter of the requests is used to list the target.");
     static final Key<Integer> AUDIT_REQUESTS = new Key<>("tier.audit-requests", SINGLE,
-            ValueType.number(10, 1_000_000_000), "100000",
+            ValueType.numberInRange(10, 1_000_000_000), "100000",
             "The request budget per target and audit interval. A thousand objects need at least one request.");
     static final Key<DataSize> AUDIT_BYTES = new Key<>("tier.audit-bytes", SINGLE, ValueType.SIZE, "10GiB",
             "The download budget per target and audit interval.");
@@ -126,7 +128,7 @@ final class Keys {
     static final Key<Duration> SITE_RPO = new Key<>("site.rpo", SINGLE, ValueType.DURATION, "5m",
             "The replication lag above which an alarm is raised; at least 10s.");
     static final Key<Optional<String>> PRICES_DISKS = new Key<>("prices.disks", SINGLE,
-            ValueType.optional(ValueType.text("amount", "[0-9]{1,6}([.][0-9]{1,6})?",
+            ValueType.optional(ValueType.textMatching("amount", "[0-9]{1,6}([.][0-9]{1,6})?",
                     "write an amount of money, such as 20 or 12.50")),
             "", "Your local storage cost per TiB-month. If unset, cost estimates show no break-even point.");
     static final Key<Boolean> ENCRYPT_ALWAYS = new Key<>("encryption.always", SINGLE, ValueType.YES_OR_NO, "no",
@@ -136,7 +138,8 @@ final class Keys {
             "Runs a daily job that applies default encryption to existing local objects in unversioned buckets.");
     static final Key<Optional<String>> VAULT_ADDRESS = new Key<>("encryption.vault.address", SINGLE,
             ValueType.optional(
-                    ValueType.text("URL", "https?://([A-Za-z0-9.-]+|\\[[0-9a-fA-F:]+])(:\\d{1,5})?/v1(/[\\w.-]+)+",
+                    ValueType.textMatching("URL",
+                            "https?://([A-Za-z0-9.-]+|\\[[0-9a-fA-F:]+])(:\\d{1,5})?/v1(/[\\w.-]+)+",
                             "write the URL of the transit engine, such as https://vault.example.com:8200/v1/transit")),
             "",
             "The URL of Vault's transit engine, such as https://vault.example.com:8200/v1/transit. SSE-KMS key IDs"
@@ -150,7 +153,7 @@ final class Keys {
     static final Key<Optional<Path>> VAULT_CA = new Key<>("encryption.vault.ca", SINGLE, ValueType.FILE, "",
             "A PEM file with additional certificate authorities for Vault.");
     static final Key<Optional<String>> VAULT_KEY = new Key<>("encryption.vault.key", SINGLE,
-            ValueType.optional(ValueType.text("name", "\\w[\\w.-]*", "write the name of a transit key")), "",
+            ValueType.optional(ValueType.textMatching("name", "\\w[\\w.-]*", "write the name of a transit key")), "",
             "The Vault key for SSE-S3, and for SSE-KMS without a key ID. If unset, those use the built-in key store.");
     static final Key<Optional<String>> VAULT_MASTER_KEY = new Key<>("encryption.vault.master-key", SINGLE,
             VAULT_KEY.type(), "",
@@ -176,32 +179,32 @@ final class Keys {
     static final Key<Optional<Path>> CLUSTER_SECRET_FILE = new Key<>("cluster.secret-file", SINGLE, ValueType.FILE, "",
             "A file with the secret that admits peers: at least 32 random characters, the same on every node.");
     static final Key<String> CLUSTER_LOCATION = new Key<>("cluster.location", SINGLE,
-            ValueType.text("site.room.rack", "(" + NodeFacts.NAME_PATTERN + "([.]" + NodeFacts.NAME_PATTERN
+            ValueType.textMatching("site.room.rack", "(" + NodeFacts.NAME_PATTERN + "([.]" + NodeFacts.NAME_PATTERN
                     + "){0,2})?",
                     "write up to three names with dots between them, the widest first, such as paris.room1.rack3"),
             "",
             "This node's failure domain, such as paris.room1.rack3, for storage policies that say \"at most"
                     + " 1 a rack\".");
     static final Key<String> CLUSTER_ROLE = new Key<>("cluster.role", SINGLE,
-            ValueType.text("auto or storage", "auto|storage", "write auto or storage"), "auto",
+            ValueType.textMatching("auto or storage", "auto|storage", "write auto or storage"), "auto",
             "With storage, this node holds chunks and serves clients, but is a member of no metadata group.");
     static final Key<Duration> REPLACE_AFTER = new Key<>("cluster.replace-after", SINGLE, ValueType.DURATION, "10m",
             "How long a member of a metadata group may be missing before another node replaces it; at least 10s. The"
                     + " leader's value applies.");
     static final Key<String> CLUSTER_TAGS = new Key<>("cluster.tags.NAME", FAMILY,
-            ValueType.text("name", NodeFacts.NAME_PATTERN, "write a name of a-z 0-9 - _"), "",
+            ValueType.textMatching("name", NodeFacts.NAME_PATTERN, "write a name of a-z 0-9 - _"), "",
             "A label for this node, available to score formulas as tags[\"NAME\"].");
     /** A formula for each score. */
     static final Map<Score, Key<String>> SCORES = Map.of(
-            Score.VOLUME_WRITE, score("score.volume.write", Score.VOLUME_WRITE,
+            Score.VOLUME_WRITE, scoreFormulaKey("score.volume.write", Score.VOLUME_WRITE,
                     "A volume's write score, from 0 (no new data) to 100, in CEL. Variables: free (percent),"
                             + " faults (in ten minutes), cpu (percent busy), slots, location and tags."),
-            Score.VOLUME_READ, score("score.volume.read", Score.VOLUME_READ,
+            Score.VOLUME_READ, scoreFormulaKey("score.volume.read", Score.VOLUME_READ,
                     "A volume's read score. Reads prefer a local replica, then the one with the best score."),
-            Score.NODE_WRITE, score("score.node.write", Score.NODE_WRITE,
+            Score.NODE_WRITE, scoreFormulaKey("score.node.write", Score.NODE_WRITE,
                     "A node's write score, which also caps the scores of its volumes. Variables: cpu, behind"
                             + " (Raft log entries that the node lacks), location and tags."),
-            Score.NODE_READ, score("score.node.read", Score.NODE_READ,
+            Score.NODE_READ, scoreFormulaKey("score.node.read", Score.NODE_READ,
                     "A node's read score. At 0, /health/ready fails, so that load balancers avoid the node."));
     static final Key<HostPort> S3_ADDRESS = new Key<>("s3.address", SINGLE, ValueType.HOST_PORT, "127.0.0.1:9320",
             "Where the S3 gateway listens; port 0 picks a free port.");
@@ -214,7 +217,7 @@ final class Keys {
     static final Key<Optional<Path>> S3_TLS_KEY = new Key<>("s3.tls.key", SINGLE, ValueType.FILE, "",
             "PEM file with the certificate's private key. Without both files the S3 port speaks plain HTTP.");
     static final Key<String> S3_OBJECT_OWNERSHIP = new Key<>("s3.object-ownership", SINGLE,
-            ValueType.text("name", "BucketOwnerEnforced|BucketOwnerPreferred|ObjectWriter",
+            ValueType.textMatching("name", "BucketOwnerEnforced|BucketOwnerPreferred|ObjectWriter",
                     "write BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter"),
             "BucketOwnerEnforced",
             "What new buckets get. By default, ACLs are off and public access is blocked. With ObjectWriter or"
@@ -222,14 +225,15 @@ final class Keys {
     static final Key<Boolean> S3_PRESIGNED_V2 = new Key<>("s3.presigned-v2", SINGLE, ValueType.YES_OR_NO, "yes",
             "Accepts presigned URLs with Signature Version 2, as the AWS CLI and boto3 make them by default.");
     static final Key<Optional<Integer>> S3_MAX_REQUESTS = new Key<>("s3.max-requests", SINGLE,
-            ValueType.optional(ValueType.number(1, 16_384)), "",
+            ValueType.optional(ValueType.numberInRange(1, 16_384)), "",
             "Concurrent S3 requests per node; more wait, then get SlowDown. If unset, one per 5MiB of heap, from 64"
                     + " to 1024; 32 in the small profile.");
     static final Key<Optional<Integer>> S3_MAX_CONNECTIONS = new Key<>("s3.max-connections", SINGLE,
-            ValueType.optional(ValueType.number(1, 1_000_000)), "",
+            ValueType.optional(ValueType.numberInRange(1, 1_000_000)), "",
             "Open S3 connections per node. If unset, 16 times s3.max-requests; 8 times in the small profile.");
     static final Key<String> S3_STORAGE_CLASSES = new Key<>("s3.storage-classes.NAME", FAMILY,
-            ValueType.text("target", "[a-z0-9-]+([+][a-z0-9-]+)?", "write the name of a target, or of a pair with a +"),
+            ValueType.textMatching("target", "[a-z0-9-]+([+][a-z0-9-]+)?",
+                    "write the name of a target, or of a pair with a +"),
             "", "The target to which S3 lifecycle rules move objects of the storage class NAME, such as GLACIER."
                     + " Without it, the first target that has the class.");
     static final Key<HostPort> ADMIN_ADDRESS = new Key<>("admin.address", SINGLE, ValueType.HOST_PORT,
@@ -262,7 +266,7 @@ final class Keys {
     static final Key<DataSize> LOG_MAX_SIZE = new Key<>("log.max-size", SINGLE, ValueType.SIZE, "64MiB",
             "The size limit of each log, including rotated files. The oldest lines are deleted first.");
 
-    private static Key<String> score(String name, Score score, String meaning) {
+    private static Key<String> scoreFormulaKey(String name, Score score, String meaning) {
         return new Key<>(name, SINGLE, ValueType.formula(score), score.defaultFormula(), meaning);
     }
 

@@ -56,7 +56,7 @@ public record NodeConfiguration(Path data, List<Path> volumes, Profile profile, 
         private static final long SMALL_HEAP = 256L << 20;
 
         /** The profile of this name, or for {@code auto} the one that suits the heap. */
-        static Profile named(String name, long heapBytes) {
+        static Profile fromName(String name, long heapBytes) {
             return switch (name) {
                 case "small" -> SMALL;
                 case "normal" -> NORMAL;

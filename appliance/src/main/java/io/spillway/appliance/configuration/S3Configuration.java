@@ -33,8 +33,8 @@ public record S3Configuration(HostPort address, Optional<String> domain, String 
     static S3Configuration from(Settings settings) throws ConfigurationException {
         return new S3Configuration(settings.get(Keys.S3_ADDRESS), settings.get(Keys.S3_DOMAIN),
                 settings.get(Keys.S3_REGION), BucketAccess.Ownership.valueOf(settings.get(Keys.S3_OBJECT_OWNERSHIP)),
-                tls(settings, Keys.S3_TLS_CERTIFICATE, Keys.S3_TLS_KEY),
-                settings.get(Keys.S3_PRESIGNED_V2), settings.family(Keys.S3_STORAGE_CLASSES),
+                readTlsSettings(settings, Keys.S3_TLS_CERTIFICATE, Keys.S3_TLS_KEY),
+                settings.get(Keys.S3_PRESIGNED_V2), settings.valuesByKeySuffix(Keys.S3_STORAGE_CLASSES),
                 settings.get(Keys.S3_MAX_REQUESTS), settings.get(Keys.S3_MAX_CONNECTIONS));
     }
 
@@ -50,7 +50,8 @@ public record S3Configuration(HostPort address, Optional<String> domain, String 
         return URI.create((tls.isPresent() ? "https://" : "http://") + address.withPort(port));
     }
 
-    static Optional<Tls> tls(Settings settings, Key<Optional<Path>> certificateKey, Key<Optional<Path>> keyKey)
+    static Optional<Tls> readTlsSettings(Settings settings, Key<Optional<Path>> certificateKey,
+            Key<Optional<Path>> keyKey)
             throws ConfigurationException {
         Optional<Path> certificate = settings.get(certificateKey);
         Optional<Path> key = settings.get(keyKey);

@@ -20,7 +20,7 @@ final class ServicesConfiguration {
 
     static Services from(Settings settings, List<Path> volumes) throws ConfigurationException {
         Map<Path, Set<String>> slots = new HashMap<>();
-        for (Map.Entry<String, List<Path>> slot : settings.family(Keys.SLOTS).entrySet()) {
+        for (Map.Entry<String, List<Path>> slot : settings.valuesByKeySuffix(Keys.SLOTS).entrySet()) {
             for (Path volume : slot.getValue()) {
                 if (!volumes.contains(volume)) {
                     throw new IllegalArgumentException("%s%s names %s, which is none of %s (%s)".formatted(
@@ -37,7 +37,7 @@ final class ServicesConfiguration {
         for (Map.Entry<Score, Key<String>> formula : Keys.SCORES.entrySet()) {
             formulas.put(formula.getKey(), settings.get(formula.getValue()));
         }
-        return new Services(settings.get(Keys.CLUSTER_LOCATION), settings.family(Keys.CLUSTER_TAGS), slots,
+        return new Services(settings.get(Keys.CLUSTER_LOCATION), settings.valuesByKeySuffix(Keys.CLUSTER_TAGS), slots,
                 new Scoring(formulas), settings.get(Keys.VERIFY_EVERY),
                 settings.get(Keys.CLUSTER_ROLE).equals("storage"),
                 settings.get(Keys.REPLACE_AFTER));

@@ -30,8 +30,8 @@ final class Settings {
         for (Setting written : inOrder) {
             var setting = new Setting(ALIASES.getOrDefault(written.key(), written.key()), written.values(),
                     written.origin());
-            if (Keys.ALL.stream().noneMatch(key -> key.covers(setting.key()))) {
-                throw new ConfigurationException(unknown(setting));
+            if (Keys.ALL.stream().noneMatch(key -> key.matchesName(setting.key()))) {
+                throw new ConfigurationException(describeUnknownKey(setting));
             }
             given.put(setting.key(), setting);
         }
@@ -60,10 +60,10 @@ final class Settings {
     }
 
     /** Returns the values of a key family, indexed by the NAME part of each key. */
-    <T> SequencedMap<String, T> family(Key<T> key) throws ConfigurationException {
+    <T> SequencedMap<String, T> valuesByKeySuffix(Key<T> key) throws ConfigurationException {
         SequencedMap<String, T> values = new LinkedHashMap<>();
         for (Map.Entry<String, Setting> entry : given.entrySet()) {
-            if (key.covers(entry.getKey())) {
+            if (key.matchesName(entry.getKey())) {
                 Setting setting = entry.getValue();
                 values.put(entry.getKey().substring(key.prefix().length()),
                         read(key, setting, String.join(",", setting.values())));
@@ -78,7 +78,7 @@ final class Settings {
     List<ConfigurationAnswer.Setting> all() {
         List<ConfigurationAnswer.Setting> all = new ArrayList<>();
         for (Key<?> key : Keys.ALL) {
-            List<Setting> set = given.values().stream().filter(setting -> key.covers(setting.key())).toList();
+            List<Setting> set = given.values().stream().filter(setting -> key.matchesName(setting.key())).toList();
             if (set.isEmpty()) {
                 all.add(new ConfigurationAnswer.Setting(key.name(), key.defaultValue(), "", key.defaultValue(),
                         key.description()));
@@ -102,7 +102,7 @@ final class Settings {
         }
     }
 
-    private static String unknown(Setting setting) {
+    private static String describeUnknownKey(Setting setting) {
         Optional<String> meant = Suggestion.nearest(setting.key(), Keys.ALL.stream().map(Key::name).toList());
         return "%s: there is no key %s%s; docs/reference/configuration.md lists all".formatted(setting.origin(),
                 setting.key(),

@@ -55,7 +55,7 @@ public record StoreConfiguration(StoragePolicies storagePolicies, DataSize metac
     }
 
     static StoreConfiguration from(Settings settings) throws ConfigurationException {
-        return new StoreConfiguration(policies(settings), settings.get(Keys.METACHUNK_SIZE),
+        return new StoreConfiguration(readStoragePolicies(settings), settings.get(Keys.METACHUNK_SIZE),
                 settings.get(Keys.INLINE_MAX),
                 settings.get(Keys.IDLE_UPLOADS), settings.get(Keys.KEPT_CHANGES),
                 settings.get(Keys.LONGEST_RETENTION), accountLimits(settings), settings.get(Keys.OPEN_BUCKETS));
@@ -70,9 +70,9 @@ public record StoreConfiguration(StoragePolicies storagePolicies, DataSize metac
         return limits;
     }
 
-    private static StoragePolicies policies(Settings settings) throws ConfigurationException {
+    private static StoragePolicies readStoragePolicies(Settings settings) throws ConfigurationException {
         Map<StoragePolicyName, StoragePolicy> policies = new LinkedHashMap<>(StoragePolicies.builtIn());
-        for (Map.Entry<String, StoragePolicy> entry : settings.family(Keys.STORAGE_POLICIES).entrySet()) {
+        for (Map.Entry<String, StoragePolicy> entry : settings.valuesByKeySuffix(Keys.STORAGE_POLICIES).entrySet()) {
             policies.put(new StoragePolicyName(entry.getKey()), entry.getValue());
         }
         Optional<String> named = settings.get(Keys.DEFAULT_STORAGE_POLICY);

@@ -13,12 +13,12 @@ public record SwiftConfiguration(Optional<HostPort> address, Optional<Keystone.S
             ValueType.optional(ValueType.HOST_PORT), "",
             "Where the Swift API listens, with the S3 port's certificate and limits. If unset, Swift is off.");
     private static final Key<Optional<String>> KEYSTONE = new Key<>("swift.keystone.url", Key.Shape.SINGLE,
-            ValueType.optional(ValueType.text("URL", "https?://[^\\s?#]+",
+            ValueType.optional(ValueType.textMatching("URL", "https?://[^\\s?#]+",
                     "write a URL such as https://keystone.example.com:5000/v3")),
             "",
             "The Keystone v3 endpoint that validates tokens. If unset, only access keys log in.");
     private static final Key<String> ROLES = new Key<>("swift.keystone.operator-roles", Key.Shape.LIST,
-            ValueType.text("name", ".+", "write a role's name"), "",
+            ValueType.textMatching("name", ".+", "write a role's name"), "",
             "Keystone roles that give full access to their project's account. If unset: admin and swiftoperator.");
     private static final Key<Duration> CACHE = new Key<>("swift.keystone.cache", Key.Shape.SINGLE, ValueType.DURATION,
             "1m",

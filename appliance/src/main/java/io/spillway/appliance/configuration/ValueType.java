@@ -27,9 +27,9 @@ import io.spillway.cluster.placement.StoragePolicy;
 record ValueType<T>(String name, Function<String, T> reader) {
     static final ValueType<HostPort> HOST_PORT = new ValueType<>("host:port", HostPort::parse);
     static final ValueType<DataSize> SIZE = new ValueType<>("size", DataSize::parse);
-    static final ValueType<Duration> DURATION = new ValueType<>("duration", ValueType::duration);
-    static final ValueType<Path> PATH = new ValueType<>("path", ValueType::path);
-    static final ValueType<Optional<Path>> FILE = optional(new ValueType<>("file", ValueType::path));
+    static final ValueType<Duration> DURATION = new ValueType<>("duration", ValueType::parseDuration);
+    static final ValueType<Path> PATH = new ValueType<>("path", ValueType::parsePath);
+    static final ValueType<Optional<Path>> FILE = optional(new ValueType<>("file", ValueType::parsePath));
     static final ValueType<Boolean> YES_OR_NO = new ValueType<>("yes or no",
             text -> switch (text.toLowerCase(Locale.ROOT)) {
                 // The spellings of YAML 1.1, which Ansible and Helm write.
@@ -37,25 +37,25 @@ record ValueType<T>(String name, Function<String, T> reader) {
                 case "no", "false", "off", "n" -> false;
                 default -> throw new IllegalArgumentException("write yes or no");
             });
-    static final ValueType<String> HOST = text("host or host:port",
+    static final ValueType<String> HOST = textMatching("host or host:port",
             "([A-Za-z0-9.-]{1,253}|\\[[0-9a-fA-F:]+])(:\\d{1,5})?",
             "write a host, such as api.example.com or 10.0.0.7:8080");
-    static final ValueType<String> REGION = text("name", "[a-z0-9-]{1,32}",
+    static final ValueType<String> REGION = textMatching("name", "[a-z0-9-]{1,32}",
             "write a region's name of a-z 0-9 -, such as us-east-1");
-    static final ValueType<Optional<String>> DOMAIN = optional(text("domain name",
+    static final ValueType<Optional<String>> DOMAIN = optional(textMatching("domain name",
             "[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)+",
             "write a domain name, such as s3.example.com"));
     static final ValueType<Profile> PROFILE = new ValueType<>("auto, small or normal",
-            text -> Profile.named(text, Runtime.getRuntime().maxMemory()));
+            text -> Profile.fromName(text, Runtime.getRuntime().maxMemory()));
     static final ValueType<StoragePolicy> STORAGE_POLICY = new ValueType<>("copies", StoragePolicy::parse);
     static final ValueType<List<Path>> PATHS = new ValueType<>("paths",
-            text -> Stream.of(text.split(",", -1)).map(path -> path(path.strip())).toList());
+            text -> Stream.of(text.split(",", -1)).map(path -> parsePath(path.strip())).toList());
 
     private static final Pattern DURATION_PART = Pattern.compile("(\\d{1,9})(ms|d|h|m|s)");
     private static final Map<String, Duration> DURATION_UNITS = Map.of("ms", Duration.ofMillis(1), "s",
             Duration.ofSeconds(1), "m", Duration.ofMinutes(1), "h", Duration.ofHours(1), "d", Duration.ofDays(1));
 
-    static ValueType<String> text(String name, String pattern, String remedy) {
+    static ValueType<String> textMatching(String name, String pattern, String remedy) {
         Pattern legal = Pattern.compile(pattern);
         return new ValueType<>(name, text -> {
             if (!legal.matcher(text).matches()) {
@@ -77,7 +77,7 @@ record ValueType<T>(String name, Function<String, T> reader) {
         });
     }
 
-    static ValueType<Integer> number(int min, int max) {
+    static ValueType<Integer> numberInRange(int min, int max) {
         return new ValueType<>("number", text -> {
             long value = text.matches("\\d{1,18}") ? Long.parseLong(text) : -1;
             if (value < min || value > max) {
@@ -92,7 +92,7 @@ record ValueType<T>(String name, Function<String, T> reader) {
                 text -> text.isEmpty() ? Optional.empty() : Optional.of(type.reader.apply(text)));
     }
 
-    private static Duration duration(String text) {
+    private static Duration parseDuration(String text) {
         Matcher matcher = DURATION_PART.matcher(text.toLowerCase(Locale.ROOT));
         Duration sum = Duration.ZERO;
         int at = 0;
@@ -115,7 +115,7 @@ record ValueType<T>(String name, Function<String, T> reader) {
         });
     }
 
-    private static Path path(String text) {
+    private static Path parsePath(String text) {
         if (text.isEmpty()) {
             throw new IllegalArgumentException("write the path of a folder");
         }

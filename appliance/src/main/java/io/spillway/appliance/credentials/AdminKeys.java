@@ -134,7 +134,7 @@ public final class AdminKeys {
         }
 
         /** Parses the name of an assignable role. */
-        public static Role named(String text) {
+        public static Role fromName(String text) {
             for (Role role : List.of(VIEWER, AUTHOR, OPERATOR)) {
                 if (role.toString().equals(text)) {
                     return role;
@@ -167,13 +167,13 @@ public final class AdminKeys {
         Object stamp = store.stamp();
         Map<String, Entry> keys = new HashMap<>();
         store.read().forEach((name, key) -> keys.putAll(parse(name, key)));
-        keys.put(digest(owner), new Entry(ROOT_TOKEN_NAME, Role.OPERATOR, Instant.EPOCH));
+        keys.put(hashToken(owner), new Entry(ROOT_TOKEN_NAME, Role.OPERATOR, Instant.EPOCH));
         return new Loaded(stamp, keys);
     }
 
     private static Map<String, Entry> parse(String name, String key) {
         String[] words = key.split(" ", -1);
-        return Map.of(words[2], new Entry(name, Role.named(words[0]), Instant.parse(words[1])));
+        return Map.of(words[2], new Entry(name, Role.fromName(words[0]), Instant.parse(words[1])));
     }
 
     private Map<String, Entry> byDigest() {
@@ -185,7 +185,7 @@ public final class AdminKeys {
 
     /** Returns the key that a token belongs to. */
     public Optional<Entry> find(String token) {
-        return Optional.ofNullable(byDigest().get(digest(new Secret(token))));
+        return Optional.ofNullable(byDigest().get(hashToken(new Secret(token))));
     }
 
     /** All keys that were made, by name. */
@@ -212,7 +212,7 @@ public final class AdminKeys {
             throw new IllegalArgumentException("there are " + MAX_KEYS + " administration keys; delete some first");
         }
         Secret token = new Secret(AdminToken.generate(random, TOKEN_BYTES));
-        store(name, Optional.of(role + " " + clock.instant().truncatedTo(ChronoUnit.SECONDS) + " " + digest(token)));
+        store(name, Optional.of(role + " " + clock.instant().truncatedTo(ChronoUnit.SECONDS) + " " + hashToken(token)));
         return token;
     }
 
@@ -234,7 +234,7 @@ public final class AdminKeys {
     }
 
     /** Tokens are long and random, so an unsalted digest is irreversible and lookup timing reveals nothing. */
-    private static String digest(Secret token) {
+    private static String hashToken(Secret token) {
         return HexFormat.of().formatHex(
                 Digests.sha256().digest(token.reveal().getBytes(StandardCharsets.UTF_8)));
     }

@@ -40,7 +40,8 @@ public final class RootCredentials {
      *
      * @throws CredentialsException if the environment names another key than the file
      */
-    public static AccessKey ensure(Path dataDirectory, Map<String, String> environment, Supplier<AccessKey> generator)
+    public static AccessKey loadOrCreate(Path dataDirectory, Map<String, String> environment,
+            Supplier<AccessKey> generator)
             throws CredentialsException {
         RootCredentials credentials = new RootCredentials(dataDirectory.resolve(NAME));
         Optional<AccessKey> given = fromEnvironment(environment);
@@ -63,14 +64,15 @@ public final class RootCredentials {
         if (id == null && secret == null) {
             return Optional.empty();
         }
-        return Optional.of(key(id == null ? null : id.strip(), secret == null ? null : secret.strip(), ID_VARIABLE,
-                SECRET_VARIABLE));
+        return Optional.of(
+                toValidAccessKey(id == null ? null : id.strip(), secret == null ? null : secret.strip(), ID_VARIABLE,
+                        SECRET_VARIABLE));
     }
 
     private Optional<AccessKey> read() throws CredentialsException {
         try {
             Map<String, String> section = IniFile.section(Files.readString(file), "default");
-            return Optional.of(key(section.get("aws_access_key_id"), section.get("aws_secret_access_key"),
+            return Optional.of(toValidAccessKey(section.get("aws_access_key_id"), section.get("aws_secret_access_key"),
                     "aws_access_key_id in " + file, "aws_secret_access_key in " + file));
         } catch (NoSuchFileException _) {
             return Optional.empty();
@@ -91,7 +93,8 @@ public final class RootCredentials {
         }
     }
 
-    private static AccessKey key(@Nullable String id, @Nullable String secret, String idName, String secretName)
+    private static AccessKey toValidAccessKey(@Nullable String id, @Nullable String secret, String idName,
+            String secretName)
             throws CredentialsException {
         if (id == null || !LEGAL_ID.matcher(id).matches()) {
             throw new CredentialsException(idName + " is missing or not legal; give 3 to 128 of A-Z a-z 0-9 _ . -");

@@ -80,13 +80,13 @@ public class FunctionController {
     @Needs(Role.VIEWER)
     @ForOwners
     List<FunctionAnswer> listFunctions(HttpRequest<?> request, @QueryValue @Nullable String account) {
-        boolean all = account == null && TenantFilter.tenant(request).isEmpty();
-        AccountName owner = TenantFilter.account(request, account);
+        boolean all = account == null && TenantFilter.tenantKey(request).isEmpty();
+        AccountName owner = TenantFilter.resolveAccount(request, account);
         Map<String, RunHistory.Totals> totals = history.totals();
         return catalog.current().stream()
                 .filter(function -> (all && RequestNamespace.contains(function.id().account()))
                         || function.id().account().equals(owner))
-                .map(function -> answer(function, totals)).toList();
+                .map(function -> toAnswer(function, totals)).toList();
     }
 
     /** Holds up to 512 KiB of a module for five minutes, for a deployment that exceeds one request. */
@@ -94,7 +94,7 @@ public class FunctionController {
     @Needs(Role.OPERATOR)
     @ForOwners
     ModulePart uploadPart(HttpRequest<?> request, @Body NewPart part) {
-        return new ModulePart(uploads.add(TenantFilter.account(request, part.account), decode(part.module)));
+        return new ModulePart(uploads.add(TenantFilter.resolveAccount(request, part.account), decode(part.module)));
     }
 
     /** Checks a module, and makes it the function's current version. */
@@ -103,7 +103,7 @@ public class FunctionController {
     @ForOwners
     FunctionVersionAnswer deploy(HttpRequest<?> request, @Body NewFunction function)
             throws FunctionException, ObjectStoreException {
-        var id = new FunctionId(TenantFilter.account(request, function.account()),
+        var id = new FunctionId(TenantFilter.resolveAccount(request, function.account()),
                 Parameter.read(name -> name, function.name()));
         byte[] wasm = uploads.assemble(id.account(), NewFunction.list(function.parts(), List.of()),
                 decode(Objects.requireNonNullElse(function.module(), "")));
@@ -122,7 +122,7 @@ public class FunctionController {
     @ForOwners
     FunctionAnswer showFunction(HttpRequest<?> request, @PathVariable String name,
             @QueryValue @Nullable String account) {
-        return answer(find(request, account, name), history.totals());
+        return toAnswer(find(request, account, name), history.totals());
     }
 
     /** The kept versions, newest first. */
@@ -131,7 +131,7 @@ public class FunctionController {
     @ForOwners
     List<FunctionVersionAnswer> functionVersions(HttpRequest<?> request, @PathVariable String name,
             @QueryValue @Nullable String account) {
-        return catalog.versions(find(request, account, name).id()).stream().map(FunctionController::answer).toList();
+        return catalog.versions(find(request, account, name).id()).stream().map(FunctionController::toAnswer).toList();
     }
 
     /** Copies an earlier version, by default the previous one, into a new version. */
@@ -153,11 +153,11 @@ public class FunctionController {
         Map<String, String> parameters = new HashMap<>(test.parameters == null ? Map.of() : test.parameters);
         parameters.values().removeIf(Objects::isNull);
         DryRuns.Result result = dryRuns.run(find(request, test.account, name),
-                Optional.ofNullable(test.object).map(path -> Parameter.read(FunctionController::object, path)),
+                Optional.ofNullable(test.object).map(path -> Parameter.read(FunctionController::parseObjectPath, path)),
                 parameters);
         Outcome outcome = result.outcome();
-        return new FunctionDryRun(result.event(), word(outcome.status()), outcome.reason(),
-                millis(outcome.time().toNanos()), outcome.memoryBytes(), outcome.log(), outcome.effects(),
+        return new FunctionDryRun(result.event(), statusName(outcome.status()), outcome.reason(),
+                nanosToMillis(outcome.time().toNanos()), outcome.memoryBytes(), outcome.log(), outcome.effects(),
                 outcome.contentType().orElse(null), result.output(), result.outputBytes());
     }
 
@@ -170,8 +170,8 @@ public class FunctionController {
         return history.runs(find(request, account, name).id()).stream()
                 .filter(run -> !failed || run.status() == Outcome.Status.FAILED)
                 .map(run -> new FunctionRun(Instant.ofEpochMilli(run.time()), run.node(), run.version(), run.event(),
-                        PrintableWriter.line(run.object()), word(run.status()), run.reason(),
-                        millis(run.nanos()), run.memoryBytes(), run.log()))
+                        PrintableWriter.line(run.object()), statusName(run.status()), run.reason(),
+                        nanosToMillis(run.nanos()), run.memoryBytes(), run.log()))
                 .toList();
     }
 
@@ -192,7 +192,7 @@ public class FunctionController {
     @ForOwners
     FunctionQuotaAnswer functionQuota(HttpRequest<?> request, @QueryValue @Nullable String account)
             throws FunctionException {
-        AccountName owner = TenantFilter.account(request, account);
+        AccountName owner = TenantFilter.resolveAccount(request, account);
         registry.requireAccount(owner);
         FunctionQuota quota = catalog.quota(owner);
         return new FunctionQuotaAnswer(owner.value(), registry.functionsOf(owner).count(), quota.functions(),
@@ -205,31 +205,31 @@ public class FunctionController {
     @Needs(Role.OPERATOR)
     FunctionQuotaAnswer setFunctionQuota(HttpRequest<?> request, @Body NewFunctionQuota quota)
             throws FunctionException, ObjectStoreException {
-        AccountName owner = TenantFilter.account(request, quota.account);
+        AccountName owner = TenantFilter.resolveAccount(request, quota.account);
         FunctionQuota old = catalog.quota(owner);
         registry.setQuota(owner,
                 new FunctionQuota(Objects.requireNonNullElse(quota.functions, old.functions()),
-                        NewFunction.bytes(quota.modules, old.moduleBytes()),
+                        NewFunction.parseBytesOrDefault(quota.modules, old.moduleBytes()),
                         "none".equals(quota.runTime)
                                 ? FunctionQuota.UNLIMITED
-                                : NewFunction.millis(quota.runTime, old.runMillis())));
+                                : NewFunction.parseMillisOrDefault(quota.runTime, old.runMillis())));
         return functionQuota(request, quota.account);
     }
 
     private FunctionVersionAnswer activate(FunctionId id, FunctionVersion version) throws ObjectStoreException {
         triggers.sync(id);
-        return answer(version);
+        return toAnswer(version);
     }
 
     private Deployment find(HttpRequest<?> request, @Nullable String account, String name) {
-        var id = new FunctionId(TenantFilter.account(request, account), name);
+        var id = new FunctionId(TenantFilter.resolveAccount(request, account), name);
         return catalog.current().stream().filter(function -> function.id().equals(id)).findAny()
                 .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                         "account " + id.account() + " has no function " + name
                                 + "; list them with: spillway function list"));
     }
 
-    private FunctionAnswer answer(Deployment function, Map<String, RunHistory.Totals> totals) {
+    private FunctionAnswer toAnswer(Deployment function, Map<String, RunHistory.Totals> totals) {
         FunctionVersion version = catalog.functions().getOrDefault(function.id(), FunctionVersion.DAMAGED);
         RunHistory.Totals used = totals.getOrDefault(function.id().toString(), RunHistory.Totals.NONE);
         String problem = null;
@@ -239,13 +239,13 @@ public class FunctionController {
         } else if (function.triggers().size() < version.settings().on().size()) {
             problem = "the account no longer has the bucket of a trigger; create it, or deploy with other triggers";
         }
-        return new FunctionAnswer(function.id().account().value(), function.id().name(), answer(version),
+        return new FunctionAnswer(function.id().account().value(), function.id().name(), toAnswer(version),
                 new FunctionUsage(used.succeeded(), used.rejected(), used.failed(), used.deferred(),
-                        millis(used.nanos()), used.peakMemoryBytes(), used.readBytes(), used.writtenBytes()),
+                        nanosToMillis(used.nanos()), used.peakMemoryBytes(), used.readBytes(), used.writtenBytes()),
                 problem);
     }
 
-    private static FunctionVersionAnswer answer(FunctionVersion version) {
+    private static FunctionVersionAnswer toAnswer(FunctionVersion version) {
         FunctionSettings settings = version.settings();
         return new FunctionVersionAnswer(version.number(), Instant.ofEpochMilli(version.created()), version.sha256(),
                 version.bytes(), settings.on(), settings.filter(), settings.role(),
@@ -253,23 +253,23 @@ public class FunctionController {
                 settings.timeoutMillis(), settings.outputBytes(), settings.retries());
     }
 
-    private static ObjectRef object(String path) {
+    private static ObjectRef parseObjectPath(String path) {
         String[] parts = path.split("/", 2);
         if (parts.length < 2) {
             throw new IllegalArgumentException("\"" + path + "\" names no object; write BUCKET/KEY");
         }
-        return ObjectRef.current(RequestNamespace.bucket(parts[0]), new ObjectKey(parts[1]));
+        return ObjectRef.current(RequestNamespace.qualifyBucket(parts[0]), new ObjectKey(parts[1]));
     }
 
     private static byte[] decode(@Nullable String base64) {
         return Parameter.read(Base64.getDecoder()::decode, base64);
     }
 
-    private static String word(Outcome.Status status) {
+    private static String statusName(Outcome.Status status) {
         return status.name().toLowerCase(Locale.ROOT);
     }
 
-    private static double millis(long nanos) {
+    private static double nanosToMillis(long nanos) {
         return Math.round(nanos / 1e4) / 100.0;
     }
 

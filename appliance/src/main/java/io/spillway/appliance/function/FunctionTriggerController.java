@@ -90,7 +90,7 @@ public class FunctionTriggerController {
     @ForOwners
     List<FunctionBatchAnswer> listBatches(HttpRequest<?> request, @PathVariable String name,
             @QueryValue @Nullable String account) throws ObjectStoreException {
-        return find(request, account, name).batches().list().stream().map(this::answer).toList();
+        return find(request, account, name).batches().list().stream().map(this::toAnswer).toList();
     }
 
     /** Counts the objects of the path BUCKET[/PREFIX]. Nothing runs before the batch is started. */
@@ -99,7 +99,7 @@ public class FunctionTriggerController {
     @ForOwners
     FunctionBatchAnswer planBatch(HttpRequest<?> request, @PathVariable String name, @Body NewBatch batch)
             throws JobRefusedException, FunctionException, ObjectStoreException {
-        return answer(find(request, batch.account, name).batches().plan(Objects.requireNonNullElse(batch.path, ""),
+        return toAnswer(find(request, batch.account, name).batches().plan(Objects.requireNonNullElse(batch.path, ""),
                 Objects.requireNonNullElse(batch.filter, "")));
     }
 
@@ -109,7 +109,7 @@ public class FunctionTriggerController {
     @ForOwners
     FunctionBatchAnswer showBatch(HttpRequest<?> request, @PathVariable String name, @PathVariable String batch,
             @QueryValue @Nullable String account) throws FunctionException, ObjectStoreException {
-        return answer(find(request, account, name).batches().require(batch));
+        return toAnswer(find(request, account, name).batches().require(batch));
     }
 
     /** Starts a batch that is ready. */
@@ -118,7 +118,7 @@ public class FunctionTriggerController {
     @ForOwners
     FunctionBatchAnswer startBatch(HttpRequest<?> request, @PathVariable String name, @PathVariable String batch,
             @Body BatchOwner owner) throws JobRefusedException, FunctionException, ObjectStoreException {
-        return answer(find(request, owner.account, name).batches().control(batch, JobAction.RESUME));
+        return toAnswer(find(request, owner.account, name).batches().control(batch, JobAction.RESUME));
     }
 
     /** Cancels a batch, and aborts its running invocations. */
@@ -129,7 +129,7 @@ public class FunctionTriggerController {
             @Body BatchOwner owner) throws JobRefusedException, FunctionException, ObjectStoreException {
         Batches batches = find(request, owner.account, name).batches();
         Batch before = batches.require(batch);
-        return answer(before.state().isOver() ? before : batches.control(batch, JobAction.CANCEL));
+        return toAnswer(before.state().isOver() ? before : batches.control(batch, JobAction.CANCEL));
     }
 
     @Error
@@ -139,12 +139,12 @@ public class FunctionTriggerController {
 
     private ActiveFunction find(HttpRequest<?> request, @Nullable String account, String name)
             throws ObjectStoreException {
-        var id = new FunctionId(TenantFilter.account(request, account), name);
+        var id = new FunctionId(TenantFilter.resolveAccount(request, account), name);
         return triggers.find(id).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                 "account " + id.account() + " has no function " + name + "; list them with: spillway function list"));
     }
 
-    private FunctionBatchAnswer answer(Batch batch) {
+    private FunctionBatchAnswer toAnswer(Batch batch) {
         return new FunctionBatchAnswer(batch.id(), Instant.ofEpochMilli(batch.epochMillis()),
                 batch.state().countingName().toLowerCase(Locale.ROOT), batch.bucket(), batch.prefix(), batch.filter(),
                 batch.total().objects(), batch.total().bytes(), batch.checkpoint().succeeded(),

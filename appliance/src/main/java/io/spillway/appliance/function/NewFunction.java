@@ -34,19 +34,20 @@ record NewFunction(@Nullable String name, @Nullable String account, @Nullable Li
         variables.values().removeIf(value -> value == null || value.isEmpty());
         return new FunctionSettings(list(on, old.on()), filter == null ? old.filter() : filter.strip(),
                 role == null ? old.role() : role.strip(), variables,
-                list(hosts, old.hosts()), bytes(memory, old.memoryBytes()), millis(timeout, old.timeoutMillis()),
-                bytes(maxOutput, old.outputBytes()), retries == null ? old.retries() : retries);
+                list(hosts, old.hosts()), parseBytesOrDefault(memory, old.memoryBytes()),
+                parseMillisOrDefault(timeout, old.timeoutMillis()),
+                parseBytesOrDefault(maxOutput, old.outputBytes()), retries == null ? old.retries() : retries);
     }
 
     static List<String> list(@Nullable List<String> given, List<String> old) {
         return given == null ? old : given.stream().filter(text -> text != null && !text.isBlank()).toList();
     }
 
-    static long bytes(@Nullable String given, long old) {
+    static long parseBytesOrDefault(@Nullable String given, long old) {
         return given == null ? old : Parameter.read(DataSize::parse, given).bytes();
     }
 
-    static long millis(@Nullable String given, long old) {
+    static long parseMillisOrDefault(@Nullable String given, long old) {
         if (given == null) {
             return old;
         }

@@ -50,7 +50,7 @@ public class IamController {
     @Get("/policies")
     @Needs(Role.VIEWER)
     List<IamPolicy> managedPolicies(@PathVariable String account) throws IamException {
-        return identities.policies(RequestNamespace.account(account)).stream()
+        return identities.policies(RequestNamespace.qualifyAccount(account)).stream()
                 .map(policy -> new IamPolicy(policy.arn(), policy.name(), policy.builtIn(), policy.document(),
                         policy.attachedTo()))
                 .toList();
@@ -60,14 +60,14 @@ public class IamController {
     @Post("/users")
     @Needs(Role.OPERATOR)
     void createUser(@PathVariable String account, @Body NewUser body) throws IamException, ObjectStoreException {
-        editor(account).createUser(required(body.name()));
+        accountEditor(account).createUser(requireField(body.name()));
     }
 
     /** Deletes a user with its keys, inline policies and memberships. */
     @Delete("/users/{user}")
     @Needs(Role.OPERATOR)
     void deleteUser(@PathVariable String account, @PathVariable String user) throws IamException, ObjectStoreException {
-        editor(account).deleteUser(user);
+        accountEditor(account).deleteUser(user);
     }
 
     /** Creates an access key for a user. */
@@ -75,7 +75,7 @@ public class IamController {
     @Needs(Role.OPERATOR)
     UserKey createKey(@PathVariable String account, @PathVariable String user)
             throws IamException, ObjectStoreException {
-        var key = editor(account).createKey(user);
+        var key = accountEditor(account).createKey(user);
         return new UserKey(key.id(), key.secret().reveal());
     }
 
@@ -84,7 +84,7 @@ public class IamController {
     @Needs(Role.OPERATOR)
     void deleteKey(@PathVariable String account, @PathVariable String user, @PathVariable String id)
             throws IamException, ObjectStoreException {
-        editor(account).deleteKey(user, id);
+        accountEditor(account).deleteKey(user, id);
     }
 
     /** Attaches a managed policy to a user. */
@@ -92,7 +92,7 @@ public class IamController {
     @Needs(Role.OPERATOR)
     void attach(@PathVariable String account, @PathVariable String user, @Body Attachment body)
             throws IamException, ObjectStoreException {
-        editor(account).attach(user, required(body.arn()));
+        accountEditor(account).attach(user, requireField(body.arn()));
     }
 
     /** Detaches a managed policy from a user. */
@@ -100,14 +100,14 @@ public class IamController {
     @Needs(Role.OPERATOR)
     void detach(@PathVariable String account, @PathVariable String user, @Body Attachment body)
             throws IamException, ObjectStoreException {
-        editor(account).detach(user, required(body.arn()));
+        accountEditor(account).detach(user, requireField(body.arn()));
     }
 
     /** Creates a managed policy, or its next default version. */
     @Post("/policies")
     @Needs(Role.OPERATOR)
     void savePolicy(@PathVariable String account, @Body PolicyDocument body) throws IamException, ObjectStoreException {
-        editor(account).savePolicy(required(body.name()), required(body.document()));
+        accountEditor(account).savePolicy(requireField(body.name()), requireField(body.document()));
     }
 
     /** Deletes a managed policy that is not attached. */
@@ -115,32 +115,32 @@ public class IamController {
     @Needs(Role.OPERATOR)
     void deletePolicy(@PathVariable String account, @PathVariable String name)
             throws IamException, ObjectStoreException {
-        editor(account).deletePolicy(name);
+        accountEditor(account).deletePolicy(name);
     }
 
     /** Avoids 403, which would blame the caller's role. */
     @Error
     HttpResponse<ErrorAnswer> refused(IamException e) {
-        return response(e);
+        return toErrorResponse(e);
     }
 
-    static HttpResponse<ErrorAnswer> response(IamException e) {
+    static HttpResponse<ErrorAnswer> toErrorResponse(IamException e) {
         return HttpResponse.<ErrorAnswer>status(e.code() == IamException.Code.ACCESS_DENIED
                 ? HttpStatus.CONFLICT
                 : HttpStatus.valueOf(e.code().status())).body(new ErrorAnswer(e.text()));
     }
 
-    private AccountEditor editor(String account) throws ObjectStoreException {
-        AccountName name = RequestNamespace.account(account);
+    private AccountEditor accountEditor(String account) throws ObjectStoreException {
+        AccountName name = RequestNamespace.qualifyAccount(account);
         if (!name.equals(AccountName.DEFAULT)
                 && cluster.status().accounts().stream().noneMatch(usage -> usage.account().equals(name))) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND,
                     "there is no account " + name + "; create it with spillway key create");
         }
-        return iam.get().editor(name);
+        return iam.get().newAccountEditor(name);
     }
 
-    private static String required(@Nullable String field) {
+    private static String requireField(@Nullable String field) {
         return Parameter.read(text -> text, field);
     }
 

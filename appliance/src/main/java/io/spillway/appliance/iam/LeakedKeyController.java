@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 @Controller("/v1/keys/{id}")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class LeakedKeyController {
-    private static final String NOT_TRACED =
-            "Not traced: objects, deleted entities and buckets, functions, other bucket settings"
+    private static final String NOT_TRACED = "Not traced: objects, deleted entities and buckets, functions, other"
+            + " bucket settings"
             + " (lifecycle, notifications, logging, inventory, website, CORS), Deny statements that the key overwrote,"
             + " and what other users did with permissions from it.";
 
@@ -56,7 +56,7 @@ public class LeakedKeyController {
     @Get("/trace")
     @Needs(Role.OPERATOR)
     KeyTraceAnswer traceKey(@PathVariable String id, @Nullable @QueryValue String since) throws IamException {
-        return answer(id, keys.get().trace(RequestNamespace.current(), id, past(since)));
+        return toAnswer(id, keys.get().trace(RequestNamespace.current(), id, parsePastTime(since)));
     }
 
     /** Disables the key and removes what is revocable. Findings in another state than revoked are still in force. */
@@ -70,16 +70,16 @@ public class LeakedKeyController {
                     "\"since\" is empty or missing; give the time of the leak, or " + Instant.EPOCH
                             + " for all that the key ever did");
         }
-        return answer(id, keys.get().revoke(RequestNamespace.current(), id, past(since)));
+        return toAnswer(id, keys.get().revoke(RequestNamespace.current(), id, parsePastTime(since)));
     }
 
     @Error
     HttpResponse<ErrorAnswer> refused(IamException e) {
-        return IamController.response(e);
+        return IamController.toErrorResponse(e);
     }
 
-    private Instant past(@Nullable String text) {
-        Instant since = Parameter.instant(text).orElse(Instant.EPOCH);
+    private Instant parsePastTime(@Nullable String text) {
+        Instant since = Parameter.parseInstant(text).orElse(Instant.EPOCH);
         if (since.isAfter(clock.instant())) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     since + " is in the future; give a time before the key leaked");
@@ -87,7 +87,7 @@ public class LeakedKeyController {
         return since;
     }
 
-    private static KeyTraceAnswer answer(String id, List<Finding> findings) {
+    private static KeyTraceAnswer toAnswer(String id, List<Finding> findings) {
         return new KeyTraceAnswer(id, findings.stream().map(finding -> new KeyTraceAnswer.KeyFinding(
                 finding.state().name().toLowerCase(Locale.ROOT), finding.subject(), finding.what(), finding.document()))
                 .toList(), NOT_TRACED);

@@ -27,7 +27,7 @@ record AuditSource(TieringEngine engine, BeanProvider<ClusterNode> node) impleme
     public List<JobView> list(NamespaceName namespace) throws ObjectStoreException {
         return engine.auditor().reports().stream()
                 .filter(report -> report.began().isPresent() && namespace.contains(report.target()))
-                .map(this::view).toList();
+                .map(this::toJobView).toList();
     }
 
     @Override
@@ -35,7 +35,7 @@ record AuditSource(TieringEngine engine, BeanProvider<ClusterNode> node) impleme
         return id.startsWith("audit:") ? JobSource.super.find(namespace, id) : Optional.empty();
     }
 
-    private JobView view(AuditReport report) {
+    private JobView toJobView(AuditReport report) {
         String target = NamespaceName.local(report.target());
         AuditJobs jobs = engine.auditor().jobs();
         Optional<RecurringJobSettings> order = jobs.findOrder(AuditJobs.id(report.target()));
@@ -43,19 +43,20 @@ record AuditSource(TieringEngine engine, BeanProvider<ClusterNode> node) impleme
                 order.filter(RecurringJobSettings::isPaused).isPresent()
                         ? JobState.PAUSED
                         : report.over() ? JobState.DONE : JobState.RUNNING)
-                .begun(report.began().orElseThrow()).done(report.count(AuditReport.Figure.OBJECTS), "remote object")
-                .problem(order.flatMap(RecurringJobSettings::problem).or(report::waits))
-                .blockedIf(jobs.isBlocked(AuditJobs.id(report.target()))).pausable(paused -> {
+                .withStartTime(report.began().orElseThrow())
+                .withProgress(report.count(AuditReport.Figure.OBJECTS), "remote object")
+                .withProblem(order.flatMap(RecurringJobSettings::problem).or(report::waits))
+                .blockedIf(jobs.isBlocked(AuditJobs.id(report.target()))).allowPauseAndResume(paused -> {
                     node.get().registry().levels().require(FormatLevel.V25, "pausing an audit");
                     jobs.configure(AuditJobs.id(report.target()), paused, 0);
                 });
-        report.troubles().forEach(trouble -> view.failures(trouble.objects(),
-                "remote objects that are " + JobView.name(trouble.cause())));
+        report.troubles().forEach(trouble -> view.addFailures(trouble.objects(),
+                "remote objects that are " + JobView.lowerCaseName(trouble.cause())));
         return view;
     }
 
     @Override
     public List<JobView> unreadable() {
-        return JobView.unreadable(engine.auditor().jobs(), "audit");
+        return JobView.forUnreadableRows(engine.auditor().jobs(), "audit");
     }
 }

@@ -62,7 +62,7 @@ class BackgroundJobController {
             }
         }
         List<Reading> readings = activity.list();
-        return jobs.stream().map(job -> job.answer(readings)).filter(job -> kind == null || job.kind().equals(kind))
+        return jobs.stream().map(job -> job.toAnswer(readings)).filter(job -> kind == null || job.kind().equals(kind))
                 .sorted(Comparator.comparing(BackgroundJobAnswer::ended)
                         .thenComparing(job -> job.failures() == 0 && !job.state().equals("failed"))
                         .thenComparing(job -> job.kind().equals("upkeep"))
@@ -75,7 +75,7 @@ class BackgroundJobController {
     @Get("/{job}")
     @Needs(Role.VIEWER)
     BackgroundJobAnswer showJob(@PathVariable String job) throws ObjectStoreException, InterruptedException {
-        return require(job).answer(activity.list());
+        return require(job).toAnswer(activity.list());
     }
 
     /** Pauses, resumes or cancels a job. An author may control recalls; other jobs need an operator. */
@@ -84,15 +84,15 @@ class BackgroundJobController {
     BackgroundJobAnswer controlJob(HttpRequest<?> request, @PathVariable String job, @Body WantedAction wanted)
             throws Exception {
         JobAction action = Stream.of(JobAction.values())
-                .filter(one -> JobView.name(one).equals(wanted.action)).findFirst()
+                .filter(one -> JobView.lowerCaseName(one).equals(wanted.action)).findFirst()
                 .orElseThrow(() -> new HttpStatusException(HttpStatus.BAD_REQUEST,
                         "the field action must be pause, resume or cancel"));
         JobView before = require(job);
-        if (!AccessFilter.key(request).role().includes(before.role())) {
+        if (!AccessFilter.authenticatedKey(request).role().includes(before.role())) {
             throw new HttpStatusException(HttpStatus.FORBIDDEN,
                     "controlling job " + job + " needs the role " + before.role());
         }
-        return change(before, () -> before.perform(action));
+        return applyChange(before, () -> before.perform(action));
     }
 
     /** Sets a job's rate limit; 0 restores its default. */
@@ -105,17 +105,17 @@ class BackgroundJobController {
                     "the field bytesPerSecond must be 0 for the default, or more");
         }
         JobView before = require(job);
-        return change(before, () -> before.setLimit(rate));
+        return applyChange(before, () -> before.setLimit(rate));
     }
 
-    private BackgroundJobAnswer change(JobView before, JobView.Change change) throws Exception {
+    private BackgroundJobAnswer applyChange(JobView before, JobView.Change change) throws Exception {
         try {
             change.apply();
         } catch (Refused | IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.CONFLICT, e.getMessage());
         }
         // A cancelled unreadable job has no row any more.
-        return (before.id().startsWith(JobView.UNREADABLE) ? before : require(before.id())).answer(activity.list());
+        return (before.id().startsWith(JobView.UNREADABLE) ? before : require(before.id())).toAnswer(activity.list());
     }
 
     private JobView require(String id) throws ObjectStoreException {

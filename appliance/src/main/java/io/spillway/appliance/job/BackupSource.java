@@ -18,22 +18,23 @@ record BackupSource(BackupScheduler backups) implements JobSource {
 
     @Override
     public List<JobView> list(NamespaceName namespace) {
-        return backups.list().stream().filter(run -> namespace.contains(run.target())).map(this::view).toList();
+        return backups.list().stream().filter(run -> namespace.contains(run.target())).map(this::toJobView).toList();
     }
 
-    private JobView view(BackupRun run) {
+    private JobView toJobView(BackupRun run) {
         boolean endedEarly = run.state() == JobState.DONE && run.problem().isPresent();
         return JobView
                 .of(backups, endedEarly ? run.withState(JobState.FAILED, run.problem()) : run, run.id(), "backup",
                         "to " + NamespaceName.local(run.target()))
-                .done(run.sent() + run.unchanged(), "bucket")
-                .failures(run.failures().stream().map(failure -> "bucket " + failure.bucket() + ": " + failure.reason())
-                        .toList())
-                .failures(run.failedCheck().map(reason -> "the restore check failed: " + reason).stream().toList());
+                .withProgress(run.sent() + run.unchanged(), "bucket")
+                .addFailures(
+                        run.failures().stream().map(failure -> "bucket " + failure.bucket() + ": " + failure.reason())
+                                .toList())
+                .addFailures(run.failedCheck().map(reason -> "the restore check failed: " + reason).stream().toList());
     }
 
     @Override
     public List<JobView> unreadable() {
-        return JobView.unreadable(backups, "backup");
+        return JobView.forUnreadableRows(backups, "backup");
     }
 }

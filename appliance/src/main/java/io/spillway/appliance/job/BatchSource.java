@@ -20,21 +20,23 @@ record BatchSource(FunctionTriggers triggers) implements JobSource {
     @Override
     public List<JobView> list(NamespaceName namespace) {
         return triggers.all().stream().filter(function -> namespace.contains(function.id().account()))
-                .flatMap(function -> function.batches().list().stream().map(batch -> view(function, batch))).toList();
+                .flatMap(function -> function.batches().list().stream().map(batch -> toJobView(function, batch)))
+                .toList();
     }
 
-    private static JobView view(ActiveFunction function, Batch batch) {
+    private static JobView toJobView(ActiveFunction function, Batch batch) {
         Batch.Checkpoint at = batch.checkpoint();
         return JobView.of(function.batches(), batch, batch.id(), "batch",
                 function.id().name() + " on " + Shell.quote(batch.bucket() + "/" + batch.prefix()))
-                .done(at.succeeded(), "object")
+                .withProgress(at.succeeded(), "object")
                 .of(batch.total().objects())
-                .failures(at.failed(), "objects that became dead letters");
+                .addFailures(at.failed(), "objects that became dead letters");
     }
 
     @Override
     public List<JobView> unreadable() {
-        return triggers.all().stream().flatMap(function -> JobView.unreadable(function.batches(), "batch").stream())
+        return triggers.all().stream()
+                .flatMap(function -> JobView.forUnreadableRows(function.batches(), "batch").stream())
                 .toList();
     }
 }

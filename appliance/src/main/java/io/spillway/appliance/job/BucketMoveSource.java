@@ -30,12 +30,12 @@ record BucketMoveSource(ClusterMembership nodes) implements JobSource {
         Groups groups = nodes.cluster().member().groups();
         return groups.moves().pending().stream().flatMap(move -> nodes.cluster().registry().findContainer(move.bucket())
                 .filter(bucket -> namespace.contains(bucket.account()))
-                .map(bucket -> view(bucket, " to group " + move.to(),
+                .map(bucket -> toJobView(bucket, " to group " + move.to(),
                         move.to() == groups.groupOf(move.bucket()) && groups.moves().isCancelled(move.bucket())
                                 ? JobState.CANCELLING
                                 : JobState.RUNNING)
-                        .problem(move.problem()).blockedIf(move.problem().isPresent())
-                        .allowAction(JobAction.CANCEL, () -> groups.moves().request(bucket.ref(),
+                        .withProblem(move.problem()).blockedIf(move.problem().isPresent())
+                        .allowAction(JobAction.CANCEL, () -> groups.moves().requestMove(bucket.ref(),
                                 groups.groupOf(bucket.ref())),
                                 JobState.RUNNING))
                 .stream()).toList();
@@ -49,13 +49,14 @@ record BucketMoveSource(ClusterMembership nodes) implements JobSource {
         }
         return JobSource.super.find(namespace, id).or(() -> nodes.cluster().registry()
                 .findContainer(namespace.bucket(id.substring(PREFIX.length())))
-                .map(bucket -> view(bucket, " is in group " + nodes.cluster().member().groups().groupOf(bucket.ref()),
+                .map(bucket -> toJobView(bucket,
+                        " is in group " + nodes.cluster().member().groups().groupOf(bucket.ref()),
                         nodes.cluster().member().groups().moves().isCancelled(bucket.ref())
                                 ? JobState.CANCELLED
                                 : JobState.IDLE)));
     }
 
-    private static JobView view(ContainerEntry bucket, String where, JobState state) {
+    private static JobView toJobView(ContainerEntry bucket, String where, JobState state) {
         String name = NamespaceName.local(bucket.name().value());
         return new JobView(PREFIX + name, "move", name + where, state);
     }

@@ -17,19 +17,19 @@ record EvacuationSource(EvacuationJobs jobs) implements JobSource {
 
     @Override
     public List<JobView> list(NamespaceName namespace) {
-        return jobs.list().stream().filter(job -> namespace.contains(job.id())).map(this::view).toList();
+        return jobs.list().stream().filter(job -> namespace.contains(job.id())).map(this::toJobView).toList();
     }
 
-    private JobView view(EvacuationJobs.Progress job) {
+    private JobView toJobView(EvacuationJobs.Progress job) {
         String target = NamespaceName.local(job.id());
         return JobView
                 .of(jobs, job, "evacuation:" + target, "evacuation", target + " to " + NamespaceName.local(job.to()))
-                .done(job.total() - job.left(), "object").of(job.total())
-                .meters(new TransferId(TransferId.Kind.EVACUATION, job.id(), "")::equals);
+                .withProgress(job.total() - job.left(), "object").of(job.total())
+                .withMeterFilter(new TransferId(TransferId.Kind.EVACUATION, job.id(), "")::equals);
     }
 
     @Override
     public List<JobView> unreadable() {
-        return JobView.unreadable(jobs, "evacuation");
+        return JobView.forUnreadableRows(jobs, "evacuation");
     }
 }

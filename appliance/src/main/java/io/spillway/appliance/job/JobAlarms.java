@@ -72,7 +72,7 @@ public final class JobAlarms {
         List<String> subjects = new ArrayList<>();
         Set<String> titles = new HashSet<>();
         for (JobView view : jobs) {
-            BackgroundJobAnswer job = view.answer(List.of());
+            BackgroundJobAnswer job = view.toAnswer(List.of());
             String subject = "job " + job.id() + (namespace.isDefault() ? "" : ", namespace " + namespace.value());
             String title = job.kind() + " (" + job.title() + ")";
             boolean failed = titles.add(title) && view.state() == JobState.FAILED;
@@ -96,7 +96,7 @@ public final class JobAlarms {
     private String raiseUnreadable(JobView job) {
         String subject = "job " + job.id();
         lastHealthy.putIfAbsent(subject, clock.instant());
-        alarms.raise(subject, job.answer(List.of()).problem() + ". To delete it: spillway job cancel " + job.id());
+        alarms.raise(subject, job.toAnswer(List.of()).problem() + ". To delete it: spillway job cancel " + job.id());
         return subject;
     }
 }

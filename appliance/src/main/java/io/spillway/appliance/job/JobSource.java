@@ -16,14 +16,14 @@ interface JobSource {
     /** The open jobs of a namespace, and the finished ones that the feature remembers. It calls no target. */
     List<JobView> list(NamespaceName namespace) throws ObjectStoreException;
 
-        /** Like {@link #list}, but a row that fails the listing is shown as a failed job, and spares other sources. */
+    /** Like {@link #list}, but a row that fails the listing is shown as a failed job, and spares other sources. */
     default List<JobView> listOrFailure(NamespaceName namespace) throws ObjectStoreException {
         try {
             return list(namespace);
         } catch (UnreadableRowException e) {
             // The row's name may belong to another namespace.
             return List.of(namespace.isDefault()
-                    ? JobView.unreadable(e, kinds().getFirst())
+                    ? JobView.forUnreadableRows(e, kinds().getFirst())
                     : new JobView(JobView.UNREADABLE + kinds().getFirst(), kinds().getFirst(),
                             "unreadable row; the default namespace shows it", JobState.FAILED));
         }

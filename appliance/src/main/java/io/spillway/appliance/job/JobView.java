@@ -50,8 +50,8 @@ final class JobView {
     private JobState state;
     private Role role = Role.OPERATOR;
     private Predicate<TransferId> meters;
-    private @Nullable Instant begun;
-    private @Nullable Long done;
+    private @Nullable Instant startedAt;
+    private @Nullable Long completedCount;
     private @Nullable Long total;
     private String unit = "object";
     private @Nullable String problem;
@@ -71,7 +71,7 @@ final class JobView {
 
     /** A runner's job, with the actions that it accepts. */
     static <J extends StoredJob<J>> JobView of(JobRunner<J> runner, J job, String id, String kind, String title) {
-        JobView view = new JobView(id, kind, title, job.state()).begun(job.begun()).problem(job.problem())
+        JobView view = new JobView(id, kind, title, job.state()).withStartTime(job.begun()).withProblem(job.problem())
                 .blockedIf(runner.isBlocked(job.id()));
         Stream.of(JobAction.values())
                 .filter(action -> runner.stateAfter(job, action).filter(next -> next != job.state()).isPresent())
@@ -79,16 +79,16 @@ final class JobView {
         return view;
     }
 
-        static JobView unreadable(UnreadableRowException error, String kind) {
+    static JobView forUnreadableRows(UnreadableRowException error, String kind) {
         return new JobView(UNREADABLE + error.row().replace('/', ':'), kind, "unreadable row " + error.row(),
-                JobState.FAILED).problem(Optional.ofNullable(error.getMessage()));
+                JobState.FAILED).withProblem(Optional.ofNullable(error.getMessage()));
     }
 
     /** Shows each unreadable row of a runner as a failed job. Cancelling that job deletes the row. */
-    static List<JobView> unreadable(JobRunner<?> runner, String kind) {
+    static List<JobView> forUnreadableRows(JobRunner<?> runner, String kind) {
         List<JobView> views = new ArrayList<>();
         runner.unreadable().forEach((id, error) -> {
-            JobView view = unreadable(error, kind);
+            JobView view = forUnreadableRows(error, kind);
             views.add(view.allowAction(JobAction.CANCEL, () -> {
                 runner.deleteUnreadable(id);
                 view.state = JobState.CANCELLED;
@@ -107,13 +107,13 @@ final class JobView {
         return role;
     }
 
-    JobView begun(Instant time) {
-        begun = time.equals(Instant.EPOCH) ? null : time;
+    JobView withStartTime(Instant time) {
+        startedAt = time.equals(Instant.EPOCH) ? null : time;
         return this;
     }
 
-    JobView done(long count, String singularUnit) {
-        done = count;
+    JobView withProgress(long count, String singularUnit) {
+        completedCount = count;
         unit = singularUnit;
         return this;
     }
@@ -123,7 +123,7 @@ final class JobView {
         return this;
     }
 
-    JobView problem(Optional<String> text) {
+    JobView withProblem(Optional<String> text) {
         problem = text.orElse(null);
         return this;
     }
@@ -142,13 +142,13 @@ final class JobView {
         return state;
     }
 
-    JobView findings(List<String> lines) {
+    JobView addFindings(List<String> lines) {
         findings.addAll(lines);
         return this;
     }
 
     /** Adds failures, and a finding that explains them. */
-    JobView failures(long count, String what) {
+    JobView addFailures(long count, String what) {
         if (count > 0) {
             failures += count;
             findings.add("%s: %,d".formatted(what, count));
@@ -156,12 +156,12 @@ final class JobView {
         return this;
     }
 
-    JobView failures(List<String> lines) {
+    JobView addFailures(List<String> lines) {
         failures += lines.size();
-        return findings(lines);
+        return addFindings(lines);
     }
 
-    JobView meters(Predicate<TransferId> own) {
+    JobView withMeterFilter(Predicate<TransferId> own) {
         meters = own;
         return this;
     }
@@ -180,12 +180,12 @@ final class JobView {
     }
 
     /** Recurring work can be paused between its passes too. */
-    JobView pausable(Pause pause) {
+    JobView allowPauseAndResume(Pause pause) {
         return allowAction(JobAction.PAUSE, () -> pause.set(true), JobState.IDLE, JobState.RUNNING, JobState.DONE)
                 .allowAction(JobAction.RESUME, () -> pause.set(false), JobState.PAUSED);
     }
 
-    JobView limit(long bytesPerSecond, RateLimit change) {
+    JobView withRateLimit(long bytesPerSecond, RateLimit change) {
         rate = bytesPerSecond;
         limit = change;
         return this;
@@ -205,12 +205,13 @@ final class JobView {
             case CANCEL -> state == JobState.CANCELLING || state == JobState.CANCELLED;
         };
         if (!already) {
-            Optional.ofNullable(actions.get(action)).orElseThrow(() -> refusal(name(action))).apply();
+            Optional.ofNullable(actions.get(action)).orElseThrow(() -> unsupportedActionError(lowerCaseName(action)))
+                    .apply();
         }
     }
 
     void setLimit(long bytesPerSecond) throws Exception {
-        Optional.ofNullable(limit).orElseThrow(() -> refusal("limit")).set(bytesPerSecond);
+        Optional.ofNullable(limit).orElseThrow(() -> unsupportedActionError("limit")).set(bytesPerSecond);
     }
 
     /** Returns the job's kind and state as metric labels. */
@@ -218,24 +219,27 @@ final class JobView {
         return List.of(kind, state.label());
     }
 
-    private HttpStatusException refusal(String action) {
+    private HttpStatusException unsupportedActionError(String action) {
         return new HttpStatusException(HttpStatus.CONFLICT,
-                "cannot %s job %s: it is %s, and accepts %s%s".formatted(action, id, name(state),
+                "cannot %s job %s: it is %s, and accepts %s%s".formatted(action, id, lowerCaseName(state),
                         accepted().isEmpty() ? "no action" : "only " + String.join(", ", accepted()), alternative));
     }
 
     private List<String> accepted() {
-        return Stream.concat(actions.keySet().stream().map(JobView::name), Stream.ofNullable(limit).map(_ -> "limit"))
+        return Stream
+                .concat(actions.keySet().stream().map(JobView::lowerCaseName),
+                        Stream.ofNullable(limit).map(_ -> "limit"))
                 .toList();
     }
 
-    BackgroundJobAnswer answer(List<Reading> readings) {
-        return new BackgroundJobAnswer(id, kind, title, name(state), begun, done, total, unit, problem, failures,
+    BackgroundJobAnswer toAnswer(List<Reading> readings) {
+        return new BackgroundJobAnswer(id, kind, title, lowerCaseName(state), startedAt, completedCount, total, unit,
+                problem, failures,
                 findings, accepted(), rate,
                 readings.stream().filter(reading -> meters.test(reading.id())).map(ActivityAnswers::of).toList());
     }
 
-    static String name(Enum<?> value) {
+    static String lowerCaseName(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 }

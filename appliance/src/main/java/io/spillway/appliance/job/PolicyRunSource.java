@@ -38,7 +38,7 @@ final class PolicyRunSource implements JobSource {
     private final RunProgress runProgress;
     private final TransferActivity activity;
     /** One finished run for each policy, because counting reads all of its buckets. */
-    private final Map<String, Abandoned> counted = new ConcurrentHashMap<>();
+    private final Map<String, Abandoned> abandonedCountsByPolicy = new ConcurrentHashMap<>();
 
     private record Abandoned(PolicyRunRecord run, long moves) {}
 
@@ -60,14 +60,14 @@ final class PolicyRunSource implements JobSource {
     @Override
     public List<JobView> list(NamespaceName namespace) throws ObjectStoreException {
         // The runs are read first: one that ends in between may have planned more moves.
-        List<List<PolicyRunRecord>> histories = histories(namespace).toList();
+        List<List<PolicyRunRecord>> histories = runHistories(namespace).toList();
         Set<TransferId> moving = activity.openBytes().keySet();
         List<JobView> jobs = new ArrayList<>();
         for (List<PolicyRunRecord> history : histories) {
             for (PolicyRunRecord run : history) {
                 if (run.equals(history.getFirst()) || run.state().isOpen()
                         || moving.stream().anyMatch(meter -> isOf(run, meter))) {
-                    jobs.add(view(run, moving));
+                    jobs.add(toJobView(run, moving));
                 }
             }
         }
@@ -77,12 +77,12 @@ final class PolicyRunSource implements JobSource {
     @Override
     public Optional<JobView> find(NamespaceName namespace, String id) throws ObjectStoreException {
         Optional<PolicyRunRecord> run = id.startsWith(PREFIX)
-                ? histories(namespace).flatMap(List::stream).filter(one -> id(one).equals(id)).findFirst()
+                ? runHistories(namespace).flatMap(List::stream).filter(one -> id(one).equals(id)).findFirst()
                 : Optional.empty();
-        return run.isEmpty() ? Optional.empty() : Optional.of(view(run.get(), activity.openBytes().keySet()));
+        return run.isEmpty() ? Optional.empty() : Optional.of(toJobView(run.get(), activity.openBytes().keySet()));
     }
 
-    private Stream<List<PolicyRunRecord>> histories(NamespaceName namespace) {
+    private Stream<List<PolicyRunRecord>> runHistories(NamespaceName namespace) {
         return Stream.concat(records.list().stream().map(record -> record.policy()), Stream.of(BucketLifecycles.NAME))
                 .distinct().filter(namespace::contains).map(runs::history);
     }
@@ -105,7 +105,7 @@ final class PolicyRunSource implements JobSource {
         return meter.kind() == TransferId.Kind.POLICY && (meter.name() + ":").startsWith(run.policy() + ":");
     }
 
-    private JobView view(PolicyRunRecord run, Set<TransferId> moving) throws ObjectStoreException {
+    private JobView toJobView(PolicyRunRecord run, Set<TransferId> moving) throws ObjectStoreException {
         boolean open = isOpen(run, moving);
         RunReport report = run.report();
         Map<Boolean, List<String>> waits = report.problems().stream()
@@ -117,22 +117,22 @@ final class PolicyRunSource implements JobSource {
                 open
                         ? JobState.RUNNING
                         : run.state() == PolicyRunRecord.State.DONE ? JobState.DONE : JobState.FAILED)
-                .begun(run.asked()).problem(run.problem()).meters(meter -> isOf(run, meter))
-                .failures(waits.getOrDefault(false, List.of())).findings(waits.getOrDefault(true, List.of()))
-                .failures(open ? 0 : abandoned(run),
+                .withStartTime(run.asked()).withProblem(run.problem()).withMeterFilter(meter -> isOf(run, meter))
+                .addFailures(waits.getOrDefault(false, List.of())).addFindings(waits.getOrDefault(true, List.of()))
+                .addFailures(open ? 0 : countAbandonedMoves(run),
                         "moves that were given up or superseded (spillway object explain shows why)")
                 .withAlternative("to plan no more moves, run: spillway policy pause "
                         + NamespaceName.local(run.policy()));
     }
 
-    private long abandoned(PolicyRunRecord run) throws ObjectStoreException {
-        Abandoned known = counted.get(run.policy());
+    private long countAbandonedMoves(PolicyRunRecord run) throws ObjectStoreException {
+        Abandoned known = abandonedCountsByPolicy.get(run.policy());
         if (known == null || !known.run.equals(run)) {
             Optional<PolicyVersion> version = policies.version(run.policy(), run.version());
             known = new Abandoned(run, version.isEmpty()
                     ? 0
                     : runProgress.counts(run, version.get()).failed());
-            counted.put(run.policy(), known);
+            abandonedCountsByPolicy.put(run.policy(), known);
         }
         return known.moves;
     }

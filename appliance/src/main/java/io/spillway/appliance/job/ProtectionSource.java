@@ -24,23 +24,23 @@ record ProtectionSource(RollbackJobs rollbacks, TieringEngine engine) implements
     public List<JobView> list(NamespaceName namespace) {
         return Stream.concat(
                 rollbacks.list().stream().filter(job -> namespace.contains(job.selection().bucket().value()))
-                        .map(this::view),
+                        .map(this::toJobView),
                 engine.protector().copyJobs().list().stream().filter(job -> namespace.contains(job.bucket().value()))
-                        .map(this::view))
+                        .map(this::toJobView))
                 .toList();
     }
 
-    private JobView view(Rollback job) {
+    private JobView toJobView(Rollback job) {
         Rollback.Selection what = job.selection();
         String title = what.bucket().localName()
                 + (what.prefix().isEmpty() ? "" : (what.exact() ? ", key " : ", prefix ") + Shell.quote(what.prefix()))
                 + " to "
                 + what.moment();
-        return JobView.of(rollbacks, job, job.id(), "rollback", title).done(job.done().changes(), "key")
+        return JobView.of(rollbacks, job, job.id(), "rollback", title).withProgress(job.done().changes(), "key")
                 .of(job.planned().changes())
-                .failures(job.done().count(History.Action.GONE), "keys whose earlier content no longer exists")
-                .failures(job.done().count(History.Action.SKIPPED), "keys that clients wrote after the plan")
-                .findings(Stream.concat(job.done().examples().stream()
+                .addFailures(job.done().count(History.Action.GONE), "keys whose earlier content no longer exists")
+                .addFailures(job.done().count(History.Action.SKIPPED), "keys that clients wrote after the plan")
+                .addFindings(Stream.concat(job.done().examples().stream()
                         .filter(example -> example.action() == History.Action.GONE
                                 || example.action() == History.Action.SKIPPED)
                         .map(example -> "not changed: " + Shell.quote(example.key())),
@@ -49,13 +49,13 @@ record ProtectionSource(RollbackJobs rollbacks, TieringEngine engine) implements
                         .toList());
     }
 
-    private JobView view(CopyJobs.Job job) {
-        String kind = JobView.name(job.kind());
+    private JobView toJobView(CopyJobs.Job job) {
+        String kind = JobView.lowerCaseName(job.kind());
         boolean fetches = job.kind() == CopyJobs.Kind.REFETCH;
         return JobView.of(engine.protector().copyJobs(), job, kind + ":" + job.bucket().localName(), kind,
                 (fetches ? "local copies of " : "protecting copies of ") + job.bucket().localName())
-                .done(job.seen(), "object")
-                .failures(job.failed(),
+                .withProgress(job.seen(), "object")
+                .addFailures(job.failed(),
                         fetches
                                 ? "objects that could not be fetched"
                                 : "copies that stay, because the local one is damaged");
@@ -63,7 +63,7 @@ record ProtectionSource(RollbackJobs rollbacks, TieringEngine engine) implements
 
     @Override
     public List<JobView> unreadable() {
-        return Stream.concat(JobView.unreadable(rollbacks, "rollback").stream(),
-                JobView.unreadable(engine.protector().copyJobs(), "refetch").stream()).toList();
+        return Stream.concat(JobView.forUnreadableRows(rollbacks, "rollback").stream(),
+                JobView.forUnreadableRows(engine.protector().copyJobs(), "refetch").stream()).toList();
     }
 }

@@ -22,10 +22,10 @@ record RecallSource(Recalls recalls) implements JobSource {
     @Override
     public List<JobView> list(NamespaceName namespace) {
         return recalls.jobs().list().stream().filter(job -> job.selection().namespace().equals(namespace))
-                .map(this::view).toList();
+                .map(this::toJobView).toList();
     }
 
-    private JobView view(RecallJob job) {
+    private JobView toJobView(RecallJob job) {
         JobState state = job.state();
         RecallSelection selection = job.selection();
         String title = selection.bucket().map(bucket -> NamespaceName.local(bucket.name().value()))
@@ -33,13 +33,13 @@ record RecallSource(Recalls recalls) implements JobSource {
                 + (selection.prefix().isEmpty() ? "" : ", prefix " + Shell.quote(selection.prefix()))
                 + selection.policy().map(policy -> ", moved by " + NamespaceName.local(policy)).orElse("");
         return JobView.of(recalls.jobs(), job, job.id(), "recall", title).controlledBy(Role.AUTHOR)
-                .done(state == JobState.PLANNING ? 0 : Math.max(0, job.objects() - job.left()), "object")
+                .withProgress(state == JobState.PLANNING ? 0 : Math.max(0, job.objects() - job.left()), "object")
                 .of(job.objects())
-                .failures(state == JobState.DONE ? job.left() : 0, "objects that were not recalled");
+                .addFailures(state == JobState.DONE ? job.left() : 0, "objects that were not recalled");
     }
 
     @Override
     public List<JobView> unreadable() {
-        return JobView.unreadable(recalls.jobs(), "recall");
+        return JobView.forUnreadableRows(recalls.jobs(), "recall");
     }
 }

@@ -22,24 +22,25 @@ record SalvageSource(ClusterMembership nodes) implements JobSource {
 
     @Override
     public List<JobView> list(NamespaceName namespace) {
-        return nodes.cluster().salvages().list().stream().filter(job -> namespace.contains(job.id())).map(this::view)
+        return nodes.cluster().salvages().list().stream().filter(job -> namespace.contains(job.id()))
+                .map(this::toJobView)
                 .toList();
     }
 
-    private JobView view(SalvageJob job) {
+    private JobView toJobView(SalvageJob job) {
         SalvageStatus status = job.status();
         String bucket = NamespaceName.local(status.bucket().value());
         JobView view = JobView.of(nodes.cluster().salvages(), job, "salvage:" + bucket, "salvage",
                 status.into().map(into -> bucket + " to " + NamespaceName.local(into.value()))
                         .orElse("discard " + bucket))
-                .done(status.count(Result.RESTORED) + status.count(Result.REBUILT), "version");
+                .withProgress(status.count(Result.RESTORED) + status.count(Result.REBUILT), "version");
         Stream.of(Result.DOUBTFUL, Result.MISSING, Result.PENDING, Result.SKIPPED)
-                .forEach(result -> view.failures(status.count(result), result.label()));
-        return view.findings(status.findings());
+                .forEach(result -> view.addFailures(status.count(result), result.label()));
+        return view.addFindings(status.findings());
     }
 
     @Override
     public List<JobView> unreadable() {
-        return JobView.unreadable(nodes.cluster().salvages(), "salvage");
+        return JobView.forUnreadableRows(nodes.cluster().salvages(), "salvage");
     }
 }

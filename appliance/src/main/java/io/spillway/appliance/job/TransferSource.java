@@ -23,10 +23,10 @@ record TransferSource(TransferRequests requests) implements JobSource {
     @Override
     public List<JobView> list(NamespaceName namespace) {
         return requests.jobs().list().stream().filter(job -> namespace.contains(job.request().account()))
-                .map(this::view).toList();
+                .map(this::toJobView).toList();
     }
 
-    private JobView view(TransferJob job) {
+    private JobView toJobView(TransferJob job) {
         TransferJobs jobs = requests.jobs();
         TransferAnswer now = TransferAnswers.of(job);
 
@@ -36,16 +36,17 @@ record TransferSource(TransferRequests requests) implements JobSource {
                 : now.progress().copied().objects() + now.progress().unchanged().objects();
         JobView view = JobView.of(jobs, job, job.id(), now.kind(),
                 Shell.quote(now.source()) + " to " + Shell.quote(now.destination()))
-                .done(done, "object").of(now.plan().objects())
-                .failures(job.problems(), "problems of the copy and its comparison")
-                .findings(job.state() == JobState.READY ? now.plan().warnings() : List.of());
+                .withProgress(done, "object").of(now.plan().objects())
+                .addFailures(job.problems(), "problems of the copy and its comparison")
+                .addFindings(job.state() == JobState.READY ? now.plan().warnings() : List.of());
         return job.state().isOver()
                 ? view
-                : view.limit(job.rate(), rate -> jobs.setRateLimit(job.id(), TransferRequests.rate(rate)));
+                : view.withRateLimit(job.rate(),
+                        rate -> jobs.setRateLimit(job.id(), TransferRequests.validateRate(rate)));
     }
 
     @Override
     public List<JobView> unreadable() {
-        return JobView.unreadable(requests.jobs(), "import");
+        return JobView.forUnreadableRows(requests.jobs(), "import");
     }
 }

@@ -44,20 +44,20 @@ record UpkeepSource(ClusterMembership nodes) implements JobSource {
     /** Shows the job as blocked if a node's progress is unreadable, since the other nodes' counts would omit losses. */
     private JobView viewOrError(String name, Job.Progress here) {
         try {
-            return view(name, here);
+            return toJobView(name, here);
         } catch (UnreadableRowException e) {
             return new JobView(name, "upkeep", TITLES.getOrDefault(name, name), JobState.RUNNING)
-                    .problem(Optional.ofNullable(e.getMessage())).blockedIf(true);
+                    .withProblem(Optional.ofNullable(e.getMessage())).blockedIf(true);
         }
     }
 
-    private JobView view(String name, Job.Progress here) {
+    private JobView toJobView(String name, Job.Progress here) {
         UpkeepJobs upkeep = nodes.cluster().upkeep();
         RecurringJobSettings order = upkeep.findOrder(name).orElseThrow();
         boolean repairs = name.equals(Repair.NAME);
         List<Job.Progress> runs = repairs
                 ? nodes.cluster().repair().lastCompletedPass().stream().toList()
-                : runs(name,
+                : progressOnAllNodes(name,
                         here);
         ToLongFunction<String> sum = what -> runs.stream().mapToLong(run -> run.count(what)).sum();
         // Repair takes many passes, and one from before the last change of nodes or volumes proves nothing.
@@ -70,23 +70,24 @@ record UpkeepSource(ClusterMembership nodes) implements JobSource {
                         : runs.stream().allMatch(run -> run.ended().isPresent()) ? JobState.DONE : JobState.RUNNING;
         JobView view = new JobView(name, "upkeep", TITLES.getOrDefault(name, name),
                 order.isPaused() ? JobState.PAUSED : unpaused)
-                .failures(sum.applyAsLong(Repair.LOST) + sum.applyAsLong("damaged"), "chunks that are lost or damaged")
-                .failures(repairs ? 0 : sum.applyAsLong(Repair.DEGRADED), "left for the next pass")
-                .findings(left == 0 ? List.of() : List.of("chunks to rebuild or move: %,d".formatted(left)))
-                .failures(sum.applyAsLong(Job.UNREADABLE_BUCKETS), "buckets that could not be read")
-                .failures(sum.applyAsLong(EncryptionJob.VERSIONED), "unencrypted versions in versioned buckets")
-                .failures(sum.applyAsLong(EncryptionJob.TIERED), "tiered objects without server-side encryption")
-                .problem(order.problem()).blockedIf(upkeep.isBlocked(name))
-                .pausable(paused -> upkeep.configure(name, paused, order.bytesPerSecond()))
-                .limit(order.bytesPerSecond(), rate -> upkeep.configure(name, order.isPaused(), rate));
+                .addFailures(sum.applyAsLong(Repair.LOST) + sum.applyAsLong("damaged"),
+                        "chunks that are lost or damaged")
+                .addFailures(repairs ? 0 : sum.applyAsLong(Repair.DEGRADED), "left for the next pass")
+                .addFindings(left == 0 ? List.of() : List.of("chunks to rebuild or move: %,d".formatted(left)))
+                .addFailures(sum.applyAsLong(Job.UNREADABLE_BUCKETS), "buckets that could not be read")
+                .addFailures(sum.applyAsLong(EncryptionJob.VERSIONED), "unencrypted versions in versioned buckets")
+                .addFailures(sum.applyAsLong(EncryptionJob.TIERED), "tiered objects without server-side encryption")
+                .withProblem(order.problem()).blockedIf(upkeep.isBlocked(name))
+                .allowPauseAndResume(paused -> upkeep.configure(name, paused, order.bytesPerSecond()))
+                .withRateLimit(order.bytesPerSecond(), rate -> upkeep.configure(name, order.isPaused(), rate));
         runs.stream().map(Job.Progress::begun).max(Comparator.naturalOrder())
-                .ifPresent(begun -> view.begun(begun).done(sum.applyAsLong(Repair.EXAMINED),
+                .ifPresent(begun -> view.withStartTime(begun).withProgress(sum.applyAsLong(Repair.EXAMINED),
                         name.equals(EncryptionJob.NAME) ? "object" : "chunk"));
         return view;
     }
 
     /** Each node scrubs and balances its own chunks. Only the leader encrypts. */
-    private List<Job.Progress> runs(String name, Job.Progress here) {
+    private List<Job.Progress> progressOnAllNodes(String name, Job.Progress here) {
         Map<NodeId, Job.Progress> runs = new HashMap<>();
         if (name.equals(ChunkScrubber.NAME) || name.equals(Balancer.NAME)) {
             runs.putAll(Job.progress(nodes.cluster().registry(), name));
@@ -98,6 +99,6 @@ record UpkeepSource(ClusterMembership nodes) implements JobSource {
 
     @Override
     public List<JobView> unreadable() {
-        return JobView.unreadable(nodes.cluster().upkeep(), "upkeep");
+        return JobView.forUnreadableRows(nodes.cluster().upkeep(), "upkeep");
     }
 }

@@ -30,9 +30,9 @@ public final class AuditReplica {
     private final Path file;
     private final int limit;
     private final NavigableSet<String> lines = new TreeSet<>();
-    private long characters;
+    private long totalCharacters;
     /** Characters that may be appended before the file is rewritten. None while its end may be torn. */
-    private long appendable;
+    private long charactersUntilRewrite;
 
     /** @param limit in characters; the file takes up to twice as many */
     public AuditReplica(Path file, int limit) {
@@ -48,7 +48,7 @@ public final class AuditReplica {
     }
 
     /** The line of an entry, whose control characters the audit log has escaped. */
-    public static String line(Change change, String node) {
+    public static String formatEntry(Change change, String node) {
         // Lines sort by time only if whole seconds have a fraction too.
         String time = change.time().contains(".") ? change.time() : change.time().replace("Z", ".000Z");
         return withChecksum(String.join("\t", time, node, change.who(), change.what(), change.on(), change.result(),
@@ -64,8 +64,8 @@ public final class AuditReplica {
      */
     public synchronized void merge(String text) throws IOException {
         String added = insert(text);
-        long left = appendable - added.length();
-        appendable = 0;
+        long left = charactersUntilRewrite - added.length();
+        charactersUntilRewrite = 0;
         if (left <= 0) {
             PrivateFile.write(file, text());
             left = limit;
@@ -73,7 +73,7 @@ public final class AuditReplica {
             Files.write(file, added.getBytes(StandardCharsets.UTF_8), StandardOpenOption.APPEND,
                     StandardOpenOption.DSYNC);
         }
-        appendable = left;
+        charactersUntilRewrite = left;
     }
 
     private String insert(String text) {
@@ -81,14 +81,14 @@ public final class AuditReplica {
         for (String line : text.lines().toList()) {
             if (line.contains("\t") && withChecksum(line.substring(0, line.lastIndexOf('\t') + 1)).equals(line)
                     && lines.add(line)) {
-                characters += line.length() + 1;
+                totalCharacters += line.length() + 1;
                 added.append(line).append('\n');
             }
         }
         // The line that crosses the limit stays. Otherwise a shorter, older one would fit in its place, and copies
         // would differ.
-        while (!lines.isEmpty() && characters - lines.getFirst().length() - 1 >= limit) {
-            characters -= lines.removeFirst().length() + 1;
+        while (!lines.isEmpty() && totalCharacters - lines.getFirst().length() - 1 >= limit) {
+            totalCharacters -= lines.removeFirst().length() + 1;
         }
         return added.toString();
     }
@@ -99,7 +99,7 @@ public final class AuditReplica {
 
     /** Equal for copies with the same lines. */
     public synchronized String fingerprint() {
-        return characters + "/" + lines.hashCode();
+        return totalCharacters + "/" + lines.hashCode();
     }
 
     public synchronized Stream<Change> newestFirst() {

@@ -31,9 +31,9 @@ final class LineEncoder extends EncoderBase<ILoggingEvent> {
                         ? made.values()
                         : Map.of();
         if (json) {
-            json(event, values, line);
+            appendAsJson(event, values, line);
         } else {
-            text(event, values, line);
+            appendAsText(event, values, line);
         }
         return line.append('\n').toString().getBytes(StandardCharsets.UTF_8);
     }
@@ -48,7 +48,7 @@ final class LineEncoder extends EncoderBase<ILoggingEvent> {
         return NOTHING;
     }
 
-    private static void text(ILoggingEvent event, Map<String, Object> values, StringBuilder line) {
+    private static void appendAsText(ILoggingEvent event, Map<String, Object> values, StringBuilder line) {
         line.append(time(event));
         if (values.isEmpty()) {
             line.append(' ').append(event.getLevel()).append(' ').append(shortName(event.getLoggerName())).append(": ");
@@ -81,7 +81,7 @@ final class LineEncoder extends EncoderBase<ILoggingEvent> {
         return !text.isEmpty();
     }
 
-    private static void json(ILoggingEvent event, Map<String, Object> values, StringBuilder line) {
+    private static void appendAsJson(ILoggingEvent event, Map<String, Object> values, StringBuilder line) {
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("time", time(event));
         if (values.isEmpty()) {

@@ -48,7 +48,7 @@ public final class Logs implements AutoCloseable {
         Logs logs = new Logs(configuration);
         logs.context.getLogger("io.spillway").setLevel(Level.valueOf(configuration.level().name()));
         Logger root = logs.context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-        QueuedAppender messages = logs.appender(MESSAGES, "spillway.log", configuration.messages());
+        QueuedAppender messages = logs.createQueuedAppender(MESSAGES, "spillway.log", configuration.messages());
         root.detachAndStopAllAppenders();
         root.addAppender(messages);
         logs.routeLogger("requests", RequestLog.NAME, configuration.requests());
@@ -81,12 +81,12 @@ public final class Logs implements AutoCloseable {
             return;
         }
         logger.setLevel(Level.INFO);
-        logger.addAppender(appender(log, log + ".log", destination));
+        logger.addAppender(createQueuedAppender(log, log + ".log", destination));
     }
 
-    private QueuedAppender appender(String log, String file, Destination destination) throws IOException {
+    private QueuedAppender createQueuedAppender(String log, String file, Destination destination) throws IOException {
         OutputStreamAppender<ILoggingEvent> target = destination == Destination.FILE
-                ? file(log, file)
+                ? createFileAppender(log, file)
                 : startAppender(new ConsoleAppender<>(), log, false);
         QueuedAppender appender = new QueuedAppender(target);
         appender.setContext(context);
@@ -95,7 +95,7 @@ public final class Logs implements AutoCloseable {
         return appender;
     }
 
-    private OutputStreamAppender<ILoggingEvent> file(String log, String name) throws IOException {
+    private OutputStreamAppender<ILoggingEvent> createFileAppender(String log, String name) throws IOException {
         Path folder = configuration.folder();
         if (!Files.isDirectory(folder)) {
             Files.createDirectories(folder,

@@ -13,24 +13,24 @@ public final class RequestLog implements RequestObserver {
     static final String NAME = "spillway.requests";
     private static final Logger LOG = LoggerFactory.getLogger(NAME);
 
-    private final Map<String, String> common;
+    private final Map<String, String> commonFields;
 
-    /** @param common fields of every line */
-    public RequestLog(Map<String, String> common) {
-        this.common = common;
+    /** @param commonFields fields of every line */
+    public RequestLog(Map<String, String> commonFields) {
+        this.commonFields = commonFields;
     }
 
     @Override
     public void onRequestFinished(Request request) {
-        LOG.info("request", new RequestEntry(request, common));
+        LOG.info("request", new RequestEntry(request, commonFields));
     }
 
-    private record RequestEntry(Request request, Map<String, String> common) implements StructuredEntry {
+    private record RequestEntry(Request request, Map<String, String> commonFields) implements StructuredEntry {
         @Override
         public Map<String, Object> values() {
             Map<String, Object> values = new LinkedHashMap<>();
             values.put("id", request.id());
-            values.putAll(common);
+            values.putAll(commonFields);
             request.caller().ifPresent(caller -> values.put("account", caller.account().value()));
             request.operation().ifPresent(operation -> values.put("operation", operation.toString()));
             request.bucket().ifPresent(bucket -> values.put("bucket", bucket.value()));

@@ -14,21 +14,22 @@ final class GroupMetrics {
     private GroupMetrics() {}
 
     static void register(MeterRegistry registry, Groups groups, Predicate<NodeId> reachable) {
-        gauge(registry, "groups", "Raft groups that hold metadata, the root included.",
+        registerGauge(registry, "groups", "Raft groups that hold metadata, the root included.",
                 () -> Math.max(1, groups.map().groups().size()));
-        gauge(registry, "groups.led", "Metadata groups that this node leads.", () -> groups.ledTerms().size());
-        gauge(registry, "groups.changing", "Metadata groups that are changing their members.",
+        registerGauge(registry, "groups.led", "Metadata groups that this node leads.", () -> groups.ledTerms().size());
+        registerGauge(registry, "groups.changing", "Metadata groups that are changing their members.",
                 () -> groups.map().groups().stream().filter(GroupMap.Group::changing).count());
-        gauge(registry, "groups.tolerance",
+        registerGauge(registry, "groups.tolerance",
                 "How many more nodes can fail before a metadata group lacks a quorum; negative if one does.",
-                () -> groups.tolerance(reachable));
-        gauge(registry, "bucket.moves.pending", "Buckets waiting to move to another metadata group.",
+                () -> groups.tolerableNodeFailures(reachable));
+        registerGauge(registry, "bucket.moves.pending", "Buckets waiting to move to another metadata group.",
                 () -> groups.moves().pending().size());
-        gauge(registry, "bucket.move.pause.seconds", "How long the last bucket that this node moved was frozen.",
+        registerGauge(registry, "bucket.move.pause.seconds",
+                "How long the last bucket that this node moved was frozen.",
                 () -> groups.moves().lastPause().toMillis() / 1000.0);
     }
 
-    private static void gauge(MeterRegistry registry, String name, String description, Supplier<Number> value) {
+    private static void registerGauge(MeterRegistry registry, String name, String description, Supplier<Number> value) {
         Gauge.builder("spillway." + name, value).description(description).register(registry);
     }
 }

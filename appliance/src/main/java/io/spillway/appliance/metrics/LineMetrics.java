@@ -28,15 +28,16 @@ final class LineMetrics {
                     Lane.State state = lane.state();
                     limits.put(tags, state.limit());
                     running.put(tags, state.running());
-                    metrics.count("line.throttles", "Responses in which a target asked for fewer requests.", tags,
+                    metrics.setCounter("line.throttles", "Responses in which a target asked for fewer requests.", tags,
                             state.throttles());
-                    metrics.count("line.repeats", "Straggling requests that were sent again.", tags, state.repeated());
+                    metrics.setCounter("line.repeats", "Straggling requests that were sent again.", tags,
+                            state.repeated());
                 }));
-        metrics.gauge("line.concurrency.limit", "The adaptive limit of concurrent requests to a target.", limits);
-        metrics.gauge("line.running.requests", "Requests that carry data to or from a target now.", running);
-        metrics.gauge("line.memory.used.bytes", "Memory that holds data in transit.",
+        metrics.setGauge("line.concurrency.limit", "The adaptive limit of concurrent requests to a target.", limits);
+        metrics.setGauge("line.running.requests", "Requests that carry data to or from a target now.", running);
+        metrics.setGauge("line.memory.used.bytes", "Memory that holds data in transit.",
                 Map.of(Tags.empty(), TransferMemory.NODE.used()));
-        metrics.gauge("line.memory.limit.bytes", "The memory budget for data in transit.",
+        metrics.setGauge("line.memory.limit.bytes", "The memory budget for data in transit.",
                 Map.of(Tags.empty(), TransferMemory.NODE.capacity()));
         Map<Tags, Number> rates = new HashMap<>();
         List<Reading> transfers = TransferMeters.NODE.read();
@@ -44,6 +45,7 @@ final class LineMetrics {
             rates.put(Tags.of("kind", kind.name().toLowerCase(Locale.ROOT)),
                     transfers.stream().filter(one -> one.id().kind() == kind).mapToDouble(Reading::rate).sum());
         }
-        metrics.gauge("activity.rate.bytes", "Recent rate of this node's long transfers, in bytes per second.", rates);
+        metrics.setGauge("activity.rate.bytes", "Recent rate of this node's long transfers, in bytes per second.",
+                rates);
     }
 }

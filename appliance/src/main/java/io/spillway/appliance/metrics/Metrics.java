@@ -60,7 +60,7 @@ public final class Metrics implements RequestObserver, AutoCloseable {
     private final Counter functionWrites;
     private final List<Timer> functionRuns;
     /** The meters of each S3 operation, which bounds this map. */
-    private final Map<String, OperationMeters> requests = new ConcurrentHashMap<>();
+    private final Map<String, OperationMeters> metersByOperation = new ConcurrentHashMap<>();
     private final Map<Map.Entry<String, Integer>, Counter> swiftRequests = new ConcurrentHashMap<>();
 
     private record OperationMeters(Timer time, Counter received, Counter sent, Map<Integer, Counter> byStatus) {}
@@ -121,7 +121,7 @@ public final class Metrics implements RequestObserver, AutoCloseable {
                 .description(description).register(registry);
     }
 
-    public void observe(FunctionTriggers triggers) {
+    public void observeFunctions(FunctionTriggers triggers) {
         functions = triggers::all;
     }
 
@@ -159,26 +159,29 @@ public final class Metrics implements RequestObserver, AutoCloseable {
     @Override
     public void onRequestFinished(Request request) {
         String operation = request.operation().map(S3Operation::toString).orElse(NO_OPERATION);
-        OperationMeters of = requests.get(operation);
+        OperationMeters of = metersByOperation.get(operation);
         if (of == null) {
-            of = requests.computeIfAbsent(operation, this::requests);
+            of = metersByOperation.computeIfAbsent(operation, this::registerOperationMeters);
         }
         of.time().record(request.duration());
         of.received().increment((double) request.received());
         of.sent().increment((double) request.sent());
-        of.byStatus().computeIfAbsent(request.status(), status -> counter("s3.requests", "Completed S3 requests.",
-                operation, "status", status.toString())).increment();
+        of.byStatus()
+                .computeIfAbsent(request.status(), status -> registerCounter("s3.requests", "Completed S3 requests.",
+                        operation, "status", status.toString()))
+                .increment();
     }
 
     public void swiftEnded(Optional<S3Operation> equivalent, int status) {
         String operation = equivalent.map(S3Operation::toString).orElse(NO_OPERATION);
-        swiftRequests.computeIfAbsent(Map.entry(operation, status), _ -> counter("swift.requests",
+        swiftRequests.computeIfAbsent(Map.entry(operation, status), _ -> registerCounter("swift.requests",
                 "Completed Swift requests, by the nearest S3 operation. The S3 metrics include them.", operation,
                 "status", Integer.toString(status))).increment();
     }
 
     public void iamEnded(String action, int status) {
-        counter("iam.requests", "Completed IAM and STS requests, except those whose signature was refused.", action,
+        registerCounter("iam.requests", "Completed IAM and STS requests, except those whose signature was refused.",
+                action,
                 "status", Integer.toString(status)).increment();
     }
 
@@ -194,16 +197,16 @@ public final class Metrics implements RequestObserver, AutoCloseable {
         registry.close();
     }
 
-    private OperationMeters requests(String operation) {
+    private OperationMeters registerOperationMeters(String operation) {
         return new OperationMeters(
                 Timer.builder(PREFIX + "s3.request").tag(OPERATION, operation).serviceLevelObjectives(LATENCY_BUCKETS)
                         .description("S3 request latency, from the request headers to the end of the response.")
                         .register(registry),
-                counter("s3.received.bytes", "Bytes of request bodies.", operation),
-                counter("s3.sent.bytes", "Bytes of response bodies.", operation), new ConcurrentHashMap<>());
+                registerCounter("s3.received.bytes", "Bytes of request bodies.", operation),
+                registerCounter("s3.sent.bytes", "Bytes of response bodies.", operation), new ConcurrentHashMap<>());
     }
 
-    private Counter counter(String name, String description, String operation, String... tags) {
+    private Counter registerCounter(String name, String description, String operation, String... tags) {
         return Counter.builder(PREFIX + name).description(description).tag(OPERATION, operation).tags(tags)
                 .register(registry);
     }

@@ -21,32 +21,35 @@ final class NamespaceMetrics {
         void set(String name, String description, Map<Tags, Number> values);
     }
 
-    static void usage(Gauges gauges, Namespaces namespaces, List<AccountUsage> accounts) {
-        gauges.set("namespace.buckets", "Buckets of a namespace.", sum(namespaces, accounts, AccountUsage::containers));
-        gauges.set("namespace.objects", "Objects of a namespace.", sum(namespaces, accounts, AccountUsage::objects));
+    static void setUsageGauges(Gauges gauges, Namespaces namespaces, List<AccountUsage> accounts) {
+        gauges.set("namespace.buckets", "Buckets of a namespace.",
+                sumByNamespace(namespaces, accounts, AccountUsage::containers));
+        gauges.set("namespace.objects", "Objects of a namespace.",
+                sumByNamespace(namespaces, accounts, AccountUsage::objects));
         gauges.set("namespace.bytes", "Bytes of a namespace's objects, wherever they are.",
-                sum(namespaces, accounts, AccountUsage::bytes));
+                sumByNamespace(namespaces, accounts, AccountUsage::bytes));
     }
 
-    static void replication(Gauges gauges, Namespaces namespaces,
+    static void setReplicationGauges(Gauges gauges, Namespaces namespaces,
             Function<NamespaceName, Optional<ReplicationLag>> lag) {
         gauges.set("namespace.site.behind.seconds", "Replication lag of a paired namespace.",
-                each(namespaces, name -> lag.apply(name).map(now -> now.behind().toMillis() / 1000.0)));
+                valuesByNamespace(namespaces, name -> lag.apply(name).map(now -> now.behind().toMillis() / 1000.0)));
         gauges.set("namespace.site.late.objects",
                 "Objects of a namespace whose data has not reached its secondary site.",
-                each(namespaces, name -> lag.apply(name).map(ReplicationLag::late)));
+                valuesByNamespace(namespaces, name -> lag.apply(name).map(ReplicationLag::late)));
         gauges.set("namespace.site.left.behind.objects", "Unresolved divergent writes of a namespace.",
-                each(namespaces, name -> lag.apply(name).map(ReplicationLag::left)));
+                valuesByNamespace(namespaces, name -> lag.apply(name).map(ReplicationLag::left)));
     }
 
-    private static Map<Tags, Number> sum(Namespaces namespaces, List<AccountUsage> accounts,
+    private static Map<Tags, Number> sumByNamespace(Namespaces namespaces, List<AccountUsage> accounts,
             ToLongFunction<AccountUsage> figure) {
-        return each(namespaces,
+        return valuesByNamespace(namespaces,
                 name -> Optional
                         .of(accounts.stream().filter(usage -> name.contains(usage.account())).mapToLong(figure).sum()));
     }
 
-    private static Map<Tags, Number> each(Namespaces namespaces, Function<NamespaceName, Optional<Number>> figure) {
+    private static Map<Tags, Number> valuesByNamespace(Namespaces namespaces,
+            Function<NamespaceName, Optional<Number>> figure) {
         Map<Tags, Number> values = new LinkedHashMap<>();
         namespaces.names().forEach(
                 name -> figure.apply(name).ifPresent(value -> values.put(Tags.of("namespace", name.value()), value)));

@@ -18,11 +18,11 @@ final class PromiseMetrics {
             add(promised, policy, comparison.promise().totalsAfter(comparison.days()));
             add(actual, policy, comparison.actual());
         });
-        metrics.gauge("policy.promised",
+        metrics.setGauge("policy.promised",
                 "What a policy's plan promised up to today: bytes, requests, egress or cost. Only the leader"
                         + " reports it.",
                 promised);
-        metrics.gauge("policy.actual",
+        metrics.setGauge("policy.actual",
                 "What has happened since a policy was applied: bytes, requests, egress or cost. Only the leader"
                         + " reports it.",
                 actual);

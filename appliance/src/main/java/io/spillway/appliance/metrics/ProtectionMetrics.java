@@ -32,8 +32,9 @@ final class ProtectionMetrics {
                     _ -> new ArrayList<>()).add(row.answer());
         }
         Map<Tags, Number> ages = new HashMap<>();
-        labelled.forEach((tags, buckets) -> buckets.stream().flatMapToDouble(bucket -> age(bucket, now)).max()
-                .ifPresent(age -> ages.put(tags, age)));
+        labelled.forEach(
+                (tags, buckets) -> buckets.stream().flatMapToDouble(bucket -> recoveryPointAge(bucket, now)).max()
+                        .ifPresent(age -> ages.put(tags, age)));
         gauges.set("protection.recovery.point.age.seconds",
                 "Age of a bucket's recovery point; +Inf if it has none, or it is withdrawn. On the leader.", ages);
         Map<Tags, Number> evidence = new HashMap<>();
@@ -63,7 +64,7 @@ final class ProtectionMetrics {
                 bucket -> bucket.history() == null ? 0 : bucket.history().kept().bytes());
     }
 
-    private static DoubleStream age(ProtectionAnswer bucket, Instant now) {
+    private static DoubleStream recoveryPointAge(ProtectionAnswer bucket, Instant now) {
         if (List.of("unprotected", "replica", "view", "deleted").contains(bucket.state())) {
             return DoubleStream.empty();
         }

@@ -117,7 +117,7 @@ public final class StateMetrics {
         webhooks();
         transfers();
         LineMetrics.refresh(this, sources.targets().lines());
-        ProtectionMetrics.refresh(this::gauge, sources.protection().get(), sources.clock().instant());
+        ProtectionMetrics.refresh(this::setGauge, sources.protection().get(), sources.clock().instant());
         PromiseMetrics.refresh(this, sources.promises().compareAll());
         alerts();
         site();
@@ -126,37 +126,37 @@ public final class StateMetrics {
         sources.jobs().get().forEach((job, run) -> run.counts().entrySet().stream()
                 .filter(count -> !count.getKey().contains("-"))
                 .forEach(count -> jobs.put(Tags.of("job", job, "what", count.getKey()), count.getValue())));
-        gauge("job.objects",
+        setGauge("job.objects",
                 "A job's counts on this node: parts of objects that were examined or rebuilt, or are pending,"
                         + " damaged or lost.",
                 jobs);
         Map<Tags, Number> states = new LinkedHashMap<>();
         sources.jobCounts().get().forEach(
                 (labels, count) -> states.put(Tags.of("kind", labels.getFirst(), "state", labels.getLast()), count));
-        gauge("jobs", "Open and remembered jobs, without policy runs. Only the leader reports them.",
+        setGauge("jobs", "Open and remembered jobs, without policy runs. Only the leader reports them.",
                 states);
-        gauge("alarms", "Active alarms, by kind of subject.", alarms());
-        gauge("tier.rate.limit.bytes",
+        setGauge("alarms", "Active alarms, by kind of subject.", alarms());
+        setGauge("tier.rate.limit.bytes",
                 "Rate limit for moving small objects while clients use this node, in bytes per second; +Inf"
                         + " if unlimited.",
                 Map.of(Tags.empty(), sources.engine().moveThrottle().rate()));
-        gauge("format.level", "The format level that the appliance writes.",
+        setGauge("format.level", "The format level that the appliance writes.",
                 Map.of(Tags.empty(), sources.levels().current().number()));
-        gauge("format.level.supported",
+        setGauge("format.level.supported",
                 "The highest format level of this node's release. While it is above the active level, an upgrade is"
                         + " unfinished.",
                 Map.of(Tags.empty(), FormatLevel.NEWEST.number()));
-        gauge("policies", "Active policies.", Map.of(Tags.empty(), sources.policies().count()));
-        gauge("policies.paused", "Policies that are paused; S3 lifecycles that were paused together count as one.",
+        setGauge("policies", "Active policies.", Map.of(Tags.empty(), sources.policies().count()));
+        setGauge("policies.paused", "Policies that are paused; S3 lifecycles that were paused together count as one.",
                 Map.of(Tags.empty(), sources.policies().paused().size()));
-        count("directory.commands", "Commands of the Raft log that this node has applied.", Tags.empty(),
+        setCounter("directory.commands", "Commands of the Raft log that this node has applied.", Tags.empty(),
                 DirectoryCounters.commands());
-        count("directory.statements", "SQL statements that this node has run on metadata.", Tags.empty(),
+        setCounter("directory.statements", "SQL statements that this node has run on metadata.", Tags.empty(),
                 DirectoryCounters.statements());
-        count("reads.uncounted",
+        setCounter("reads.uncounted",
                 "Reads that object.reads misses, because too many different objects were read within a minute.",
                 Tags.empty(), sources.uncountedReads().getAsLong());
-        sources.droppedLines().get().forEach((log, lines) -> count("log.dropped.lines",
+        sources.droppedLines().get().forEach((log, lines) -> setCounter("log.dropped.lines",
                 "Log lines that were dropped because the log could not be written fast enough.", Tags.of("log", log),
                 lines));
     }
@@ -165,10 +165,12 @@ public final class StateMetrics {
         Map<Tags, Number> up = new LinkedHashMap<>();
         try {
             ClusterStatus status = sources.view().status();
-            severities(new ActiveAlarms(sources.engine(), sources.targets(), sources.keys(), sources.clock())
-                    .list(status, count));
+            setAlarmSeverityGauges(
+                    new ActiveAlarms(sources.engine(), sources.targets(), sources.keys(), sources.clock())
+                            .list(status, count));
             damages = status.damages().stream().map(DamageReport::subject).toList();
-            gauge("buckets.lost", "Buckets known to have lost their metadata on every node, until they are discarded.",
+            setGauge("buckets.lost",
+                    "Buckets known to have lost their metadata on every node, until they are discarded.",
                     untagged(status.damages().stream().filter(damage -> damage.subject().startsWith("salvage of ")
                             || damage.message().contains(ObjectStoreException.Damaged.LOST_BUCKET))
                             .map(damage -> damage.subject().replace("salvage of ", "")).distinct().count()));
@@ -181,30 +183,30 @@ public final class StateMetrics {
                 capacity.put(tags, volume.capacityBytes());
                 free.put(tags, volume.freeBytes());
             });
-            gauge("volume.score", "Score of a volume: 100 is best, at 0 nothing new is placed there.", score);
+            setGauge("volume.score", "Score of a volume: 100 is best, at 0 nothing new is placed there.", score);
             Map<Tags, Number> nodes = new LinkedHashMap<>();
             status.nodes().forEach(node -> {
                 nodes.put(Tags.of("node", node.node().toString(), "for", "writing"), node.writing());
                 nodes.put(Tags.of("node", node.node().toString(), "for", "reading"), node.reading());
             });
-            gauge("node.score", "Score of a node: 100 is best, and an unreachable node has 0.", nodes);
-            gauge("volume.capacity.bytes", "Size of the file system of a volume.", capacity);
-            gauge("volume.free.bytes", "Free space on a volume for new objects.", free);
-            tolerance(status.tolerance());
+            setGauge("node.score", "Score of a node: 100 is best, and an unreachable node has 0.", nodes);
+            setGauge("volume.capacity.bytes", "Size of the file system of a volume.", capacity);
+            setGauge("volume.free.bytes", "Free space on a volume for new objects.", free);
+            setFaultToleranceGauges(status.tolerance());
             List<AccountUsage> accounts = status.accounts();
-            NamespaceMetrics.usage(this::gauge, sources.namespaces(), accounts);
-            gauge("accounts", "Accounts that own buckets.", untagged(accounts.size()));
-            gauge("buckets", "Buckets of all accounts.",
+            NamespaceMetrics.setUsageGauges(this::setGauge, sources.namespaces(), accounts);
+            setGauge("accounts", "Accounts that own buckets.", untagged(accounts.size()));
+            setGauge("buckets", "Buckets of all accounts.",
                     untagged(accounts.stream().mapToLong(AccountUsage::containers).sum()));
-            gauge("objects", "Objects of all accounts.", untagged(accounts.stream().mapToLong(AccountUsage::objects)
+            setGauge("objects", "Objects of all accounts.", untagged(accounts.stream().mapToLong(AccountUsage::objects)
                     .sum()));
-            gauge("object.bytes", "Bytes of all objects, wherever they are.",
+            setGauge("object.bytes", "Bytes of all objects, wherever they are.",
                     untagged(accounts.stream().mapToLong(AccountUsage::bytes).sum()));
-            gauge("garbage.buckets", "Buckets with garbage that is due, counted up to " + MAX_GARBAGE_BUCKETS + ".",
+            setGauge("garbage.buckets", "Buckets with garbage that is due, counted up to " + MAX_GARBAGE_BUCKETS + ".",
                     untagged(sources.garbage()
                             .containersWithGarbage(sources.clock().instant(), Optional.empty(), MAX_GARBAGE_BUCKETS)
                             .size()));
-            gauge("directory.free.bytes", "Free space on the disk that holds the Raft log and metadata.",
+            setGauge("directory.free.bytes", "Free space on the disk that holds the Raft log and metadata.",
                     untagged(Files.getFileStore(Files.exists(sources.directory())
                             ? sources.directory()
                             : sources.directory().resolveSibling(".")).getUsableSpace()));
@@ -213,17 +215,18 @@ public final class StateMetrics {
         } catch (ObjectStoreException | IOException _) {
             up.put(Tags.empty(), 0);
         }
-        gauge("directory.up", "1 while the metadata store is available, which needs a quorum; otherwise 0.",
+        setGauge("directory.up", "1 while the metadata store is available, which needs a quorum; otherwise 0.",
                 up);
     }
 
-    private void tolerance(Optional<FaultTolerance> known) {
-        gauge("tolerated.failures",
+    private void setFaultToleranceGauges(Optional<FaultTolerance> known) {
+        setGauge("tolerated.failures",
                 "How many more volumes, or nodes, the least protected object survives; NaN if unknown or on"
                         + " one volume.",
                 Map.of(Tags.of("of", "volumes"), known.<Number>map(FaultTolerance::volumes).orElse(Double.NaN),
                         Tags.of("of", "nodes"), known.<Number>map(FaultTolerance::nodes).orElse(Double.NaN)));
-        gauge("storage.overhead", "Bytes of copies and fragments per byte of object; NaN if unknown or on one volume.",
+        setGauge("storage.overhead",
+                "Bytes of copies and fragments per byte of object; NaN if unknown or on one volume.",
                 Map.of(Tags.empty(),
                         known.map(now -> (double) now.storedBytes() / now.objectBytes()).orElse(Double.NaN)));
     }
@@ -231,9 +234,9 @@ public final class StateMetrics {
     private void transfers() {
         Map.of("import", sources.transfers().imported(), "export", sources.transfers().exported())
                 .forEach((kind, copied) -> {
-                    count("transfer.copied.objects", "Objects that imports and exports have copied on this node.",
+                    setCounter("transfer.copied.objects", "Objects that imports and exports have copied on this node.",
                             Tags.of("kind", kind), copied.objects());
-                    count("transfer.copied.bytes", "Bytes that imports and exports have copied on this node.",
+                    setCounter("transfer.copied.bytes", "Bytes that imports and exports have copied on this node.",
                             Tags.of("kind", kind), copied.bytes());
                 });
         List<TransferJob> jobs = sources.transfers().list();
@@ -242,19 +245,19 @@ public final class StateMetrics {
             states.put(Tags.of("state", state.name().toLowerCase(Locale.ROOT)),
                     jobs.stream().filter(job -> job.state() == state).count());
         }
-        gauge("transfers", "Imports and exports that are open, and the last 20 finished ones.", states);
-        gauge("transfer.problems", "Findings of imports and exports that indicate an incomplete copy.",
+        setGauge("transfers", "Imports and exports that are open, and the last 20 finished ones.", states);
+        setGauge("transfer.problems", "Findings of imports and exports that indicate an incomplete copy.",
                 untagged(jobs.stream().mapToLong(TransferJob::problems).sum()));
     }
 
     private void refreshTiering(Optional<TierStatistics.Count> counted) {
         sources.moves().sinceStart().forEach((target, moves) -> {
             if (target.equals(MeteredTransitions.RECALLS_KEY)) {
-                count("tier.recalled.objects", "Objects recalled from a target.",
+                setCounter("tier.recalled.objects", "Objects recalled from a target.",
                         Tags.empty(),
                         moves.recalled());
             } else {
-                moves(Tags.of(TARGET, target), moves);
+                setMoveCounters(Tags.of(TARGET, target), moves);
             }
         });
         Map<Tags, Number> objects = new LinkedHashMap<>();
@@ -285,25 +288,25 @@ public final class StateMetrics {
         Map<Tags, Number> budgets = new LinkedHashMap<>();
         sources.targets().list().forEach(target -> target.budget().forEach(limit -> budgets.put(
                 Tags.of(TARGET, target.record().name(), "limit", limit.limit()), limit.part())));
-        gauge("target.dead.bytes",
+        setGauge("target.dead.bytes",
                 "Bytes in a target that were deleted, moved or repacked. They are charged until garbage"
                         + " collection removes them.",
                 dead);
-        gauge("target.budget.used",
+        setGauge("target.budget.used",
                 "Used fraction of a target's daily or monthly budget; at 1 or above, no new move to it starts.",
                 budgets);
-        gauge("backup.age.seconds",
+        setGauge("backup.age.seconds",
                 "Age of the last full metadata backup in a target, or of the target itself if it has none.",
                 backups);
-        gauge("restore.check.age.seconds",
+        setGauge("restore.check.age.seconds",
                 "Time since a target last held all that a restore needs, or the target's age if it never did.", checks);
-        gauge("tier.waiting.objects", "Objects waiting for a move or recall.", waiting);
-        gauge("tier.restoring.objects",
+        setGauge("tier.waiting.objects", "Objects waiting for a move or recall.", waiting);
+        setGauge("tier.restoring.objects",
                 "Objects in archive classes of targets that are being restored; a pack counts as one object.",
                 untagged(sources.engine().restores().runningCount()));
-        gauge("target.month.cost", "Monthly cost of the objects in a target, if its prices are known.", costs);
-        gauge("target.objects", "Objects in a target.", objects);
-        gauge("target.stored.bytes", "Bytes of the objects in a target.", bytes);
+        setGauge("target.month.cost", "Monthly cost of the objects in a target, if its prices are known.", costs);
+        setGauge("target.objects", "Objects in a target.", objects);
+        setGauge("target.stored.bytes", "Bytes of the objects in a target.", bytes);
         refreshAudits();
         sources.targets().list().forEach(target -> target.use().ifPresent(
                 use -> countTargetRequests(target.record().name(), use)));
@@ -334,18 +337,18 @@ public final class StateMetrics {
         } catch (ObjectStoreException _) {
             // Unavailable audit metrics are omitted.
         }
-        gauge("target.unproven.objects",
+        setGauge("target.unproven.objects",
                 "Referenced objects in a target whose last verification failed; a pack counts as one. Must be 0.",
                 unproven);
-        gauge("target.unowned.objects",
+        setGauge("target.unowned.objects",
                 "Orphaned objects in a target at the last listing: written by Spillway, but unreferenced. Must be 0.",
                 unowned);
-        gauge("target.foreign.objects", "Objects in a target that Spillway did not write, at the last listing.",
+        setGauge("target.foreign.objects", "Objects in a target that Spillway did not write, at the last listing.",
                 foreign);
-        gauge("target.locked.objects",
+        setGauge("target.locked.objects",
                 "Objects that a target keeps locked for longer than tier.erase-within, by the last audit.",
                 locked);
-        gauge("target.audit.age.seconds", "Time since the last complete audit of a target, if there was one.", ages);
+        setGauge("target.audit.age.seconds", "Time since the last complete audit of a target, if there was one.", ages);
     }
 
     private void site() {
@@ -353,17 +356,17 @@ public final class StateMetrics {
         Map<Tags, Number> late = new LinkedHashMap<>();
         Map<Tags, Number> settings = new LinkedHashMap<>();
         Map<Tags, Number> left = new LinkedHashMap<>();
-        NamespaceMetrics.replication(this::gauge, sources.namespaces(), sources.site());
+        NamespaceMetrics.setReplicationGauges(this::setGauge, sources.namespaces(), sources.site());
         sources.site().apply(NamespaceName.DEFAULT).ifPresent(lag -> {
             behind.put(Tags.empty(), lag.behind().toMillis() / 1000.0);
             late.put(Tags.empty(), lag.late());
             settings.put(Tags.empty(), lag.settings());
             left.put(Tags.empty(), lag.left());
         });
-        gauge("site.behind.seconds", "Replication lag of the secondary site, if there is one.", behind);
-        gauge("site.missing.settings", "Settings that a failover would lose or undo, up to 100.", settings);
-        gauge("site.late.objects", "Objects whose data has not reached the secondary site.", late);
-        gauge("site.left.behind.objects",
+        setGauge("site.behind.seconds", "Replication lag of the secondary site, if there is one.", behind);
+        setGauge("site.missing.settings", "Settings that a failover would lose or undo, up to 100.", settings);
+        setGauge("site.late.objects", "Objects whose data has not reached the secondary site.", late);
+        setGauge("site.left.behind.objects",
                 "Unresolved divergent writes: objects and metadata changes that only the former primary had at"
                         + " a failover.",
                 left);
@@ -373,7 +376,7 @@ public final class StateMetrics {
         Map<Tags, Number> failing = new LinkedHashMap<>();
         sources.alerts().list().forEach(
                 channel -> failing.put(Tags.of("channel", channel.name()), channel.problem().isEmpty() ? 0 : 1));
-        gauge("alert.channel.failing", "1 if the last delivery to an alert channel failed.", failing);
+        setGauge("alert.channel.failing", "1 if the last delivery to an alert channel failed.", failing);
     }
 
     private void webhooks() {
@@ -381,9 +384,9 @@ public final class StateMetrics {
         for (Webhooks.WebhookStatus standing : sources.webhooks().list()) {
             Tags tags = Tags.of("webhook", standing.webhook().name());
             waiting.put(tags, standing.waitingSeconds());
-            count("webhook.events", "Events delivered to a webhook.", tags, standing.delivered());
+            setCounter("webhook.events", "Events delivered to a webhook.", tags, standing.delivered());
         }
-        gauge("webhook.waiting.seconds", "Age of a webhook's oldest undelivered event; 0 if there is none.",
+        setGauge("webhook.waiting.seconds", "Age of a webhook's oldest undelivered event; 0 if there is none.",
                 waiting);
     }
 
@@ -400,44 +403,45 @@ public final class StateMetrics {
                 left.put(Tags.of("port", port), 0);
             }
         });
-        gauge("certificate.left.seconds", "Time until the TLS certificate of a port expires.", left);
+        setGauge("certificate.left.seconds", "Time until the TLS certificate of a port expires.", left);
     }
 
-    private void moves(Tags tags, Moves moves) {
-        count("tier.moved.objects", "Objects that were copied to a target.", tags, moves.moved());
-        count("tier.moved.bytes", "Bytes that were copied to a target.", tags, moves.bytes());
-        count("tier.released.objects", "Objects whose local bytes were deleted after their move.", tags,
+    private void setMoveCounters(Tags tags, Moves moves) {
+        setCounter("tier.moved.objects", "Objects that were copied to a target.", tags, moves.moved());
+        setCounter("tier.moved.bytes", "Bytes that were copied to a target.", tags, moves.bytes());
+        setCounter("tier.released.objects", "Objects whose local bytes were deleted after their move.", tags,
                 moves.released());
-        count("tier.failed.objects", "Abandoned moves to a target.", tags, moves.givenUp());
+        setCounter("tier.failed.objects", "Abandoned moves to a target.", tags, moves.givenUp());
     }
 
     private void countTargetRequests(String target, OpenTargets.Use use) {
         CloudUsage usage = use.calls();
-        count("target.held.seconds", "Total time that requests to a target have waited for its rate limit.",
+        setCounter("target.held.seconds", "Total time that requests to a target have waited for its rate limit.",
                 Tags.of(TARGET, target), use.held().toSeconds());
         for (CloudOperation operation : CloudOperation.values()) {
             CloudUsage.Calls calls = usage.of(operation);
             Tags tags = Tags.of(TARGET, target, "operation", operation.name().toLowerCase(Locale.ROOT));
-            count("target.calls", "Requests to a target, which its provider may charge for.", tags, calls.made());
-            count("target.failed.calls", "Failed requests to a target.", tags, calls.failed());
+            setCounter("target.calls", "Requests to a target, which its provider may charge for.", tags, calls.made());
+            setCounter("target.failed.calls", "Failed requests to a target.", tags, calls.failed());
         }
-        count("target.read.bytes", "Bytes read from a target, which its provider may charge for.",
+        setCounter("target.read.bytes", "Bytes read from a target, which its provider may charge for.",
                 Tags.of(TARGET, target), usage.of(CloudOperation.OPEN).bytes());
-        count("target.original.bytes", "Bytes of the objects that were moved to a target, before they were compressed.",
+        setCounter("target.original.bytes",
+                "Bytes of the objects that were moved to a target, before they were compressed.",
                 Tags.of(TARGET, target), use.sent().before());
-        count("target.compressed.bytes",
+        setCounter("target.compressed.bytes",
                 "Stored bytes of the objects that were moved to a target, after any compression.",
                 Tags.of(TARGET, target),
                 use.sent().after());
     }
 
-    private void severities(List<AlarmNotice> notices) {
+    private void setAlarmSeverityGauges(List<AlarmNotice> notices) {
         Map<Tags, Number> active = new LinkedHashMap<>();
         for (AlarmNotice.Severity severity : AlarmNotice.Severity.values()) {
             active.put(Tags.of("severity", severity.toString()),
                     notices.stream().filter(notice -> notice.severity() == severity).count());
         }
-        gauge("alarms.by.severity", "Active alarms that are critical, or warnings.", active);
+        setGauge("alarms.by.severity", "Active alarms that are critical, or warnings.", active);
     }
 
     private Map<Tags, Number> alarms() {
@@ -457,14 +461,14 @@ public final class StateMetrics {
         return Map.of(Tags.empty(), value);
     }
 
-    void gauge(String name, String description, Map<Tags, Number> values) {
+    void setGauge(String name, String description, Map<Tags, Number> values) {
         List<MultiGauge.Row<?>> rows = new ArrayList<>();
         values.forEach((tags, value) -> rows.add(MultiGauge.Row.of(tags, value)));
         gauges.computeIfAbsent(name, _ -> MultiGauge.builder("spillway." + name).description(description)
                 .register(registry)).register(rows, true);
     }
 
-    void count(String name, String description, Tags tags, long value) {
+    void setCounter(String name, String description, Tags tags, long value) {
         String key = name + tags;
         if (counts.put(key, (double) value) == null) {
             FunctionCounter.builder("spillway." + name, counts, all -> all.getOrDefault(key, 0.0))

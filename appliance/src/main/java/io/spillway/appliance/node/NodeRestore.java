@@ -145,7 +145,7 @@ public final class NodeRestore {
             ReadOnlyView.requireIsolated(configuration);
         }
         ClusterId cluster = from.cluster();
-        RecoveredKeys keys = unlock(from, kept);
+        RecoveredKeys keys = unlockKeys(from, kept);
         Optional<Path> masterKey = kept.masterKey();
         NodeConfiguration node = configuration.node();
         List<ChunkFiles> chunks = volumesOf(cluster, node);
@@ -153,7 +153,7 @@ public final class NodeRestore {
         try (DataDirectory directory = DataDirectory.claimForRestore(node.data())) {
             Path data = directory.path();
             NativeLibraries.useFolder(data.resolve(NodeFolders.NATIVE));
-            NodeIdentity identity = directory.begin(() -> identity(cluster, volumes));
+            NodeIdentity identity = directory.begin(() -> newNodeIdentity(cluster, volumes));
             Secrets secrets = masterKey.isPresent()
                     ? installMasterKey(masterKey.get(), data.resolve(NodeFolders.MASTER_KEY))
                     : new Secrets.Dropped();
@@ -194,7 +194,7 @@ public final class NodeRestore {
     }
 
     /** A node without a recovery key has wrapped its keys for one that is derived from its master key. */
-    private RecoveredKeys unlock(RestoreSource from, SuppliedKeys kept)
+    private RecoveredKeys unlockKeys(RestoreSource from, SuppliedKeys kept)
             throws CredentialsException, TierException, StartException {
         if (kept.recoveryKey().isEmpty() && kept.masterKey().isPresent()) {
             try {
@@ -256,7 +256,7 @@ public final class NodeRestore {
                         case Purpose.View(Instant asOf) -> restore.restoreReadOnly(asOf, rebuilder, lost);
                     };
             lost.flush();
-            TargetFindings known = register(data, report, from, targets, purpose);
+            TargetFindings known = registerTargets(data, report, from, targets, purpose);
             Optional<ReadOnlyView> view = Optional.empty();
             if (purpose instanceof Purpose.View) {
                 view = Optional.of(ReadOnlyView.of(report, configuration.tier().garbageGrace()));
@@ -292,10 +292,11 @@ public final class NodeRestore {
             Map<String, String> unchecked, Map<ContainerRef, String> unread, boolean paired) {}
 
     /** Records the target with the epoch of its new claim, and returns what the restored node knows of its targets. */
-    private TargetFindings register(Path data, RestoreReport report, RestoreSource from, RestoreTargets targets,
+    private TargetFindings registerTargets(Path data, RestoreReport report, RestoreSource from, RestoreTargets targets,
             Purpose purpose)
             throws IOException, StartException {
-        try (DirectoryEngine engine = DirectoryEngine.open(DirectorySettings.in(data.resolve(NodeFolders.DIRECTORY)),
+        try (DirectoryEngine engine = DirectoryEngine.open(
+                DirectorySettings.defaultsForFolder(data.resolve(NodeFolders.DIRECTORY)),
                 clock, random)) {
             MasterKey master = MasterKey.load(data.resolve(NodeFolders.MASTER_KEY), !engine.holdsSecrets(), masterKeys,
                     random);
@@ -316,7 +317,8 @@ public final class NodeRestore {
             targets.keys().importInto(AccountKeys.open(data, master, random, clock));
             new RestoreLosses(engine.stateStore(), data.resolve(NodeFolders.DIRECTORY)).publish();
             PackCheck packs = targets.packCheck(report.reach());
-            Map<String, List<String>> doubtful = doubtful(engine, records, packs, report.rebuilt().containers());
+            Map<String, List<String>> doubtful = findBucketsWithBadPacks(engine, records, packs,
+                    report.rebuilt().containers());
             return new TargetFindings(expandPairs(report.others()).filter(other -> records.find(other.name())
                     .filter(record -> record.fingerprint().equals(other.fingerprint())).isEmpty()).toList(), doubtful,
                     packs.unchecked(), packs.unread(),
@@ -327,7 +329,8 @@ public final class NodeRestore {
         }
     }
 
-    private static Map<String, List<String>> doubtful(DirectoryEngine engine, TargetRecords records, PackCheck packs,
+    private static Map<String, List<String>> findBucketsWithBadPacks(DirectoryEngine engine, TargetRecords records,
+            PackCheck packs,
             List<RebuildResult.Container> buckets) {
         Map<String, Set<ContainerRef>> audited = new HashMap<>();
         records.list().forEach(target -> audited.put(target.name(), Auditor.suspectContainers(engine.stateStore(),
@@ -387,7 +390,7 @@ public final class NodeRestore {
     }
 
     /** Reuses the lost node's ID from a surviving volume. Without volumes, nothing depends on that ID. */
-    private NodeIdentity identity(ClusterId cluster, List<VolumeIdentity> volumes) {
+    private NodeIdentity newNodeIdentity(ClusterId cluster, List<VolumeIdentity> volumes) {
         NodeId node = volumes.isEmpty() ? new NodeId(UUID.randomUUID()) : volumes.getFirst().node();
         // The first start raises the format to the level of what was restored.
         return new NodeIdentity(FormatLevel.BASE.number(), cluster, node,

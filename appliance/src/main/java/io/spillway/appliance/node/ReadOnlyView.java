@@ -42,7 +42,7 @@ public record ReadOnlyView(Instant safeUntil) {
     }
 
     /** Returns the read-only view in the data directory, or empty if the directory is not such a view. */
-    public static Optional<ReadOnlyView> in(Path data) throws StartException {
+    public static Optional<ReadOnlyView> readFrom(Path data) throws StartException {
         if (!isAt(data)) {
             return Optional.empty();
         }
@@ -69,7 +69,7 @@ public record ReadOnlyView(Instant safeUntil) {
     }
 
     /** Refuses writes, and anonymous reads: a bucket may have been made private since the backup. */
-    public static Authoriser guard(Authoriser next) {
+    public static Authoriser wrapAuthoriser(Authoriser next) {
         return (context, action, resource, stored) -> {
             if (context.principal() instanceof RequestContext.Principal.AccountPrincipal caller
                     && caller.identity() instanceof Identity.Anonymous) {

@@ -21,11 +21,11 @@ public record VaultConnection(Optional<VaultKeyService> client, MasterKeySource 
             return new VaultConnection(Optional.empty(), MasterKeySource.LOCAL);
         }
         EncryptionConfiguration.Vault vault = configuration.vault().get();
-        var client = new VaultKeyService(vault.address(), vault.tokenFile(), tls(vault.authorities()));
+        var client = new VaultKeyService(vault.address(), vault.tokenFile(), buildSslContext(vault.authorities()));
         return new VaultConnection(Optional.of(client), new MasterKeySource(Optional.of(client), vault.masterKey()));
     }
 
-    private static SSLContext tls(Optional<Path> authorities) throws StartException {
+    private static SSLContext buildSslContext(Optional<Path> authorities) throws StartException {
         try {
             return new Network(Route.SDK_DEFAULT,
                     authorities.isEmpty() ? List.of() : Network.certificates(Files.readString(authorities.get())))

@@ -41,11 +41,11 @@ public final class ProtectionReport {
     private final PolicyRegistry policies;
     private final Recalls buckets;
     private final Clock clock;
-    private final boolean view;
+    private final boolean isReadOnlyView;
 
     ProtectionReport(TieringEngine engine, PolicyRegistry policies, Recalls buckets, Clock clock,
             Optional<DataDirectory> directory) {
-        this.view = directory.map(DataDirectory::path).filter(ReadOnlyView::isAt).isPresent();
+        this.isReadOnlyView = directory.map(DataDirectory::path).filter(ReadOnlyView::isAt).isPresent();
         this.engine = engine;
         this.history = engine.protector().history();
         this.policies = policies;
@@ -79,7 +79,7 @@ public final class ProtectionReport {
         return listed.stream()
                 .sorted(Comparator.<ContainerEntry, Boolean>comparing(deleted::contains)
                         .thenComparing(bucket -> bucket.name().value()))
-                .map(bucket -> new Row(bucket.name(), answer(bucket, deleted.contains(bucket), alarms)))
+                .map(bucket -> new Row(bucket.name(), toAnswer(bucket, deleted.contains(bucket), alarms)))
                 .filter(row -> isWorthListing(row.answer())).toList();
     }
 
@@ -94,7 +94,7 @@ public final class ProtectionReport {
         try {
             return new Found(buckets.bucket(name), false);
         } catch (ObjectStoreException.NoSuchContainer e) {
-            for (ContainerEntry bucket : deleted(name)) {
+            for (ContainerEntry bucket : findDeletedBuckets(name)) {
                 if (history.totals(bucket.ref()).kept().versions() > 0) {
                     return new Found(bucket, true);
                 }
@@ -103,29 +103,30 @@ public final class ProtectionReport {
         }
     }
 
-    public List<ContainerEntry> deleted(ContainerName name) {
+    public List<ContainerEntry> findDeletedBuckets(ContainerName name) {
         return history.deletedBuckets().stream().filter(bucket -> bucket.name().equals(name)).toList();
     }
 
     public record Found(ContainerEntry bucket, boolean deleted) {}
 
-    public ProtectionAnswer answer(Found found) {
-        return answer(found.bucket, found.deleted, alarms());
+    public ProtectionAnswer toAnswer(Found found) {
+        return toAnswer(found.bucket, found.deleted, alarms());
     }
 
     private Map<String, String> alarms() {
         return engine.alarms().stream().collect(Collectors.toMap(Alarm::subject, Alarm::message, (one, _) -> one));
     }
 
-    private ProtectionAnswer answer(ContainerEntry bucket, boolean deleted, Map<String, String> alarms) {
+    private ProtectionAnswer toAnswer(ContainerEntry bucket, boolean deleted, Map<String, String> alarms) {
         try {
             // Read the clock first, so that a concurrent write falls after this time.
             Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
             History.State state = history.state(bucket.ref());
             History.Totals totals = history.totals(bucket.ref());
-            Optional<RecoveryClaims.Claim> claim = deleted || view || !state.writing() || state.target().isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(engine.claims().of(bucket));
+            Optional<RecoveryClaims.Claim> claim = deleted || isReadOnlyView || !state.writing()
+                    || state.target().isEmpty()
+                            ? Optional.empty()
+                            : Optional.of(engine.claims().of(bucket));
             Optional<Instant> point = claim.map(RecoveryClaims.Claim::recoveryPoint)
                     .orElse(state.progress().recoveryPoint().filter(_ -> !deleted));
             String cause = claim.flatMap(RecoveryClaims.Claim::withdrawn).map("is not confirmed: "::concat)
@@ -135,15 +136,16 @@ public final class ProtectionReport {
                     : state(state, point,
                             cause != null),
                     state.target().map(NamespaceName::local).orElse(null),
-                    point.map(time -> time.isAfter(now) ? now : time).orElse(null), cause, amount(totals.waiting()),
-                    amount(claim.map(RecoveryClaims.Claim::held).orElse(totals.held())),
-                    amount(claim.map(RecoveryClaims.Claim::lost).orElse(totals.lost())),
-                    state.since().isEmpty() && totals.kept().versions() == 0 ? null : history(state, totals),
+                    point.map(time -> time.isAfter(now) ? now : time).orElse(null), cause,
+                    toAmountAnswer(totals.waiting()),
+                    toAmountAnswer(claim.map(RecoveryClaims.Claim::held).orElse(totals.held())),
+                    toAmountAnswer(claim.map(RecoveryClaims.Claim::lost).orElse(totals.lost())),
+                    state.since().isEmpty() && totals.kept().versions() == 0 ? null : toHistoryAnswer(state, totals),
                     Wave.find(history, bucket.ref(), state, now)
                             .map(wave -> new ProtectionAnswer.Wave(wave.before(), wave.by(),
                                     wave.overwrites(), wave.deletes()))
                             .orElse(null),
-                    claim.map(this::evidence).orElse(null));
+                    claim.map(this::toEvidenceAnswer).orElse(null));
         } catch (ObjectStoreException e) {
             return new ProtectionAnswer(bucket.name().localName(), "unknown", null, null, e.getMessage(), NONE, NONE,
                     NONE,
@@ -151,7 +153,7 @@ public final class ProtectionReport {
         }
     }
 
-    private ProtectionAnswer.Evidence evidence(RecoveryClaims.Claim claim) {
+    private ProtectionAnswer.Evidence toEvidenceAnswer(RecoveryClaims.Claim claim) {
         List<String> targets = claim.targets().stream().flatMap(place -> TargetRecords.members(place).stream())
                 .distinct().sorted().toList();
         List<Instant> listings = targets.stream().flatMap(name -> engine.auditor().lastComparedAt(name).stream())
@@ -162,7 +164,7 @@ public final class ProtectionReport {
     }
 
     private String state(History.State state, Optional<Instant> point, boolean hasAlarm) {
-        if (view) {
+        if (isReadOnlyView) {
             return "view";
         }
         if (!state.writing() || state.target().isEmpty()) {
@@ -173,15 +175,16 @@ public final class ProtectionReport {
                 : hasAlarm ? "behind" : point.isEmpty() ? "copying" : "trailing";
     }
 
-    private ProtectionAnswer.History history(History.State state, History.Totals totals) {
-        return new ProtectionAnswer.History(state.keep().toSeconds(), state.since().orElse(null), amount(totals.kept()),
-                amount(totals.local()), state.target().flatMap(policies::price)
+    private ProtectionAnswer.History toHistoryAnswer(History.State state, History.Totals totals) {
+        return new ProtectionAnswer.History(state.keep().toSeconds(), state.since().orElse(null),
+                toAmountAnswer(totals.kept()),
+                toAmountAnswer(totals.local()), state.target().flatMap(policies::price)
                         .map(price -> price.existingStorageCost(totals.kept().versions(), totals.kept().bytes())
                                 .format(price.currency()))
                         .orElse(null));
     }
 
-    private static ProtectionAnswer.Amount amount(History.Amount amount) {
+    private static ProtectionAnswer.Amount toAmountAnswer(History.Amount amount) {
         return new ProtectionAnswer.Amount(amount.versions(), amount.bytes());
     }
 }

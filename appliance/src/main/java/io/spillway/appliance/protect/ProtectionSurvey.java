@@ -30,9 +30,9 @@ public final class ProtectionSurvey {
 
     private final ProtectionReport report;
     private final Clock clock;
-    private volatile Optional<Result> last = Optional.empty();
+    private volatile Optional<Result> lastResult = Optional.empty();
     private volatile long reusedUntil = System.nanoTime();
-    private Optional<Thread> running = Optional.empty();
+    private Optional<Thread> surveyThread = Optional.empty();
 
     /** @param rows the most exposed bucket first */
     public record Result(Instant checked, List<ProtectionReport.Row> rows) {
@@ -63,13 +63,13 @@ public final class ProtectionSurvey {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        return last;
+        return lastResult;
     }
 
     private synchronized Thread current() {
-        Thread thread = running.filter(known -> known.isAlive() || System.nanoTime() - reusedUntil < 0)
+        Thread thread = surveyThread.filter(known -> known.isAlive() || System.nanoTime() - reusedUntil < 0)
                 .orElseGet(() -> Thread.ofVirtual().name("protection-survey").start(this::survey));
-        running = Optional.of(thread);
+        surveyThread = Optional.of(thread);
         return thread;
     }
 
@@ -77,14 +77,14 @@ public final class ProtectionSurvey {
         long begun = System.nanoTime();
         Instant now = clock.instant();
         try {
-            last = Optional.of(new Result(now, report.rows(_ -> true).stream()
+            lastResult = Optional.of(new Result(now, report.rows(_ -> true).stream()
                     .sorted(Comparator.comparing(ProtectionReport.Row::answer, Comparator
                             .<ProtectionAnswer>comparingInt(one -> WORST_FIRST.indexOf(one.state()))
                             .thenComparingInt(one -> one.wave() == null ? 1 : 0)
                             .thenComparingLong(one -> -one.held().versions() - one.lost().versions())))
                     .toList()));
         } catch (ObjectStoreException _) {
-            last = Optional.empty();
+            lastResult = Optional.empty();
         }
         long ended = System.nanoTime();
         reusedUntil = ended + Math.min(MAX_REUSE.toNanos(), REUSE_FACTOR * (ended - begun));

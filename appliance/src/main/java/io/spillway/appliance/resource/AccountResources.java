@@ -21,7 +21,7 @@ import jakarta.inject.Singleton;
 @Singleton
 record AccountResources(ClusterNode cluster, Quotas quotas) implements ResourceKind {
     private static final Map<String, Use> KEYS = ResourceKind
-            .table(Map.of(Use.OPTIONAL, "max-buckets max-objects max-bytes max-uploads"));
+            .buildKeyTable(Map.of(Use.OPTIONAL, "max-buckets max-objects max-bytes max-uploads"));
 
     @Override
     public ResourceType type() {
@@ -49,7 +49,7 @@ record AccountResources(ClusterNode cluster, Quotas quotas) implements ResourceK
     @Override
     public Checked check(String name, Map<String, String> wanted, PendingResources pending) throws Exception {
         var account = new AccountName(name);
-        Map<Limit, Optional<Long>> limits = SettingValues.quotas(wanted, Limit.values());
+        Map<Limit, Optional<Long>> limits = SettingValues.parseQuotas(wanted, Limit.values());
         return new Checked(SettingValues.ofQuotas(limits), List.of(), () -> {
             boolean isNew = !cluster.registry().hasAccount(account);
             if (isNew) {

@@ -16,7 +16,7 @@ import jakarta.inject.Singleton;
 @Singleton
 record AlertResources(Alerts alerts, ChannelStore channels) implements ResourceKind {
     private static final Map<String, Use> KEYS = ResourceKind
-            .table(Map.of(Use.OPTIONAL, "server from to user inside", Use.SECRET, "url password"));
+            .buildKeyTable(Map.of(Use.OPTIONAL, "server from to user inside", Use.SECRET, "url password"));
 
     @Override
     public ResourceType type() {
@@ -41,7 +41,7 @@ record AlertResources(Alerts alerts, ChannelStore channels) implements ResourceK
     @Override
     public Checked check(String name, Map<String, String> wanted, PendingResources pending) throws Exception {
         var channel = new AlertChannel(name, wanted.getOrDefault("server", wanted.getOrDefault("url", "")),
-                SettingValues.flag(wanted, "inside"),
+                SettingValues.parseBoolean(wanted, "inside"),
                 wanted.getOrDefault("from", ""), wanted.getOrDefault("to", ""), wanted.getOrDefault("user", ""),
                 wanted.getOrDefault("password", ""));
         if (wanted.containsKey("server") != channel.isMail() || wanted.containsKey("url") == channel.isMail()) {

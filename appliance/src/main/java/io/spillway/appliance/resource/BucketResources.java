@@ -38,7 +38,7 @@ import jakarta.inject.Singleton;
 record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, AdminServer.NodeDescription facts,
         Clock clock) implements ResourceKind {
     private static final Map<String, Use> KEYS = ResourceKind
-            .table(Map.of(Use.FIXED, "account storage-policy", Use.KEPT, "versioning object-lock",
+            .buildKeyTable(Map.of(Use.FIXED, "account storage-policy", Use.KEPT, "versioning object-lock",
                     Use.OPTIONAL, "max-objects max-bytes inventory-ID " + S3Documents.SMALL_OBJECTS + " "
                             + String.join(" ", S3Documents.NAMES.subList(2, S3Documents.NAMES.size()))));
 
@@ -86,7 +86,7 @@ record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, Ad
             throw new InvalidSetting("storage-policy",
                     "there is no such storage policy; " + Suggestion.remedyFor(policy.get().value(), policies));
         }
-        Map<Limit, Optional<Long>> limits = SettingValues.quotas(wanted, Limit.OBJECTS, Limit.BYTES);
+        Map<Limit, Optional<Long>> limits = SettingValues.parseQuotas(wanted, Limit.OBJECTS, Limit.BYTES);
         limits.replaceAll((_, most) -> most.filter(number -> number != Long.MAX_VALUE));
         Optional<ContainerEntry> existing = cluster.registry().findContainer(bucket);
         S3Documents documents = documents(existing.map(ContainerEntry::account).orElse(owner), bucket, pending);
@@ -94,7 +94,7 @@ record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, Ad
             documents.draft().load();
         }
         Map<String, String> before = documents.read();
-        documents.change(wanted);
+        documents.applySettings(wanted);
         Map<String, String> after = settings(owner, policy, limits, documents);
         return new Checked(after, warnings(before, after), () -> {
             if (existing.isEmpty()) {
@@ -107,8 +107,8 @@ record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, Ad
     }
 
     @Override
-    public Optional<Use> use(String key) {
-        return key.startsWith(S3Documents.INVENTORY) ? Optional.of(Use.OPTIONAL) : ResourceKind.super.use(key);
+    public Optional<Use> usageOfKey(String key) {
+        return key.startsWith(S3Documents.INVENTORY) ? Optional.of(Use.OPTIONAL) : ResourceKind.super.usageOfKey(key);
     }
 
     private static List<String> warnings(Map<String, String> before, Map<String, String> after) {

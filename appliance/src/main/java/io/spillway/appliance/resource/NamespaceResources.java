@@ -20,7 +20,7 @@ import jakarta.inject.Singleton;
 @Singleton
 record NamespaceResources(ClusterNode cluster, AdminServer.NodeDescription facts) implements ResourceKind {
     private static final Map<String, Use> KEYS = ResourceKind
-            .table(Map.of(Use.KEPT, "region", Use.OPTIONAL, "domain storage-policy slots"));
+            .buildKeyTable(Map.of(Use.KEPT, "region", Use.OPTIONAL, "domain storage-policy slots"));
 
     @Override
     public ResourceType type() {

@@ -19,7 +19,7 @@ import jakarta.inject.Singleton;
 /** Policies, as their texts. */
 @Singleton
 record PolicyResources(PolicyRecords records, PolicyRegistry policies, PriceCatalog prices) implements ResourceKind {
-    private static final Map<String, Use> KEYS = ResourceKind.table(Map.of(Use.KEPT, ResourceType.POLICY_TEXT));
+    private static final Map<String, Use> KEYS = ResourceKind.buildKeyTable(Map.of(Use.KEPT, ResourceType.POLICY_TEXT));
 
     @Override
     public ResourceType type() {
@@ -43,7 +43,7 @@ record PolicyResources(PolicyRecords records, PolicyRegistry policies, PriceCata
 
     @Override
     public Checked check(String name, Map<String, String> wanted, PendingResources pending) throws Exception {
-        String text = SettingValues.required(wanted, ResourceType.POLICY_TEXT);
+        String text = SettingValues.requireValue(wanted, ResourceType.POLICY_TEXT);
         Policy policy = switch (policies.check(NamespaceName.of(name), text, pending.names(ResourceType.TARGET),
                 prices)) {
             case CheckResult.Accepted(Policy accepted) -> accepted;

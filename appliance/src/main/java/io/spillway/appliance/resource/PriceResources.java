@@ -13,7 +13,8 @@ import jakarta.inject.Singleton;
 @Singleton
 record PriceResources(PriceCatalog prices) implements ResourceKind {
     private static final Map<String, ResourceKind.Use> KEYS = ResourceKind
-            .table(Map.of(ResourceKind.Use.KEPT, "currency storage", ResourceKind.Use.OPTIONAL, "download put get"));
+            .buildKeyTable(
+                    Map.of(ResourceKind.Use.KEPT, "currency storage", ResourceKind.Use.OPTIONAL, "download put get"));
 
     @Override
     public ResourceType type() {

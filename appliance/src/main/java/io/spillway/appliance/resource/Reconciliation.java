@@ -33,7 +33,7 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
     private record Proposal(ResourceChange change, ResourceKind.Write write) {}
 
     static boolean isSecret(ResourceKind kind, String key) {
-        return kind.use(key).equals(Optional.of(Use.SECRET));
+        return kind.usageOfKey(key).equals(Optional.of(Use.SECRET));
     }
 
     ResourceChange check() throws Exception {
@@ -70,7 +70,7 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
                         && !description.secrets().containsKey(key) && !description.keptSecrets().contains(key))
                 .sorted().toList();
         boolean prunes = Boolean.TRUE.equals(description.prune());
-        Map<String, String> wanted = merged(before);
+        Map<String, String> wanted = mergeSettings(before);
         if (prunes) {
             undeclared.forEach(wanted::remove);
         }
@@ -78,7 +78,7 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
         ResourceKind.Checked checked = stored.equals(Optional.of(wanted))
                 ? new ResourceKind.Checked(wanted, List.of(), List::of)
                 : kind.check(name, wanted, pending);
-        List<SettingChange> changes = changes(before, checked.settings());
+        List<SettingChange> changes = diffSettings(before, checked.settings());
         if (stored.isPresent()) {
             requireChangeable(changes);
         }
@@ -93,27 +93,28 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
     }
 
     private boolean isOptional(String key) {
-        return kind.use(key).filter(use -> use == Use.OPTIONAL || use == Use.SECRET).isPresent();
+        return kind.usageOfKey(key).filter(use -> use == Use.OPTIONAL || use == Use.SECRET).isPresent();
     }
 
-    private Map<String, String> merged(Map<String, String> before) throws InvalidSetting {
+    private Map<String, String> mergeSettings(Map<String, String> before) throws InvalidSetting {
         Map<String, String> wanted = new TreeMap<>(before);
         for (Map.Entry<String, String> setting : description.settings().entrySet()) {
             if (NONE.equals(setting.getValue()) && isOptional(setting.getKey())) {
                 wanted.remove(setting.getKey());
             } else {
-                wanted.put(requireKnownKey(setting.getKey(), /* secret= */ false), value(setting));
+                wanted.put(requireKnownKey(setting.getKey(), /* secret= */ false), requireValue(setting));
             }
         }
         for (Map.Entry<String, String> secret : description.secrets().entrySet()) {
-            wanted.put(requireKnownKey(secret.getKey(), /* secret= */ true), value(secret));
+            wanted.put(requireKnownKey(secret.getKey(), /* secret= */ true), requireValue(secret));
         }
         for (String key : description.keptSecrets()) {
             if (!before.containsKey(requireKnownKey(key, /* secret= */ true))) {
                 throw new InvalidSetting(key, "its variable is not set, and no value is stored; set the variable");
             }
         }
-        boolean moves = ADDRESSES.stream().anyMatch(key -> !address(before, key).equals(address(wanted, key)));
+        boolean moves = ADDRESSES.stream()
+                .anyMatch(key -> !normalizedAddress(before, key).equals(normalizedAddress(wanted, key)));
         for (String key : wanted.keySet()) {
             if (moves && isSecret(kind, key) && !description.secrets().containsKey(key)) {
                 throw new InvalidSetting(key,
@@ -123,11 +124,11 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
         return wanted;
     }
 
-    private static String address(Map<String, String> settings, String key) {
+    private static String normalizedAddress(Map<String, String> settings, String key) {
         return settings.getOrDefault(key, "").replaceFirst("/$", "");
     }
 
-    private static String value(Map.Entry<String, String> setting) throws InvalidSetting {
+    private static String requireValue(Map.Entry<String, String> setting) throws InvalidSetting {
         if (setting.getValue() == null || setting.getValue().isBlank()) {
             throw new InvalidSetting(setting.getKey(), "it is empty; give it a value, or leave it out");
         }
@@ -135,7 +136,7 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
     }
 
     private String requireKnownKey(String key, boolean secret) throws InvalidSetting {
-        if (kind.use(key).isEmpty()) {
+        if (kind.usageOfKey(key).isEmpty()) {
             throw new InvalidSetting(key, "unknown key; " + Suggestion.remedyFor(key, kind.keys().keySet()));
         }
         if (secret != isSecret(kind, key)) {
@@ -147,7 +148,7 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
         return key;
     }
 
-    private List<SettingChange> changes(Map<String, String> before, Map<String, String> after) {
+    private List<SettingChange> diffSettings(Map<String, String> before, Map<String, String> after) {
         return Stream.concat(before.keySet().stream(), after.keySet().stream()).distinct().sorted()
                 .filter(key -> !Objects.equals(before.get(key), after.get(key)))
                 .map(key -> new SettingChange(key, maskedValue(before, key), maskedValue(after, key))).toList();
@@ -159,7 +160,7 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
 
     private void requireChangeable(List<SettingChange> changes) throws InvalidSetting {
         for (SettingChange change : changes) {
-            if (kind.use(change.key()).equals(Optional.of(Use.FIXED))) {
+            if (kind.usageOfKey(change.key()).equals(Optional.of(Use.FIXED))) {
                 throw new InvalidSetting(change.key(), "it is " + Objects.requireNonNullElse(change.before(), "not set")
                         + " and cannot change; describe a new " + kind.type() + " under another name");
             }
@@ -186,6 +187,6 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
             case InvalidTargetException e -> e.option();
             default -> Optional.empty();
         };
-        return option.filter(key -> kind.use(key).isPresent()).orElse("");
+        return option.filter(key -> kind.usageOfKey(key).isPresent()).orElse("");
     }
 }

@@ -16,7 +16,7 @@ import jakarta.inject.Singleton;
 /** The buckets that each paired site gets, under its name. Pairing needs an invitation, so it stays a command. */
 @Singleton
 record ReplicationResources(SitePairs pairs, ClusterNode cluster) implements ResourceKind {
-    private static final Map<String, Use> KEYS = ResourceKind.table(Map.of(Use.OPTIONAL, "buckets strict"));
+    private static final Map<String, Use> KEYS = ResourceKind.buildKeyTable(Map.of(Use.OPTIONAL, "buckets strict"));
 
     @Override
     public ResourceType type() {
@@ -53,8 +53,8 @@ record ReplicationResources(SitePairs pairs, ClusterNode cluster) implements Res
                     + "; pair them with \"spillway site add\", or leave this file out until then");
         }
         SitePair pair = pairs.of(NamespaceName.of(name));
-        List<String> buckets = patterns(wanted, "buckets");
-        List<String> strict = patterns(wanted, "strict");
+        List<String> buckets = parseBucketPatterns(wanted, "buckets");
+        List<String> strict = parseBucketPatterns(wanted, "strict");
         return new Checked(settings(buckets, strict),
                 pair.bucketsDroppedBy(buckets).stream().map(bucket -> "Bucket " + bucket
                         + " will NO LONGER be replicated.")
@@ -65,7 +65,7 @@ record ReplicationResources(SitePairs pairs, ClusterNode cluster) implements Res
                 });
     }
 
-    private static List<String> patterns(Map<String, String> wanted, String key) throws InvalidSetting {
+    private static List<String> parseBucketPatterns(Map<String, String> wanted, String key) throws InvalidSetting {
         List<String> patterns = SettingValues.list(wanted, key);
         if (!patterns.stream().allMatch(pattern -> pattern.matches("[a-z0-9.*-]+"))) {
             throw new InvalidSetting(key,

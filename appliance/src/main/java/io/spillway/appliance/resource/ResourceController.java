@@ -81,7 +81,7 @@ class ResourceController {
     ResourceChange checkResource(HttpRequest<?> request, @Body ResourceDescription wanted) throws Exception {
         // A periodic diff would push the real changes out of the audit log.
         AccessFilter.skipAudit(request);
-        Reconciliation reconciliation = reconciliation(wanted);
+        Reconciliation reconciliation = newReconciliation(wanted);
         try {
             return reconciliation.check();
         } catch (InvalidSetting e) {
@@ -95,14 +95,14 @@ class ResourceController {
     @Needs(Role.OPERATOR)
     ResourceChange applyResource(@Body ResourceDescription wanted) throws Exception {
         try {
-            return reconciliation(wanted).apply();
+            return newReconciliation(wanted).apply();
         } catch (InvalidSetting e) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     (e.problem().key().isEmpty() ? "" : e.problem().key() + ": ") + e.getMessage());
         }
     }
 
-    private Reconciliation reconciliation(ResourceDescription wanted) throws ObjectStoreException {
+    private Reconciliation newReconciliation(ResourceDescription wanted) throws ObjectStoreException {
         Optional<ResourceKind> kind = kinds.stream().filter(one -> one.type().toString().equals(wanted.kind()))
                 .findFirst();
         if (kind.isEmpty() || wanted.name() == null) {

@@ -26,7 +26,7 @@ interface ResourceKind {
 
     Map<String, Use> keys();
 
-    default Optional<Use> use(String key) {
+    default Optional<Use> usageOfKey(String key) {
         return Optional.ofNullable(keys().get(key));
     }
 
@@ -51,7 +51,7 @@ interface ResourceKind {
     }
 
     /** Builds {@link #keys} from names that are separated by spaces. */
-    static Map<String, Use> table(Map<Use, String> names) {
+    static Map<String, Use> buildKeyTable(Map<Use, String> names) {
         Map<String, Use> keys = new TreeMap<>();
         names.forEach((use, list) -> Stream.of(list.split(" ")).forEach(key -> keys.put(key, use)));
         return keys;

@@ -49,9 +49,9 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
         Map<String, String> settings = new TreeMap<>();
         List<String> inventories = new S3Answer("", draft.get("inventory").orElseThrow().text()).texts("Id");
         for (String key : Stream.concat(NAMES.stream(), inventories.stream().map(id -> INVENTORY + id)).toList()) {
-            Optional<Document> document = draft.get(query(key));
-            if (!document.equals(blank.get(query(key)))) {
-                settings.put(key, document.map(found -> value(key, found.text())).orElse(DELETED));
+            Optional<Document> document = draft.get(subresourceQuery(key));
+            if (!document.equals(blank.get(subresourceQuery(key)))) {
+                settings.put(key, document.map(found -> toSettingValue(key, found.text())).orElse(DELETED));
                 document.map(found -> found.headers().get(SMALL_HEADER)).filter(size -> !size.equals(SMALL_DEFAULT))
                         .ifPresent(size -> settings.put(SMALL_OBJECTS, size));
             }
@@ -60,7 +60,7 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
     }
 
     /** Gives the draft exactly these settings. */
-    void change(Map<String, String> given) throws ObjectStoreException, IOException, InvalidSetting {
+    void applySettings(Map<String, String> given) throws ObjectStoreException, IOException, InvalidSetting {
         Map<String, String> before = read();
         Map<String, String> wanted = withLifecycleAsXml(given);
         String stored = before.getOrDefault(POLICY, "");
@@ -106,7 +106,8 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
         String value = wanted.get(key);
         try {
             if (value == null || value.equals(DELETED)) {
-                draft.set(query(key), value == null ? blank.get(query(key)) : Optional.empty());
+                draft.putOrDeleteSetting(subresourceQuery(key),
+                        value == null ? blank.get(subresourceQuery(key)) : Optional.empty());
                 return;
             }
             if (!key.equals(POLICY) && !key.equals(VERSIONING) && LifecycleJson.isJson(value)) {
@@ -121,10 +122,10 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
                     key.equals(LIFECYCLE)
                             ? Map.of(SMALL_HEADER, wanted.getOrDefault(SMALL_OBJECTS, SMALL_DEFAULT))
                             : Map.of()));
-            draft.set(query(key), document);
-            Optional<Document> first = draft.get(query(key));
-            draft.set(query(key), document);
-            if (!first.equals(draft.get(query(key)))) {
+            draft.putOrDeleteSetting(subresourceQuery(key), document);
+            Optional<Document> first = draft.get(subresourceQuery(key));
+            draft.putOrDeleteSetting(subresourceQuery(key), document);
+            if (!first.equals(draft.get(subresourceQuery(key)))) {
                 throw new InvalidSetting(key, "give each rule an ID; without one it would differ at every apply");
             }
         } catch (IllegalArgumentException | ObjectStoreException e) {
@@ -135,7 +136,7 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
         }
     }
 
-    private static String query(String key) {
+    private static String subresourceQuery(String key) {
         if (key.startsWith(INVENTORY)) {
             return "inventory&id=" + AdminClient.encode(key.substring(INVENTORY.length()));
         }
@@ -144,7 +145,7 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
                 : HYPHEN.matcher(key).replaceAll(letter -> letter.group(1).toUpperCase(Locale.ROOT));
     }
 
-    private static String value(String key, String document) {
+    private static String toSettingValue(String key, String document) {
         return switch (key) {
             case VERSIONING -> new S3Answer("", document).text("Status");
             case POLICY -> document.strip() + "\n";

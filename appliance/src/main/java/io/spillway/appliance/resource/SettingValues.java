@@ -28,12 +28,12 @@ final class SettingValues {
         }
     }
 
-    static String required(Map<String, String> settings, String key) throws InvalidSetting {
+    static String requireValue(Map<String, String> settings, String key) throws InvalidSetting {
         return Optional.ofNullable(settings.get(key))
                 .orElseThrow(() -> new InvalidSetting(key, "it is missing; add it"));
     }
 
-    static boolean flag(Map<String, String> settings, String key) throws InvalidSetting {
+    static boolean parseBoolean(Map<String, String> settings, String key) throws InvalidSetting {
         String text = settings.getOrDefault(key, "false");
         if (!text.matches("(?i)true|false|on|off|yes|no")) {
             throw new InvalidSetting(key, "write true or false");
@@ -58,7 +58,7 @@ final class SettingValues {
     }
 
     /** Formats a size in the largest unit that keeps it exact. */
-    static String size(long bytes) {
+    static String formatSize(long bytes) {
         for (String unit : List.of("TiB", "TB", "GiB", "GB", "MiB", "MB", "KiB", "KB")) {
             long one = DataSize.parse("1" + unit).bytes();
             if (bytes > 0 && bytes % one == 0) {
@@ -68,10 +68,10 @@ final class SettingValues {
         return bytes + "B";
     }
 
-    static Map<Limit, Optional<Long>> quotas(Map<String, String> settings, Limit... limits) throws InvalidSetting {
+    static Map<Limit, Optional<Long>> parseQuotas(Map<String, String> settings, Limit... limits) throws InvalidSetting {
         Map<Limit, Optional<Long>> quotas = new EnumMap<>(Limit.class);
         for (Limit limit : limits) {
-            quotas.put(limit, parse(settings, key(limit), text -> {
+            quotas.put(limit, parse(settings, quotaSettingKey(limit), text -> {
                 if (text.equals(UNLIMITED)) {
                     return Long.MAX_VALUE;
                 }
@@ -89,12 +89,12 @@ final class SettingValues {
 
     static Map<String, String> ofQuotas(Map<Limit, Optional<Long>> quotas) {
         Map<String, String> settings = new TreeMap<>();
-        quotas.forEach((limit, quota) -> quota.ifPresent(most -> settings.put(key(limit),
-                most == Long.MAX_VALUE ? UNLIMITED : limit == Limit.BYTES ? size(most) : most.toString())));
+        quotas.forEach((limit, quota) -> quota.ifPresent(most -> settings.put(quotaSettingKey(limit),
+                most == Long.MAX_VALUE ? UNLIMITED : limit == Limit.BYTES ? formatSize(most) : most.toString())));
         return settings;
     }
 
-    private static String key(Limit limit) {
+    private static String quotaSettingKey(Limit limit) {
         return "max-" + limit.name().toLowerCase(Locale.ROOT);
     }
 }

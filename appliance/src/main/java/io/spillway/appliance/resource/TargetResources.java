@@ -41,7 +41,7 @@ import jakarta.inject.Singleton;
 record TargetResources(TargetAdministration targets, TargetProviders providers, TieringEngine engine,
         NodeIdentity identity) implements ResourceKind {
     private static final Map<String, Use> KEYS = ResourceKind
-            .table(Map.of(Use.FIXED, "type path bucket prefix read-only", Use.KEPT,
+            .buildKeyTable(Map.of(Use.FIXED, "type path bucket prefix read-only", Use.KEPT,
                     "endpoint region class proxy encryption compression layout pack-size pack-objects accounts",
                     Use.OPTIONAL, "ca aws-profile aws-chain bandwidth zone calls budget", Use.SECRET, "credentials"));
 
@@ -69,7 +69,7 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
     @Override
     public Checked check(String name, Map<String, String> wanted, PendingResources pending) throws Exception {
         TargetRecord.requireName(name);
-        TargetRequest request = request(name, wanted);
+        TargetRequest request = toTargetRequest(name, wanted);
         TargetProvider provider = providers.of(request.type());
         TargetOptions options = providers.options(request.withoutRateLimit());
         Optional<Map<String, String>> before = read(name);
@@ -78,7 +78,7 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
             // Asking for a folder's settings would mark it as a target.
             provider.requireApart(options, Map.of());
             stored.put(TargetOptions.PATH,
-                    Path.of(SettingValues.required(wanted, TargetOptions.PATH)).normalize().toString());
+                    Path.of(SettingValues.requireValue(wanted, TargetOptions.PATH)).normalize().toString());
             stored.put(TargetOptions.PREFIX, options.prefix());
         } else {
             stored.remove(TargetOptions.ENDPOINT);
@@ -105,12 +105,12 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
         return new Checked(after, List.of(), () -> write(request, before.orElse(Map.of())));
     }
 
-    private static TargetRequest request(String name, Map<String, String> wanted) throws InvalidSetting {
+    private static TargetRequest toTargetRequest(String name, Map<String, String> wanted) throws InvalidSetting {
         Map<String, String> settings = new HashMap<>(wanted);
         settings.keySet().removeAll(Set.of("type", "credentials"));
         for (String key : List.of(TargetRequest.ENCRYPTION, TargetRequest.COMPRESSION, TargetOptions.READ_ONLY,
                 "aws-chain")) {
-            settings.replace(key, SettingValues.flag(wanted, key) ? "on" : "off");
+            settings.replace(key, SettingValues.parseBoolean(wanted, key) ? "on" : "off");
         }
         settings.remove(TargetOptions.READ_ONLY, "off");
         settings.remove("aws-chain", "off");
@@ -119,13 +119,13 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
         Map<String, Secret> credentials = new HashMap<>();
         try {
             CredentialsFile.parse(wanted.getOrDefault("credentials", ""),
-                    TargetProvider.installed(SettingValues.required(wanted, "type"))
+                    TargetProvider.installed(SettingValues.requireValue(wanted, "type"))
                             .flatMap(TargetProvider::credentialSpellings))
                     .forEach((key, value) -> credentials.put(key, new Secret(value)));
         } catch (CredentialsException e) {
             throw new InvalidSetting("credentials", String.valueOf(e.getMessage()));
         }
-        return new TargetRequest(name, SettingValues.required(wanted, "type"), settings, credentials);
+        return new TargetRequest(name, SettingValues.requireValue(wanted, "type"), settings, credentials);
     }
 
     /** Reading the marker also tries the address and the credentials. */
@@ -154,7 +154,7 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
                 .forEach(key -> settings.putIfAbsent(key, "none"));
         TargetAdministration.Added added = targets
                 .add(new TargetRequest(request.name(), request.type(), settings, request.credentials()));
-        engine.retry(request.name());
+        engine.retryTarget(request.name());
         return added.recoveryKey().map(key -> List.of(key.text(),
                 "This is the recovery key. It is shown only now, and no restore can read encrypted targets without it."
                         + " Keep it away from this appliance and out of logs, then run: spillway key recovery check"))
@@ -169,7 +169,7 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
             // The primary's target is read-only here only until a promotion.
             settings.remove(TargetOptions.READ_ONLY);
         }
-        settings.put("pack-size", SettingValues.size(TargetRequest.packSize(stored).bytes()));
+        settings.put("pack-size", SettingValues.formatSize(TargetRequest.packSize(stored).bytes()));
         settings.put("pack-objects", Integer.toString(TargetRequest.packSize(stored).objects()));
         settings.put(TargetOptions.LAYOUT, TargetRequest.text(TargetRequest.layout(stored)));
         settings.put(TargetRequest.ENCRYPTION, TargetRequest.encryption(stored).toString());

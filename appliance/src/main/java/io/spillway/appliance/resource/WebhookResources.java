@@ -20,7 +20,7 @@ import jakarta.inject.Singleton;
 @Singleton
 record WebhookResources(Webhooks webhooks, SealedWebhooks records) implements ResourceKind {
     private static final Map<String, Use> KEYS = ResourceKind
-            .table(Map.of(Use.FIXED, "account", Use.OPTIONAL, "inside", Use.SECRET, "url token"));
+            .buildKeyTable(Map.of(Use.FIXED, "account", Use.OPTIONAL, "inside", Use.SECRET, "url token"));
 
     @Override
     public ResourceType type() {
@@ -49,7 +49,7 @@ record WebhookResources(Webhooks webhooks, SealedWebhooks records) implements Re
                 account.equals("*")
                         ? Optional.empty()
                         : Optional.of(pending.requireAccount(NamespaceName.of(name), account)),
-                URI.create(SettingValues.required(wanted, "url")), SettingValues.flag(wanted, "inside"),
+                URI.create(SettingValues.requireValue(wanted, "url")), SettingValues.parseBoolean(wanted, "inside"),
                 Optional.ofNullable(wanted.get("token")).map(Secret::new));
         Webhooks.validate(webhook);
         return new Checked(settings(webhook), List.of(), () -> {

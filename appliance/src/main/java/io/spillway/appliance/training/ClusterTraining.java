@@ -67,7 +67,7 @@ final class ClusterTraining {
             long end = System.nanoTime() + time.toNanos();
             List<Callable<Boolean>> loads = new ArrayList<>();
             for (URI node : List.of(s3, second.s3(), third.s3())) {
-                loads.addAll(Collections.nCopies(CLIENTS_PER_NODE, () -> load(sign(node, data, bucket), end)));
+                loads.addAll(Collections.nCopies(CLIENTS_PER_NODE, () -> load(presignUrls(node, data, bucket), end)));
             }
             for (Future<Boolean> load : clients.invokeAll(loads)) {
                 load.get();
@@ -84,15 +84,15 @@ final class ClusterTraining {
             throw new IOException("cluster invite printed no token: " + output);
         }
         return Appliance.start(
-                new Configuration.Builder().data(first.resolveSibling(name).toString()).s3("127.0.0.1:0")
-                        .admin("127.0.0.1:0").set(freeAddress()).build(),
+                new Configuration.Builder().dataDirectory(first.resolveSibling(name).toString()).s3("127.0.0.1:0")
+                        .adminAddress("127.0.0.1:0").set(freeAddress()).build(),
                 "training", Map.of(), Clock.systemUTC(), Optional.of(token.group(1)));
     }
 
     private record Urls(URL put, URL get) {}
 
     /** Presigned, because the SDK would cost more per request than the nodes do. */
-    private static Urls sign(URI node, Path data, String bucket) throws IOException {
+    private static Urls presignUrls(URI node, Path data, String bucket) throws IOException {
         String key = UUID.randomUUID().toString();
         Duration valid = Duration.ofHours(1);
         try (S3Presigner signer = S3Presigner.builder().endpointOverride(node).region(Region.US_EAST_1)

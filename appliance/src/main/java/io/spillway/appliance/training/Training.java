@@ -79,8 +79,8 @@ public final class Training {
     private static void run(Path work, Path commands) throws Exception {
         Path data = work.resolve("data");
         BufferedReader output = serve(data);
-        URI s3 = address(output, READY);
-        URI login = address(output, PAGES);
+        URI s3 = readAnnouncedAddress(output, READY);
+        URI login = readAnnouncedAddress(output, PAGES);
         TrainingClient.run(s3, data.resolve("credentials"), BUCKET);
         Process asking = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC", "-XX:AOTCacheOutput=" + commands, "-Xlog:disable", "-Xlog:all=error:stderr",
@@ -116,7 +116,7 @@ public final class Training {
         return new BufferedReader(output);
     }
 
-    private static URI address(BufferedReader output, Pattern form) throws IOException {
+    private static URI readAnnouncedAddress(BufferedReader output, Pattern form) throws IOException {
         String line = output.readLine();
         Matcher found = form.matcher(line == null ? "" : line);
         if (!found.matches()) {

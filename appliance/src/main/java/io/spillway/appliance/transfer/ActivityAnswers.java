@@ -24,17 +24,19 @@ public final class ActivityAnswers {
                 .filter(bytes -> now.running() || bytes > 0 && !ESTIMATED.contains(now.id().kind()));
         double waited = now.waits().values().stream().mapToDouble(Double::doubleValue).sum();
         Map<String, Double> shares = new TreeMap<>();
-        now.waits().forEach((reason, seconds) -> shares.put(name(reason), Math.round(100 * seconds / waited) / 100.0));
-        return new ActivityAnswer(name(now.id().kind()), now.id().name(), now.id().run(), now.running(), now.begun(),
+        now.waits().forEach(
+                (reason, seconds) -> shares.put(kebabCaseName(reason), Math.round(100 * seconds / waited) / 100.0));
+        return new ActivityAnswer(kebabCaseName(now.id().kind()), now.id().name(), now.id().run(), now.running(),
+                now.begun(),
                 now.updated(), Math.round(now.seconds() * 1e3) / 1e3, now.objects(), now.bytes(), rate,
                 left.orElse(null),
                 left.filter(_ -> rate > 0 && now.running()).map(bytes -> Math.ceilDiv(bytes, rate)).orElse(null),
                 (now.running() ? now.recentWaits() : now.waits()).entrySet().stream().max(Map.Entry.comparingByValue())
-                        .map(most -> name(most.getKey())).orElse(null),
+                        .map(most -> kebabCaseName(most.getKey())).orElse(null),
                 shares);
     }
 
-    private static String name(Enum<?> value) {
+    private static String kebabCaseName(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -30,7 +30,7 @@ public record EngineDirectTargets(PolicyRegistry policies, PolicyScheduler runs,
         Clock clock) implements DirectTargets {
     @Override
     public Optional<PackSize> packSize(TransferRequest request, PolicyVersion policy, Tally.Effect move) {
-        return move.target().filter(_ -> isAllowed(request, policy)).flatMap(uploads::limits)
+        return move.target().filter(_ -> isAllowed(request, policy)).flatMap(uploads::packLimits)
                 .map(limits -> new PackSize(limits.bytes(), limits.objects()));
     }
 
@@ -48,7 +48,7 @@ public record EngineDirectTargets(PolicyRegistry policies, PolicyScheduler runs,
     private boolean isAllowed(TransferRequest request, PolicyVersion policy) {
         Instant now = clock.instant();
         return directory.levels().current().isAtLeast(FormatLevel.V26) && registry.sites().isEmpty()
-                && policies.governing(request.account().value(), request.bucket().value())
+                && policies.governingPolicy(request.account().value(), request.bucket().value())
                         .filter(current -> current.number() == policy.number()
                                 && current.policy().name().equals(policy.policy().name()))
                         .isPresent()

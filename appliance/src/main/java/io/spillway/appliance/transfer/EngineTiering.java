@@ -29,7 +29,7 @@ public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, Tieri
     public List<PolicyVersion> governingPolicies(AccountName account, ContainerName bucket)
             throws ObjectStoreException {
         List<PolicyVersion> governing = new ArrayList<>();
-        policies.governing(account.value(), bucket.value()).ifPresent(governing::add);
+        policies.governingPolicy(account.value(), bucket.value()).ifPresent(governing::add);
         Optional<Candidates.ContainerEntry> entry = find(bucket);
         if (entry.isPresent()) {
             policies.lifecycles().of(entry.get(), clock.instant()).ifPresent(governing::add);

@@ -41,29 +41,30 @@ public final class TransferAnswers {
         Tally copy = job.progress().of(Phase.COPY);
         Tally compared = job.progress().of(Phase.COMPARE);
         Report report = job.progress().phase() == Phase.COMPARE
-                ? new Report(volume(compared, Count.TOTAL), volume(compared, Count.IDENTICAL),
-                        volume(compared, Count.DIFFERENT), volume(compared, Count.EXPIRED),
-                        volume(compared, Count.EXTRA))
+                ? new Report(toObjectsAndBytes(compared, Count.TOTAL), toObjectsAndBytes(compared, Count.IDENTICAL),
+                        toObjectsAndBytes(compared, Count.DIFFERENT), toObjectsAndBytes(compared, Count.EXPIRED),
+                        toObjectsAndBytes(compared, Count.EXTRA))
                 : null;
-        Volume done = volume(copy.get(Count.TOTAL).plus(new Amount(0, job.progress().bytesInFlight())));
+        Volume done = toObjectsAndBytes(copy.get(Count.TOTAL).plus(new Amount(0, job.progress().bytesInFlight())));
         return new TransferAnswer(job.id(), job.request().isExport() ? "export" : "import", job.request().source(),
                 job.request().endpoint().map(URI::toString).orElse(null), job.request().destination(),
-                job.request().account().value(), name(job.state()), name(job.progress().phase()),
+                job.request().account().value(), kebabCaseName(job.state()), kebabCaseName(job.progress().phase()),
                 job.begun().toString(), job.ended().map(Instant::toString).orElse(null), job.rate(),
-                job.problem().orElse(null), plan(job, download),
-                new Progress(done, volume(copy, Count.COPIED), volume(copy, Count.UNCHANGED),
+                job.problem().orElse(null), toPlanAnswer(job, download),
+                new Progress(done, toObjectsAndBytes(copy, Count.COPIED), toObjectsAndBytes(copy, Count.UNCHANGED),
                         job.state().isOver() ? 0 : job.remaining().toSeconds()),
-                report, job.found().entrySet().stream().map(found -> new FindingCount(name(found.getKey()),
+                report, job.found().entrySet().stream().map(found -> new FindingCount(kebabCaseName(found.getKey()),
                         found.getKey().outcome(), found.getKey().isProblem(), found.getValue(),
                         found.getKey().isCaveat())).toList(),
                 job.problems());
     }
 
     public static FindingAnswer of(Finding finding) {
-        return new FindingAnswer(name(finding.kind()), finding.kind().isProblem(), finding.name(), finding.detail());
+        return new FindingAnswer(kebabCaseName(finding.kind()), finding.kind().isProblem(), finding.name(),
+                finding.detail());
     }
 
-    private static Plan plan(TransferJob job, Optional<LineSpeeds.Estimate> download) {
+    private static Plan toPlanAnswer(TransferJob job, Optional<LineSpeeds.Estimate> download) {
         Tally plan = job.progress().of(Phase.PLAN);
         Amount moves = Amount.NONE;
         Amount expires = Amount.NONE;
@@ -79,7 +80,7 @@ public final class TransferAnswers {
         List<String> warnings = new ArrayList<>();
         job.progress().survey().notices().forEach(notice -> (notice.warning() ? warnings : notes).add(notice.text()));
         if (expires.objects() > 0) {
-            warnings.add("The rules in force would DELETE " + volume(expires)
+            warnings.add("The rules in force would DELETE " + toObjectsAndBytes(expires)
                     + " at their next run, since imported objects keep their age.");
         }
         long free = Math.max(0, job.progress().survey().free());
@@ -105,21 +106,23 @@ public final class TransferAnswers {
         }
         return new Plan(plan.get(Count.TOTAL).objects(), plan.get(Count.TOTAL).bytes(),
                 plan.get(Count.MARKERS).objects(),
-                volume(plan, Count.NEW), volume(plan, Count.CHANGED), volume(plan, Count.UNCHANGED), seconds,
-                Math.round(seconds / SECONDS_PER_HOUR * 100) / 100.0, assumption, volume(moves), volume(expires), rules,
+                toObjectsAndBytes(plan, Count.NEW), toObjectsAndBytes(plan, Count.CHANGED),
+                toObjectsAndBytes(plan, Count.UNCHANGED), seconds,
+                Math.round(seconds / SECONDS_PER_HOUR * 100) / 100.0, assumption, toObjectsAndBytes(moves),
+                toObjectsAndBytes(expires), rules,
                 free, notes, warnings, job.progress().survey().notices().stream().filter(Notice::locks)
                         .map(Notice::text).findAny().orElse(null));
     }
 
-    private static Volume volume(Tally tally, Count count) {
-        return volume(tally.get(count));
+    private static Volume toObjectsAndBytes(Tally tally, Count count) {
+        return toObjectsAndBytes(tally.get(count));
     }
 
-    private static Volume volume(Amount amount) {
+    private static Volume toObjectsAndBytes(Amount amount) {
         return new Volume(amount.objects(), amount.bytes());
     }
 
-    private static String name(Enum<?> value) {
+    private static String kebabCaseName(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

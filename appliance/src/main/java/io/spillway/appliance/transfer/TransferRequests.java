@@ -102,9 +102,9 @@ public final class TransferRequests {
     public TransferJob plan(NamespaceName namespace, WantedImport wanted)
             throws Refused, JobRefusedException, ObjectStoreException {
         directory.levels().require(FormatLevel.V24, "import");
-        String source = required("source", wanted.source());
-        ContainerName bucket = bucket(namespace, wanted.bucket());
-        Map<String, String> credentials = credentials(wanted.credentials());
+        String source = requireField("source", wanted.source());
+        ContainerName bucket = parseBucket(namespace, wanted.bucket());
+        Map<String, String> credentials = validateCredentials(wanted.credentials());
         Set<Option> options = options(wanted.overwrite(), wanted.checksum());
         if (isSet(wanted.allFolders())) {
             options.add(Option.ALL_FOLDERS);
@@ -135,23 +135,25 @@ public final class TransferRequests {
                                 + " begins with "
                                 + S3);
             }
-            route = new Route.FromFolder(transfers.sources().admit(source, granted(wanted.grant(), source)));
+            route = new Route.FromFolder(transfers.sources().admit(source, verifyFolderGrant(wanted.grant(), source)));
         }
-        return jobs.plan(new TransferRequest(route, account(bucket, wanted.account()), bucket, prefix(wanted.prefix()),
-                excludes(wanted.exclude()), options),
-                credentials, rate(wanted.rate()));
+        return jobs.plan(
+                new TransferRequest(route, resolveAccount(bucket, wanted.account()), bucket,
+                        validatePrefix(wanted.prefix()),
+                        validateExcludes(wanted.exclude()), options),
+                credentials, validateRate(wanted.rate()));
     }
 
     public TransferJob plan(NamespaceName namespace, WantedExport wanted)
             throws Refused, JobRefusedException, ObjectStoreException {
-        ContainerName bucket = bucket(namespace, wanted.bucket());
+        ContainerName bucket = parseBucket(namespace, wanted.bucket());
         AccountName account = directory.findContainer(bucket)
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket)).account();
-        String folder = required("folder", wanted.folder());
-        String prefix = prefix(wanted.prefix());
-        List<String> excludes = excludes(wanted.exclude());
-        long rate = rate(wanted.rate());
-        OptionalLong granted = granted(wanted.grant(), folder);
+        String folder = requireField("folder", wanted.folder());
+        String prefix = validatePrefix(wanted.prefix());
+        List<String> excludes = validateExcludes(wanted.exclude());
+        long rate = validateRate(wanted.rate());
+        OptionalLong granted = verifyFolderGrant(wanted.grant(), folder);
         if (granted.isEmpty()) {
             transfers.destinations().create(folder);
         }
@@ -162,7 +164,7 @@ public final class TransferRequests {
     }
 
     /** Validates a rate limit and returns it in bytes per second; 0 means unlimited. */
-    public static long rate(@Nullable Long rate) throws Refused {
+    public static long validateRate(@Nullable Long rate) throws Refused {
         if (rate != null && rate != 0 && rate < MIN_RATE) {
             throw new Refused(
                     "a rate of " + rate + " bytes a second is too low; write at least 1KB, or 0 for no limit");
@@ -170,7 +172,7 @@ public final class TransferRequests {
         return rate == null ? 0 : rate;
     }
 
-    private OptionalLong granted(@Nullable String grant, String folder) {
+    private OptionalLong verifyFolderGrant(@Nullable String grant, String folder) {
         try {
             return grant == null
                     ? OptionalLong.empty()
@@ -198,11 +200,11 @@ public final class TransferRequests {
         }
         String endpoint = wanted.endpoint();
         return new Route.FromS3(parts[0], parts.length > 1 ? parts[1] : "",
-                endpoint == null ? Optional.empty() : Optional.of(endpoint(endpoint)), region, authorities);
+                endpoint == null ? Optional.empty() : Optional.of(parseEndpoint(endpoint)), region, authorities);
     }
 
     /** The text is not repeated, since it may hold a password. */
-    private static URI endpoint(String text) throws Refused {
+    private static URI parseEndpoint(String text) throws Refused {
         Refused refusal = new Refused(
                 "--endpoint is not a URL like https://minio.example.com:9000, without user or query");
         try {
@@ -217,7 +219,7 @@ public final class TransferRequests {
         }
     }
 
-    private static Map<String, String> credentials(@Nullable Map<String, String> given) throws Refused {
+    private static Map<String, String> validateCredentials(@Nullable Map<String, String> given) throws Refused {
         Map<String, String> known = new TreeMap<>();
         for (String name : List.of(S3Source.ACCESS_KEY, S3Source.SECRET_KEY, S3Source.SESSION_TOKEN)) {
             String value = given == null ? null : given.get(name);
@@ -231,7 +233,7 @@ public final class TransferRequests {
         return known;
     }
 
-    private AccountName account(ContainerName bucket, @Nullable String wanted) throws Refused {
+    private AccountName resolveAccount(ContainerName bucket, @Nullable String wanted) throws Refused {
         Optional<AccountName> owner = directory.findContainer(bucket).map(ContainerEntry::account);
         if (wanted == null) {
             return owner.orElse(bucket.namespace().account(AccountName.DEFAULT.value()));
@@ -245,15 +247,15 @@ public final class TransferRequests {
                 .orElseThrow(() -> new Refused("there is no account " + wanted + "; spillway account list shows them"));
     }
 
-    private static ContainerName bucket(NamespaceName namespace, @Nullable String name) throws Refused {
+    private static ContainerName parseBucket(NamespaceName namespace, @Nullable String name) throws Refused {
         try {
-            return namespace.bucket(required("bucket", name));
+            return namespace.bucket(requireField("bucket", name));
         } catch (IllegalArgumentException e) {
             throw new Refused(String.valueOf(e.getMessage()));
         }
     }
 
-    private static String prefix(@Nullable String prefix) throws Refused {
+    private static String validatePrefix(@Nullable String prefix) throws Refused {
         try {
             return prefix == null || prefix.isEmpty() ? "" : new ObjectKey(prefix).value();
         } catch (IllegalArgumentException e) {
@@ -261,7 +263,7 @@ public final class TransferRequests {
         }
     }
 
-    private static List<String> excludes(@Nullable List<String> patterns) throws Refused {
+    private static List<String> validateExcludes(@Nullable List<String> patterns) throws Refused {
         List<String> all = patterns == null ? List.of() : patterns;
         if (all.size() > MAX_EXCLUDES
                 || all.stream().anyMatch(pattern -> pattern == null || pattern.isEmpty() || pattern.length() > 255)) {
@@ -280,7 +282,7 @@ public final class TransferRequests {
         return flag != null && flag;
     }
 
-    private static String required(String name, @Nullable String value) throws Refused {
+    private static String requireField(String name, @Nullable String value) throws Refused {
         if (value == null || value.isEmpty() || value.length() > MAX_TEXT) {
             throw new Refused("the request needs a " + name + " of 1 to " + MAX_TEXT + " characters");
         }

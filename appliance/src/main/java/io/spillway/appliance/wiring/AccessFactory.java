@@ -45,8 +45,8 @@ final class AccessFactory {
 
     @Singleton
     AdminKeys adminKeys(NodeFactory.RootAccess root, ClusterMembership membership, MasterKey master,
-            AccountKeys accountKeys, SealedStateStore texts) throws CredentialsException {
-        var rows = new AdminKeyRows(new AdminKeys.KeyFile(configuration.node().data()), membership, texts);
+            AccountKeys accountKeys, SealedStateStore stateStore) throws CredentialsException {
+        var rows = new AdminKeyRows(new AdminKeys.KeyFile(configuration.node().data()), membership, stateStore);
         var adminKeys = new AdminKeys(rows, root.adminToken(), random, clock);
         membership.onHeartbeat(rows::migrate);
         membership.secrets().whenFilesChange(() -> {

@@ -44,7 +44,8 @@ final class AdminFactory {
     }
 
     @Singleton
-    NodeDescription facts(Launch launch, NodeIdentity identity, S3Gateway gateway, SwiftFactory.SwiftPort swift,
+    NodeDescription nodeDescription(Launch launch, NodeIdentity identity, S3Gateway gateway,
+            SwiftFactory.SwiftPort swift,
             DataDirectory directory) {
         return new NodeDescription(launch.release(), identity.node(), configuration.s3().uri(gateway.address()
                 .getPort()),
@@ -55,7 +56,7 @@ final class AdminFactory {
     @Singleton
     SiteHistory siteHistory(SitePairs pairs, ClusterNode cluster, Clock clock) {
         var history = new SiteHistory(cluster.directory().stateStore(), configuration.node().data(), clock);
-        shutdown.add("lag history", history.watch(pairs));
+        shutdown.add("lag history", history.newSamplingTask(pairs));
         return history;
     }
 
@@ -85,7 +86,7 @@ final class AdminFactory {
             Listeners.warnOfPlainHttp("admin", admin.address(), admin.tls().isPresent());
             return server;
         } catch (RuntimeException e) {
-            throw Listeners.explain("admin.address", admin.address(), e);
+            throw Listeners.explainBindFailure("admin.address", admin.address(), e);
         }
     }
 

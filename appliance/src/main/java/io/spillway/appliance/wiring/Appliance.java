@@ -81,16 +81,16 @@ public final class Appliance implements AutoCloseable {
     private final ShutdownStack shutdown;
     private final RunFile endpoints;
     private final Router router;
-    private final Optional<URI> swift;
+    private final Optional<URI> swiftUri;
     private final Path data;
-    private final Optional<URI> login;
+    private final Optional<URI> loginUri;
 
     private Appliance(ApplicationContext context) throws StartException {
         START_ORDER.forEach(context::getBean);
         this.data = context.getBean(DataDirectory.class).path();
-        Optional<ReadOnlyView> view = ReadOnlyView.in(data);
+        Optional<ReadOnlyView> view = ReadOnlyView.readFrom(data);
         context.getBean(BackReferences.class).resolve();
-        context.getBean(Metrics.class).observe(context.getBean(FunctionTriggers.class));
+        context.getBean(Metrics.class).observeFunctions(context.getBean(FunctionTriggers.class));
         if (view.isEmpty()) {
             context.getBean(Bootstrap.class).createBuckets(context.getBean(ClusterNode.class));
         }
@@ -113,12 +113,12 @@ public final class Appliance implements AutoCloseable {
         }
         context.getBean(TransferRequests.class).jobs().start();
         this.shutdown = context.getBean(ShutdownStack.class);
-        this.login = Doctor.isRemote(context.getBean(AdminConfiguration.class).address())
+        this.loginUri = Doctor.isRemote(context.getBean(AdminConfiguration.class).address())
                 ? Optional.empty()
                 : Optional.of(context.getBean(AdminServer.class)
                         .loginLink(context.getBean(NodeFactory.RootAccess.class).adminToken()));
         this.endpoints = context.getBean(RunFile.class);
-        this.swift = context.getBean(SwiftFactory.SwiftPort.class).login();
+        this.swiftUri = context.getBean(SwiftFactory.SwiftPort.class).login();
     }
 
     /**
@@ -133,7 +133,7 @@ public final class Appliance implements AutoCloseable {
         ShutdownStack shutdown = new ShutdownStack();
         boolean started = false;
         try {
-            ApplicationContext context = shutdown.add("context", AdminServer.context(configuration.admin())
+            ApplicationContext context = shutdown.add("context", AdminServer.newContextBuilder(configuration.admin())
                     .singletons(configuration, new Launch(release, environment, invitation), clock, new SecureRandom(),
                             shutdown)
                     .build());
@@ -168,7 +168,7 @@ public final class Appliance implements AutoCloseable {
 
     /** Where Swift clients log in; empty while Swift is off. */
     public Optional<URI> swift() {
-        return swift;
+        return swiftUri;
     }
 
     public URI admin() {
@@ -177,7 +177,7 @@ public final class Appliance implements AutoCloseable {
 
     /** Returns a one-time login link to the dashboard, if the admin port listens on loopback only. */
     public Optional<URI> login() {
-        return login;
+        return loginUri;
     }
 
     public Path data() {

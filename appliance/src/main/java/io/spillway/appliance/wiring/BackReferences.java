@@ -54,18 +54,20 @@ final class BackReferences {
 
     /** Reads tiered objects without a rate limit. */
     CloudRemoteChunks clientReads() {
-        return new CloudRemoteChunks(name -> targets.get().readable(name).map(target -> monitored(name, target)),
+        return new CloudRemoteChunks(
+                name -> targets.get().readable(name).map(target -> withReadMonitoring(name, target)),
                 this::noteCorruptRead);
     }
 
     /** Reads tiered objects within the targets' rate limits. */
     CloudRemoteChunks backgroundReads() {
-        return new CloudRemoteChunks(name -> targets.get().readableThrottled(name).map(target -> monitored(name,
-                target)),
+        return new CloudRemoteChunks(
+                name -> targets.get().readableThrottled(name).map(target -> withReadMonitoring(name,
+                        target)),
                 this::noteCorruptRead);
     }
 
-    private ReadableTarget monitored(String name, ReadableTarget target) {
+    private ReadableTarget withReadMonitoring(String name, ReadableTarget target) {
         return new ReadableTarget(target.identity(), engine.get().watch().monitorReads(name, target.reader()),
                 target.keys(),
                 Optional.of(engine.get().restores()));

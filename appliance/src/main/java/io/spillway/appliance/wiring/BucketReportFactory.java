@@ -38,7 +38,7 @@ final class BucketReportFactory {
         BucketCatalog buckets = new LocalCatalog(directory);
         var alarms = new DeliveryAlarms(buckets, book::raise, book::clear);
         membership.routes().registerText(RESULTS, results -> {
-            alarms.receive(results);
+            alarms.applyResults(results);
             return "";
         });
         AccessLogs logs = new AccessLogs(new ReportDelivery(cluster.store(), clock), buckets,
@@ -48,7 +48,8 @@ final class BucketReportFactory {
         List<PeriodicTask> tasks = List.of(
                 PeriodicTask.of("access-logs", Duration.ofSeconds(1), logs::deliverDue).start(),
                 PeriodicTask.of("report-alarms", Duration.ofSeconds(5),
-                        () -> alarms.publish(results -> membership.routes().collect(RESULTS, results))).start(),
+                        () -> alarms.broadcastResults(results -> membership.routes().collect(RESULTS, results)))
+                        .start(),
                 PeriodicTask.diskBound("inventory", Duration.ofMinutes(10), () -> {
                     if (directory.isLeader()) {
                         inventories.writeDue();

@@ -31,20 +31,21 @@ final class ClusterAlarms implements Alerts.Source {
 
     private final ClusterMembership membership;
     private final NodeIdentity identity;
-    private final Supplier<URI> admin;
+    private final Supplier<URI> adminUri;
     private final Supplier<ClusterView> view;
     private final ActiveAlarms active;
     private final TierStatistics census;
     private final Clock clock;
-    private Optional<TierStatistics.Count> count = Optional.empty();
+    private Optional<TierStatistics.Count> tierCount = Optional.empty();
     private boolean outage;
 
-    ClusterAlarms(ClusterMembership membership, NodeIdentity identity, Supplier<URI> admin, Supplier<ClusterView> view,
+    ClusterAlarms(ClusterMembership membership, NodeIdentity identity, Supplier<URI> adminUri,
+            Supplier<ClusterView> view,
             ActiveAlarms active,
             TierStatistics census, Clock clock) {
         this.membership = membership;
         this.identity = identity;
-        this.admin = admin;
+        this.adminUri = adminUri;
         this.view = view;
         this.active = active;
         this.census = census;
@@ -56,10 +57,10 @@ final class ClusterAlarms implements Alerts.Source {
         if (!membership.cluster().directory().isLeader()) {
             return Optional.empty();
         }
-        if (outage || count.filter(last -> last.at().plus(RECOUNT).isAfter(clock.instant())).isEmpty()) {
-            count = census.latest();
+        if (outage || tierCount.filter(last -> last.at().plus(RECOUNT).isAfter(clock.instant())).isEmpty()) {
+            tierCount = census.latest();
         }
-        List<AlarmNotice> notices = active.list(view.get().status(), count);
+        List<AlarmNotice> notices = active.list(view.get().status(), tierCount);
         outage = notices.stream().anyMatch(notice -> ActiveAlarms.target(notice.alarm()).isPresent());
         return Optional.of(notices);
     }
@@ -72,7 +73,7 @@ final class ClusterAlarms implements Alerts.Source {
         List<String> reachable = nodes.stream().filter(node -> node.answers() || node.node().equals(self))
                 .map(node -> node.node().toString()).sorted().toList();
         GroupMap map = membership.cluster().directory().groups().map();
-        if (!map.exists() || map.tolerance(map.group(GroupMap.ROOT), reachable::contains) >= 0
+        if (!map.exists() || map.tolerableNodeFailures(map.group(GroupMap.ROOT), reachable::contains) >= 0
                 || reachable.indexOf(self.toString()) != 0) {
             return Optional.empty();
         }
@@ -100,7 +101,7 @@ final class ClusterAlarms implements Alerts.Source {
 
     @Override
     public URI dashboard() {
-        return URI.create(admin.get().toString().replaceFirst("//(0\\.0\\.0\\.0|\\[::]):", "//" + hostName() + ":"));
+        return URI.create(adminUri.get().toString().replaceFirst("//(0\\.0\\.0\\.0|\\[::]):", "//" + hostName() + ":"));
     }
 
     private static String hostName() {

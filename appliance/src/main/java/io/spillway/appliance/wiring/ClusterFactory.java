@@ -98,7 +98,7 @@ final class ClusterFactory {
             throws StartException, IOException {
 
         Authoriser authoriser = new SiteAuthoriser(
-                ReadOnlyView.isAt(configuration.node().data()) ? ReadOnlyView.guard(AUTHORISER) : AUTHORISER,
+                ReadOnlyView.isAt(configuration.node().data()) ? ReadOnlyView.wrapAuthoriser(AUTHORISER) : AUTHORISER,
                 namespace -> above.sitePairs().find(namespace).flatMap(SitePair::siteForWrite));
         try {
             membership.prepare(configuration.node().data().resolve(NodeFolders.DIRECTORY));

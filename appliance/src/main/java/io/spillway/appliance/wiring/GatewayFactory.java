@@ -55,7 +55,7 @@ final class GatewayFactory {
 
     /** What counts the requests of every API. */
     record Observers(Metrics metrics, Traffic traffic, ClientLatency latency, AccessLogs accessLogs) {
-        void ended(RequestObserver.Request request) {
+        void onRequestFinished(RequestObserver.Request request) {
             metrics.onRequestFinished(request);
             traffic.onRequestFinished(request);
             latency.onRequestFinished(request);
@@ -73,7 +73,7 @@ final class GatewayFactory {
             TieringEngine engine,
             Recalls recalls, SitePairs pairs, Observers observers,
             Deployments functions, Invoker invoker) throws StartException {
-        cluster.setFilters(new SwiftFilters(cluster.store(), SwiftFactory.names(cluster),
+        cluster.setFilters(new SwiftFilters(cluster.store(), SwiftFactory.containerNames(cluster),
                 new RequestFunctions(functions, invoker, Runtime.getRuntime().maxMemory() / 8, clock), clock));
         RequestLog requestLog = new RequestLog(Map.of());
 
@@ -81,7 +81,7 @@ final class GatewayFactory {
         S3Gateway gateway = shutdown.add("S3 port",
                 startGateway(cluster.store(), links.withLinkAliases(keys), classes, siteEndpoint(pairs), iam,
                         request -> {
-                            observers.ended(request);
+                            observers.onRequestFinished(request);
                             requestLog.onRequestFinished(request);
                         }));
         // The peer's long polls would keep the gateway from draining, so they end first.
@@ -103,7 +103,7 @@ final class GatewayFactory {
         } catch (CertificateException e) {
             throw new StartException("s3.tls: " + e.getMessage(), e);
         } catch (IOException e) {
-            throw Listeners.explain("s3.address", address, e);
+            throw Listeners.explainBindFailure("s3.address", address, e);
         }
     }
 

@@ -101,13 +101,13 @@ final class KeyFactory {
     }
 
     @Singleton
-    ChannelStore alertChannels(SealedStateStore texts) {
-        return new ChannelStore(texts);
+    ChannelStore alertChannels(SealedStateStore stateStore) {
+        return new ChannelStore(stateStore);
     }
 
     @Singleton
-    JobStore transferRecords(SealedStateStore texts) {
-        return new JobStore(texts);
+    JobStore transferRecords(SealedStateStore stateStore) {
+        return new JobStore(stateStore);
     }
 
     @Singleton

@@ -62,13 +62,13 @@ final class LeaderTerm implements Leadership {
 
     @Override
     public Epoch epoch(ContainerRef bucket) throws ObjectStoreException {
-        Tenure tenure = directory.groups().tenure(bucket).orElseThrow(BucketEpochs::leaderChangedError);
+        Tenure tenure = directory.groups().confirmLeadership(bucket).orElseThrow(BucketEpochs::leaderChangedError);
         if (tenure.equals(Tenure.OF_ROOT)) {
             return epoch();
         }
         try {
             Epoch drawn = drawOnce(tenure);
-            if (!directory.groups().tenure(bucket).equals(Optional.of(tenure))) {
+            if (!directory.groups().confirmLeadership(bucket).equals(Optional.of(tenure))) {
                 throw BucketEpochs.leaderChangedError();
             }
             return drawn;

@@ -21,7 +21,7 @@ final class Listeners {
         try (ServerSocket socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(address.host(), address.port()));
         } catch (IOException e) {
-            throw explain(key, address, e);
+            throw explainBindFailure(key, address, e);
         }
     }
 
@@ -37,7 +37,7 @@ final class Listeners {
     }
 
     /** Explains in one line why the address of the setting {@code key} cannot be bound. */
-    static StartException explain(String key, HostPort address, Exception failure) {
+    static StartException explainBindFailure(String key, HostPort address, Exception failure) {
         String reason = rootMessage(failure);
         if (reason.contains("already in use")) {
             return new StartException("%s %s is taken by another process; stop that one, or choose another address"

@@ -71,7 +71,7 @@ final class MetricsFactory {
                         statistics, backups, webhooks, alerts, keys, transfers.jobs(),
                         cluster.upkeep()::progress,
                         () -> directory.isLeader() ? jobs.get().count(directory.namespaces()) : Map.of(),
-                        certificates(), configuration.node().data().resolve(NodeFolders.DIRECTORY), logs::dropped,
+                        certificateFiles(), configuration.node().data().resolve(NodeFolders.DIRECTORY), logs::dropped,
                         cluster.readNotes()::uncountedReads,
                         namespace -> pairs.find(namespace).flatMap(SitePair::lag),
                         () -> directory.isLeader()
@@ -104,7 +104,7 @@ final class MetricsFactory {
                 pairs.of(NamespaceName.DEFAULT)::lag, configuration.rpo(), clock));
     }
 
-    private Map<String, Path> certificates() {
+    private Map<String, Path> certificateFiles() {
         Map<String, Path> files = new TreeMap<>();
         configuration.s3().tls().ifPresent(tls -> files.put("s3", tls.certificate()));
         configuration.admin().tls().ifPresent(tls -> files.put("admin", tls.certificate()));

@@ -85,7 +85,7 @@ final class NodeFactory {
     @Singleton
     RootAccess rootAccess(DataDirectory directory, Launch launch, AccessKeyGenerator generator)
             throws CredentialsException, IOException {
-        return new RootAccess(RootCredentials.ensure(directory.path(), launch.environment(),
+        return new RootAccess(RootCredentials.loadOrCreate(directory.path(), launch.environment(),
                 () -> generator.next(AccountName.DEFAULT)), AdminToken.readOrCreate(directory.path(), random));
     }
 }

@@ -74,12 +74,12 @@ final class ReplicationFactory {
 
     @Singleton
     LocalSettings settings(PolicyRegistry policies, PolicyRecords records, TargetTables targets,
-            SealedWebhooks webhooks, UsageLedger ledger, SealedStateStore texts,
+            SealedWebhooks webhooks, UsageLedger ledger, SealedStateStore stateStore,
             TieringEngine engine, BackupScheduler backups, Configuration configuration) {
         List<StateTable> tables = new ArrayList<>(targets.tables());
         tables.addAll(List.of(new PolicyTable(policies, records, cluster.directory(), clock),
                 new LifecyclePauseTable(records, cluster.directory()), new WebhookTable(webhooks), ledger));
-        return LocalSettings.of(tables, texts, features(configuration), (peer, target) -> {
+        return LocalSettings.of(tables, stateStore, enabledFeatures(configuration), (peer, target) -> {
             Optional<List<String>> warnings = targets.takeOver(peer, target);
             if (warnings.isPresent()) {
                 engine.scheduleTargetCheck();
@@ -101,7 +101,7 @@ final class ReplicationFactory {
      * The configuration keys without which clients of the primary would be refused, or less protected, after a
      * failover.
      */
-    private static Set<String> features(Configuration configuration) {
+    private static Set<String> enabledFeatures(Configuration configuration) {
         Map<String, Boolean> on = new HashMap<>(Map.of("sso.oidc", configuration.sso().oidc().isPresent(), "sso.ldap",
                 configuration.sso().ldap().isPresent(),
                 "swift.address", configuration.swift().address().isPresent(), "swift.keystone.url",
@@ -143,7 +143,7 @@ final class ReplicationFactory {
 
             @Override
             public boolean isGoverned(AccountName account, ContainerName bucket) {
-                return policies.governing(account.value(), bucket.value()).isPresent();
+                return policies.governingPolicy(account.value(), bucket.value()).isPresent();
             }
 
             @Override

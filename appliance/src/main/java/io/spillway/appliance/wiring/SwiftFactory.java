@@ -58,7 +58,7 @@ final class SwiftFactory {
         this.shutdown = shutdown;
     }
 
-    static ContainerNames names(ClusterNode cluster) {
+    static ContainerNames containerNames(ClusterNode cluster) {
         return new ContainerNames(cluster.store(), new BucketReportFactory.LocalCatalog(cluster.directory()));
     }
 
@@ -69,7 +69,7 @@ final class SwiftFactory {
         if (address == null) {
             return new SwiftPort(Optional.empty());
         }
-        ContainerNames names = names(cluster);
+        ContainerNames names = containerNames(cluster);
         Expirer expirer = new Expirer(cluster.store(), names.catalog(), clock);
         shutdown.add("Swift expiry", PeriodicTask.diskBound("swift-expiry", EXPIRY_INTERVAL, () -> {
             if (cluster.directory().isLeader()) {
@@ -85,7 +85,7 @@ final class SwiftFactory {
         RequestLog log = new RequestLog(Map.of("api", "swift"));
         try {
             int port = gateway.listen(new InetSocketAddress(address.host(), address.port()), service, request -> {
-                observers.ended(request);
+                observers.onRequestFinished(request);
                 log.onRequestFinished(request);
                 metrics.swiftEnded(request.operation(), request.status());
             }).getPort();
@@ -93,7 +93,7 @@ final class SwiftFactory {
             return new SwiftPort(
                     Optional.of(URI.create((secure ? "https://" : "http://") + address.withPort(port) + "/auth/v1.0")));
         } catch (IOException e) {
-            throw Listeners.explain("swift.address", address, e);
+            throw Listeners.explainBindFailure("swift.address", address, e);
         }
     }
 

@@ -37,7 +37,7 @@ public record TargetClasses(PolicyRegistry policies, TieringEngine engine,
 
     @Override
     public boolean isUsedByPolicy(AccountName account, ContainerName bucket, String target) {
-        return policies.governing(account.value(), bucket.value()).stream()
+        return policies.governingPolicy(account.value(), bucket.value()).stream()
                 .flatMap(version -> version.policy().rules().stream())
                 .anyMatch(rule -> rule.then() instanceof Action.Tier tier && tier.target().equals(target));
     }

@@ -61,7 +61,7 @@ final class TargetFactory {
         ReadCache cache = cluster.openCache(data.resolve("cache"), configuration.tier().cacheSize().bytes(),
                 data.toFile()::getUsableSpace);
         keys.onShred(cache::clear);
-        CacheController.serve(membership, cache);
+        CacheController.registerPeerRoute(membership, cache);
         return cache;
     }
 

@@ -87,18 +87,18 @@ final class TieringFactory {
             AccountKeys keys)
             throws IOException {
         var ports = new TieringPorts(
-                rows(directory, transitions),
+                directoryPorts(directory, transitions),
                 new TieringPorts.Store(cluster.reader(above.backgroundReads()), cluster.localChunks(),
                         new LocalPool(capacity::raw, ClusterNode.GC_INTERVAL, capacity::overhead),
                         cluster::hasActiveClients,
-                        new ManifestSegments(cluster.store(), SwiftFactory.names(cluster),
+                        new ManifestSegments(cluster.store(), SwiftFactory.containerNames(cluster),
                                 name -> directory.findContainer(name).map(bucket -> bucket.ref())),
                         keys::destroyedIds),
                 targets, policies, copies,
                 new TieringPorts.Node(identity.cluster(),
                         new LeaderTerm(directory, identity.node(), membership.peers()),
                         configuration.node().data().resolve(SCRATCH)),
-                rows(directory.led(), directory.led().transitions()));
+                directoryPorts(directory.led(), directory.led().transitions()));
         var engine = shutdown.add("tiering engine", new TieringEngine(ports, configuration.tier().engine(),
                 new TieringTools(clock, random, Failpoints.NONE)));
         targets.checkKeys(engine.alarmBook());
@@ -106,7 +106,7 @@ final class TieringFactory {
         return engine;
     }
 
-    private static TieringPorts.Directory rows(DirectoryEngine view, Transitions transitions) {
+    private static TieringPorts.Directory directoryPorts(DirectoryEngine view, Transitions transitions) {
         return new TieringPorts.Directory(transitions, view.candidates(), view.metachunks(), view.garbage(),
                 view.expiry(),
                 view.remoteObjects(), view.backups(), view.namespaceBackups(), view.stateStore(), view::time,
@@ -143,7 +143,7 @@ final class TieringFactory {
     }
 
     @Singleton
-    RemoteRemains.Finder remains(OpenTargets targets) {
+    RemoteRemains.Finder remoteRemainsFinder(OpenTargets targets) {
         return (bucket, problems) -> new TargetRemains(targets, identity.cluster(), bucket, problems);
     }
 
@@ -155,8 +155,10 @@ final class TieringFactory {
 
     @Singleton
     TierStatistics statistics(AccountKeys keys) {
-        return new TierStatistics(rows(directory, directory.transitions()), keys, new TierStatistics.LostObjectSources(
-                cluster.restoreLosses(), directory, cluster.localChunks()), clock);
+        return new TierStatistics(directoryPorts(directory, directory.transitions()), keys,
+                new TierStatistics.LostObjectSources(
+                        cluster.restoreLosses(), directory, cluster.localChunks()),
+                clock);
     }
 
     @Singleton

@@ -67,8 +67,8 @@ final class TransferFactory {
             AlarmBook alarms) {
         Supplier<List<Path>> own = () -> providers.ownFolders(targets);
         var transfers = new Transfers(cluster.store(), cluster.imports(), cluster.batchReads(), tiering,
-                allowed(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
-                allowed(TransferConfiguration.EXPORT_FOLDERS, configuration.transfer().exportFolders(), own),
+                allowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
+                allowedFolders(TransferConfiguration.EXPORT_FOLDERS, configuration.transfer().exportFolders(), own),
                 // Two jobs together take at most half of the store's write buffers.
                 switch (configuration.node().profile()) {
                     case SMALL -> 16;
@@ -83,7 +83,7 @@ final class TransferFactory {
                 configuration.node().data().resolve(NodeFolders.MASTER_KEY));
     }
 
-    private AllowedFolders allowed(String setting, List<Path> configured, Supplier<List<Path>> own) {
+    private AllowedFolders allowedFolders(String setting, List<Path> configured, Supplier<List<Path>> own) {
         var added = new FolderList(configuration.node().data().resolve(setting));
         return new AllowedFolders(setting, () -> added.with(configured), own);
     }

@@ -44,7 +44,7 @@ class AdminCallsTest {
                         {"plan": "p", "rules": [{"rule": "r", "action": "retain in compliance mode", "now": {"objects": 1}}]}""",
                 PlanAnswer.class);
         Configuration configuration = new Configuration.Builder().build();
-        try (ApplicationContext context = AdminServer.context(configuration.admin()).start()) {
+        try (ApplicationContext context = AdminServer.newContextBuilder(configuration.admin()).start()) {
             for (Method factory : factories) {
                 check(context.getBean(Router.class), (Call<?>) factory.invoke(null,
                         Stream.of(factory.getParameterTypes())

@@ -41,9 +41,9 @@ public final class AdminFixture {
     static AdminServer start(AdminConfiguration configuration, AdminKeys keys, AdminServer.NodeDescription facts,
             Ports ports,
             Duration timeout) throws CertificateException {
-        ApplicationContext context = new PartialContext(AdminServer.context(configuration), List.of());
+        ApplicationContext context = new PartialContext(AdminServer.newContextBuilder(configuration), List.of());
         context.getEnvironment()
-                .addPropertySource(PropertySource.of("test", AdminServer.properties(configuration.address())));
+                .addPropertySource(PropertySource.of("test", AdminServer.micronautProperties(configuration.address())));
         TierOnDisk.Tier tier = ports.tier();
         try (var idle = new Statistics(new StateStore.InMemoryStateStore(),
                 new UsageLedger(new StateStore.InMemoryStateStore()),

@@ -183,7 +183,8 @@ class AuditTest {
     }
 
     private Logs logs() throws Exception {
-        return Logs.open(new Configuration.Builder().data(folder.toString()).set("log.messages=file").build().log());
+        return Logs.open(
+                new Configuration.Builder().dataDirectory(folder.toString()).set("log.messages=file").build().log());
     }
 
     private HttpRequest.Builder form(String page, String fields) {

@@ -177,7 +177,7 @@ class EvacuationRoutesTest {
         assertThat(used()).startsWith("4");
 
         client.post("/v1/recalls", Map.of("bucket", "raw", "key", "film.mov"));
-        assertThat(tier.routes().engine().settle("archive", later, Duration.ofMinutes(2))).isTrue();
+        assertThat(tier.routes().engine().awaitRunMoves("archive", later, Duration.ofMinutes(2))).isTrue();
 
         assertThat(used()).startsWith("8");
     }
@@ -192,7 +192,7 @@ class EvacuationRoutesTest {
         Instant later = Instant.now().plus(Duration.ofDays(31));
         client.post("/v1/policies/archive/runs", Map.of("at", later.toString()));
         until(now -> now.objects() == 1);
-        assertThat(tier.routes().engine().settle("archive", later, Duration.ofMinutes(2))).isTrue();
+        assertThat(tier.routes().engine().awaitRunMoves("archive", later, Duration.ofMinutes(2))).isTrue();
         return later;
     }
 

@@ -67,7 +67,8 @@ class SiteHistoryTest {
         first.saveReport(certificate(1, 1));
         for (int seconds = 1; seconds <= 3; seconds++) {
             now = now.plusSeconds(60);
-            (seconds < 3 ? first : second).sample(Optional.of(new ReplicationLag(Duration.ofSeconds(seconds), 0, 0, 0)),
+            (seconds < 3 ? first : second).sampleLag(
+                    Optional.of(new ReplicationLag(Duration.ofSeconds(seconds), 0, 0, 0)),
                     true);
         }
         assertThat(second.answer().proofs()).containsExactly(certificate(1, 1));

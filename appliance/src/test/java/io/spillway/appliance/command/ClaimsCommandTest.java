@@ -41,8 +41,11 @@ class ClaimsCommandTest extends DisasterScenario {
 
     @BeforeEach
     void serve() throws Exception {
-        node = Appliance.start(new Configuration.Builder().data(folder.resolve("data").toString()).s3("127.0.0.1:0")
-                .admin("127.0.0.1:0").set("swift.address=127.0.0.1:0").set("tier.release-grace=0s").build(), "test",
+        node = Appliance.start(
+                new Configuration.Builder().dataDirectory(folder.resolve("data").toString()).s3("127.0.0.1:0")
+                        .adminAddress("127.0.0.1:0").set("swift.address=127.0.0.1:0").set("tier.release-grace=0s")
+                        .build(),
+                "test",
                 Map.of(), Clock.systemUTC(), Optional.empty());
         Map<String, String> key = CredentialsFile.read(node.data().resolve("credentials"));
         login = http.send(HttpRequest.newBuilder(node.swift().orElseThrow())

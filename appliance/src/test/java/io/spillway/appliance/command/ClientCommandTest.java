@@ -151,8 +151,10 @@ class ClientCommandTest {
         tier.keepVersions("kept");
         tier.put("kept", "it's gone.jpg", new byte[5]);
         tier.delete("kept", "it's gone.jpg");
-        String marker = tier.engine().marker(tier.engine().findContainer(new ContainerName("kept")).orElseThrow().ref(),
-                new ObjectKey("it's gone.jpg"), Optional.empty()).orElseThrow().id().value();
+        String marker = tier.engine()
+                .findDeleteMarker(tier.engine().findContainer(new ContainerName("kept")).orElseThrow().ref(),
+                        new ObjectKey("it's gone.jpg"), Optional.empty())
+                .orElseThrow().id().value();
 
         CommandRun run = CommandRun.of("explain", "kept/it's gone.jpg", "--data", data);
 

@@ -118,7 +118,7 @@ abstract class DisasterScenario {
         Candidates versions = node.engine().candidates();
         node.routes().engine().move(versions.container(ref).orElseThrow(), new ObjectKey(key),
                 versions.current(ref, new ObjectKey(key)).orElseThrow().generation().version(), target);
-        assertThat(node.routes().engine().settle("none", Instant.now().plusSeconds(3600), Duration.ofMinutes(2)))
+        assertThat(node.routes().engine().awaitRunMoves("none", Instant.now().plusSeconds(3600), Duration.ofMinutes(2)))
                 .isTrue();
         node.routes().engine().releaseEarly(ref, key);
         assertThat(versions.current(ref, new ObjectKey(key)).orElseThrow().local()).isFalse();

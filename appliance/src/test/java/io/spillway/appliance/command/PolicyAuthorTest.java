@@ -46,8 +46,8 @@ class PolicyAuthorTest {
         }
         Files.write(share.resolve("tiny"), new byte[10]);
         appliance = Appliance.start(
-                new Configuration.Builder().data(folder.resolve("data").toString()).s3("127.0.0.1:0")
-                        .admin("127.0.0.1:0")
+                new Configuration.Builder().dataDirectory(folder.resolve("data").toString()).s3("127.0.0.1:0")
+                        .adminAddress("127.0.0.1:0")
                         .set("import.folders=" + share).set("buckets=raw,other").build(),
                 "test", Map.of(), Clock.systemUTC(), Optional.empty());
         done("bucket import " + share + " raw --yes --wait");

@@ -42,8 +42,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @Isolated
 class ReadOnlyRestoreTest extends DisasterScenario {
     private Appliance serve(String... settings) throws Exception {
-        var configuration = new Configuration.Builder().data(folder.resolve("restored-1/data").toString())
-                .s3("127.0.0.1:0").admin("127.0.0.1:0").set("export.folders=" + folder.resolve("export"));
+        var configuration = new Configuration.Builder().dataDirectory(folder.resolve("restored-1/data").toString())
+                .s3("127.0.0.1:0").adminAddress("127.0.0.1:0").set("export.folders=" + folder.resolve("export"));
         for (String setting : settings) {
             configuration.set(setting);
         }
@@ -137,7 +137,7 @@ class ReadOnlyRestoreTest extends DisasterScenario {
         var anonymous = new RequestContext(new RequestContext.Principal.AccountPrincipal(AccountName.DEFAULT, "",
                 KeyRights.ALL, Identity.ANONYMOUS), "test", Instant.MAX);
 
-        assertThatThrownBy(() -> ReadOnlyView.guard((_, _, _, _) -> {}).authorise(anonymous,
+        assertThatThrownBy(() -> ReadOnlyView.wrapAuthoriser((_, _, _, _) -> {}).authorise(anonymous,
                 Authoriser.Action.LIST_OBJECTS,
                 new Authoriser.Resource.ContainerResource(AccountName.DEFAULT, new ContainerName("docs"))))
                 .isInstanceOf(ObjectStoreException.AccessDenied.class);

@@ -15,7 +15,7 @@ class RemoteRestoreTest {
     Path folder;
 
     private static RestoreOrder order(String... words) throws Exception {
-        return RemoteRestore.order(new CommandLine(new RestoreCommand()).parseArgs(words));
+        return RemoteRestore.toRestoreOrder(new CommandLine(new RestoreCommand()).parseArgs(words));
     }
 
     @Test

@@ -141,7 +141,7 @@ class TieredObjectCommandsTest {
         spillway("recall", "kept/a", "--stay", "7d");
         assertThat(spillway("explain", "kept/a")).contains("stays until");
         assertThat(spillway("recall", "kept", "--prefix=", "--stay", "0s", "--wait"))
-                .contains("2 objects are here already");
+                .contains("2 objects are already local");
         assertThat(spillway("policy", "run", "kept", "--at", "+31d", "--wait")).contains("2 released");
     }
 

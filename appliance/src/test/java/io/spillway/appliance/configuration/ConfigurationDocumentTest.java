@@ -31,7 +31,7 @@ class ConfigurationDocumentTest {
         new Configuration.Builder().file(file).build();
 
         assertThat(Keys.ALL).allSatisfy(
-                key -> assertThat(ConfigurationFile.read(file)).anyMatch(setting -> key.covers(setting.key())));
+                key -> assertThat(ConfigurationFile.read(file)).anyMatch(setting -> key.matchesName(setting.key())));
     }
 
     private static String table() {

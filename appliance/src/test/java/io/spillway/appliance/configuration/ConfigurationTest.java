@@ -166,8 +166,9 @@ class ConfigurationTest {
                                 "100 - cpu", Score.NODE_READ, "100 - behind")),
                         Duration.ofDays(60), true, Duration.ofHours(1))));
         assertThat(configuration.store().storagePolicies()).isEqualTo(new StoragePolicies(
-                Map.of(SINGLE, StoragePolicy.copies(1), new StoragePolicyName("double"), StoragePolicy.copies(2),
-                        TWO_COPIES, StoragePolicy.copies(2)),
+                Map.of(SINGLE, StoragePolicy.ofReplicas(1), new StoragePolicyName("double"),
+                        StoragePolicy.ofReplicas(2),
+                        TWO_COPIES, StoragePolicy.ofReplicas(2)),
                 TWO_COPIES));
         assertThat(configuration.store().metachunkSize()).isEqualTo(new DataSize(1 << 20));
         assertThat(configuration.store().inlineMax()).isEqualTo(new DataSize(4 << 10));
@@ -324,9 +325,9 @@ class ConfigurationTest {
 
     @Test
     void theHeapDecidesTheProfileUnlessItIsNamed() {
-        assertThat(Profile.named("auto", 128L << 20)).isEqualTo(Profile.SMALL);
-        assertThat(Profile.named("auto", 256L << 20)).isEqualTo(Profile.NORMAL);
-        assertThat(Profile.named("normal", 1)).isEqualTo(Profile.NORMAL);
+        assertThat(Profile.fromName("auto", 128L << 20)).isEqualTo(Profile.SMALL);
+        assertThat(Profile.fromName("auto", 256L << 20)).isEqualTo(Profile.NORMAL);
+        assertThat(Profile.fromName("normal", 1)).isEqualTo(Profile.NORMAL);
     }
 
     private Path file(String text) throws IOException {

@@ -42,18 +42,18 @@ class ReleasedRowsTest {
 
     static Stream<Row> rows() {
         return Stream.of(ROLLBACK,
-                new Row("tier.recall.RecallJobText#ROWS", "recall/1", "prefix=a+b%2F\npolicy=logs"
+                new Row("tier.recall.RecallJobCodec#ROWS", "recall/1", "prefix=a+b%2F\npolicy=logs"
                         + "\nwith-staying=false\nstaying=1"
                         + "\nstays=2026-12-02T00%3A00%3A00Z\nspeed=BULK\nbegun=2026-12-01T00%3A00%3A00Z"
                         + "\nstate=COUNTING\nleft=2\ntarget.cold=3+4+0.5\nround=1\nasked=5"),
                 new Row("tier.protect.CopyJobs#ROWS", "copies/1", "REFETCH 1f photos " + T1 + " PAUSED 7 2 a key"),
-                new Row("tiering.target.admin.EvacuationJobs#ROWS", "evacuation/old", "RUNNING " + T1 + " 9 4 new"),
+                new Row("tiering.targets.admin.EvacuationJobs#ROWS", "evacuation/old", "RUNNING " + T1 + " 9 4 new"),
                 new Row("transfer.job.JobStore#FINDINGS", "transfer-findings/1/COPY/000000000", "MISSING a+b "),
                 new Row("transfer.job.JobStore#CREDENTIALS", "transfer-credentials/1", "id a\nsecret b%2Bc"),
-                new Row("cluster.api.job.JobOrder#ROWS", "job/repair", "paused 1000"),
+                new Row("cluster.api.job.RecurringJobSettings#ROWS", "job/repair", "paused 1000"),
                 new Row("cluster.upkeep.Job#ROWS", "job/repair/1", "1000 2000 bucket owner 3 a=1,b=2 a reason"),
                 new Row("cluster.upkeep.VolumeSweeper#ROWS", "sweep/1", T1 + " " + Instant.MIN + " " + T2),
-                new Row("cluster.upkeep.Verification#ROWS", "damaged/b/o/0", "1000\nphotos/a key\ntwo\nlines"),
+                new Row("cluster.upkeep.ChunkScrubber#ROWS", "damaged/b/o/0", "1000\nphotos/a key\ntwo\nlines"),
                 new Row("cluster.upkeep.NodeGeneration#COUNTS", "generation/1", "7"),
                 new Row("cluster.store.RestoreEvents#ROWS", "restore-event/photos/b/v", T1 + " a key"),
                 new Row("tier.protect.ProtectedList#ROWS", "protected/1", "history " + T1),
@@ -61,8 +61,8 @@ class ReleasedRowsTest {
                 new Row("tier.archive.ArchiveRestore#ROWS", "restore/cold print key - -", T1 + " 7 3 BULK -"),
                 new Row("tier.timeline.Timelines#DIVERGENCES", "timeline-diverged/print/1", T1),
                 new Row("tier.run.Spending#ROWS", "budget/logs", "day\t" + T1 + "\tbytes\t5.0\tfull\t1 GiB/day"),
-                new Row("tiering.target.TargetBudget#ROWS", "used/1", "a 2026-12-01 1 2 3 4\nb 2026-12-02 5 6 7 8"),
-                new Row("tiering.target.LineSpeeds#ROWS", "line/cold", T1 + " PT0.02S 1 2 3 4 print@a place"),
+                new Row("tiering.targets.TargetBudget#ROWS", "used/1", "a 2026-12-01 1 2 3 4\nb 2026-12-02 5 6 7 8"),
+                new Row("tiering.targets.LineSpeeds#ROWS", "line/cold", T1 + " PT0.02S 1 2 3 4 print@a place"),
                 new Row("tiering.cost.price.EnteredPrices#ROWS", "price/cold",
                         "2026-12-01\ncurrency=USD\nstorage=0.006"),
                 new Row("identity.credential.ShareLinks#ROWS", "share-link/1",

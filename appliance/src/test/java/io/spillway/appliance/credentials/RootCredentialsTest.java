@@ -119,6 +119,6 @@ class RootCredentialsTest {
     }
 
     private AccessKey ensure(Map<String, String> environment) throws CredentialsException {
-        return RootCredentials.ensure(folder, environment, () -> generator.next(AccountName.DEFAULT));
+        return RootCredentials.loadOrCreate(folder, environment, () -> generator.next(AccountName.DEFAULT));
     }
 }

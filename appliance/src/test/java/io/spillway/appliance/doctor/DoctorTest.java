@@ -84,7 +84,7 @@ class DoctorTest {
     }
 
     private Configuration configuration(String... settings) throws Exception {
-        Configuration.Builder builder = new Configuration.Builder().data(folder.resolve("data").toString());
+        Configuration.Builder builder = new Configuration.Builder().dataDirectory(folder.resolve("data").toString());
         for (String setting : settings) {
             builder.set(setting);
         }

@@ -37,7 +37,7 @@ class JobAlarmsTest implements JobSource {
         @Override
         protected void runPass(String id, Throttle throttle) {}
     };
-        private List<JobView> jobs = List.of();
+    private List<JobView> jobs = List.of();
     private boolean listingReadsEveryRow;
 
     @Override
@@ -57,11 +57,12 @@ class JobAlarmsTest implements JobSource {
 
     @Override
     public List<JobView> unreadable() {
-        return JobView.unreadable(runner, "upkeep");
+        return JobView.forUnreadableRows(runner, "upkeep");
     }
 
     private JobView job(String id, JobState state) {
-        return new JobView(id, "rollback", "photos", state).begun(clock.instant()).problem(Optional.of("the cause"));
+        return new JobView(id, "rollback", "photos", state).withStartTime(clock.instant())
+                .withProblem(Optional.of("the cause"));
     }
 
     private List<String> alarmsAfter(Duration time, JobView... listed) {
@@ -111,7 +112,8 @@ class JobAlarmsTest implements JobSource {
         listingReadsEveryRow = true;
 
         assertThat(alarmsAfter(Duration.ZERO)).isNotEmpty();
-        assertThat(listOrFailure(NamespaceName.DEFAULT)).extracting(JobView::id).containsExactly("unreadable:job:repair");
+        assertThat(listOrFailure(NamespaceName.DEFAULT)).extracting(JobView::id)
+                .containsExactly("unreadable:job:repair");
         assertThat(listOrFailure(new NamespaceName("other"))).extracting(JobView::id)
                 .containsExactly("unreadable:rollback");
     }

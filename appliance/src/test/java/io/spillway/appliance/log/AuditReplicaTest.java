@@ -23,8 +23,9 @@ class AuditReplicaTest {
     }
 
     private static String line(int number) {
-        return AuditReplica.line(new Change(Instant.ofEpochMilli(500L * number).toString(), "anna", "change " + number,
-                "x".repeat(number * 37 % 200), "done", "::1", null), "node");
+        return AuditReplica
+                .formatEntry(new Change(Instant.ofEpochMilli(500L * number).toString(), "anna", "change " + number,
+                        "x".repeat(number * 37 % 200), "done", "::1", null), "node");
     }
 
     @Test

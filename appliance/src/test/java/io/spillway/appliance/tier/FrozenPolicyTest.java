@@ -51,7 +51,7 @@ class FrozenPolicyTest {
         try (TierOnDisk node = TierOnDisk.open(folder, identity, Clock.systemUTC())) {
             TierOnDisk.Tier tier = node.routes();
 
-            PolicyVersion governing = tier.policies().governing("default", "raw-1").orElseThrow();
+            PolicyVersion governing = tier.policies().governingPolicy("default", "raw-1").orElseThrow();
             assertThat(Evaluator.evaluate(governing, Facts.of("default", "raw-1", "legal/a"), Instant.EPOCH).action())
                     .contains(new Action.Hold());
             assertThat(tier.engine().alarms()).singleElement().satisfies(alarm -> {

@@ -92,7 +92,7 @@ class MissingTargetTest {
         ahead = Duration.ofDays(2);
         node.routes().runs().requestRun("both", Optional.empty());
         assertThat(node.routes().runs().runDue()).isPositive();
-        assertThat(node.routes().engine().settle("both", clock.instant(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.routes().engine().awaitRunMoves("both", clock.instant(), Duration.ofMinutes(2))).isTrue();
     }
 
     private long packs(String target) throws IOException {

@@ -154,7 +154,7 @@ class PointersTest {
             if (node.engine().findContainer(new ContainerName(BUCKET)).isEmpty()) {
                 return false;
             }
-            Optional<ObjectVersion> version = node.engine().current(bucket(), new ObjectKey(key));
+            Optional<ObjectVersion> version = node.engine().findCurrentVersion(bucket(), new ObjectKey(key));
             return version.isPresent() && node.engine().metachunks(bucket(), version.get().version(), 0, 100).stream()
                     .allMatch(metachunk -> metachunk.location() instanceof Location.Remote);
         }
@@ -176,7 +176,7 @@ class PointersTest {
         List<String> unreadable() throws Exception {
             List<String> keys = new ArrayList<>();
             for (String key : expected.keySet()) {
-                while (node.engine().current(bucket(), new ObjectKey(key)).isPresent()) {
+                while (node.engine().findCurrentVersion(bucket(), new ObjectKey(key)).isPresent()) {
                     try {
                         var _ = node.read(BUCKET, key);
                     } catch (ObjectStoreException.NoSuchKey _) {
@@ -200,7 +200,7 @@ class PointersTest {
         void move() throws Exception {
             node.routes().runs().requestRun("old", Optional.empty());
             assertThat(node.routes().runs().runDue()).isPositive();
-            assertThat(node.routes().engine().settle("old", clock.instant(), Duration.ofMinutes(2))).isTrue();
+            assertThat(node.routes().engine().awaitRunMoves("old", clock.instant(), Duration.ofMinutes(2))).isTrue();
         }
 
         void collect(Duration after) throws Exception {
@@ -349,7 +349,7 @@ class PointersTest {
         put("small-1", 30_000);
         a.node.routes().engine().recall(a.bucket(), new ObjectKey("small-2"), "test");
         await("it is back", () -> {
-            boolean _ = a.node.routes().engine().settle("old", clock.instant(), Duration.ofMillis(100));
+            boolean _ = a.node.routes().engine().awaitRunMoves("old", clock.instant(), Duration.ofMillis(100));
             return !a.isRemote("small-2");
         });
         for (int i = 0; i < 20; i++) {
@@ -374,7 +374,7 @@ class PointersTest {
         assertThat(packs()).isEqualTo(before);
         b.shut = false;
         awaitNoLag();
-        assertThat(b.node.engine().current(b.bucket(), new ObjectKey("large"))).isEmpty();
+        assertThat(b.node.engine().findCurrentVersion(b.bucket(), new ObjectKey("large"))).isEmpty();
         a.collect(Duration.ofDays(1));
         assertThat(packs()).as("the grace begins when both have let it go").isEqualTo(before);
         a.collect(Duration.ofDays(8));
@@ -410,7 +410,7 @@ class PointersTest {
         archive();
         a.node.routes().runs().requestRun("research", Optional.empty());
         assertThat(a.node.routes().runs().runDue()).isPositive();
-        assertThat(a.node.routes().engine().settle("research", clock.instant(), Duration.ofMinutes(2))).isTrue();
+        assertThat(a.node.routes().engine().awaitRunMoves("research", clock.instant(), Duration.ofMinutes(2))).isTrue();
         await("it is a pointer", () -> b.isRemote("large"));
         assertThat(keyOwners(a)).contains("default", "research");
         assertThat(keyOwners(b)).containsExactly("default");
@@ -476,7 +476,8 @@ class PointersTest {
         var _ = b.node.routes().targets().takeOver("cold");
         b.node.delete(BUCKET, "large");
         then.remove("large");
-        await("it is gone there too", () -> a.node.engine().current(a.bucket(), new ObjectKey("large")).isEmpty());
+        await("it is gone there too",
+                () -> a.node.engine().findCurrentVersion(a.bucket(), new ObjectKey("large")).isEmpty());
         await("the new site knows", () -> b.pair.status().orElseThrow().buckets().get(BUCKET).lagMillis() == 0);
         long before = packs();
         b.collect(Duration.ofDays(8));
@@ -492,7 +493,7 @@ class PointersTest {
         archiveAtBoth();
         a.node.routes().engine().recall(a.bucket(), new ObjectKey("small-2"), "test");
         await("it is back at both", () -> {
-            boolean _ = a.node.routes().engine().settle("old", clock.instant(), Duration.ofMillis(100));
+            boolean _ = a.node.routes().engine().awaitRunMoves("old", clock.instant(), Duration.ofMillis(100));
             return !a.isRemote("small-2") && !b.isRemote("small-2");
         });
         delete("small-3");
@@ -556,7 +557,8 @@ class PointersTest {
         var _ = b.node.routes().targets().takeOver("cold");
         b.node.delete(BUCKET, "small-0");
         expected.remove("small-0");
-        await("it is gone there too", () -> a.node.engine().current(a.bucket(), new ObjectKey("small-0")).isEmpty());
+        await("it is gone there too",
+                () -> a.node.engine().findCurrentVersion(a.bucket(), new ObjectKey("small-0")).isEmpty());
         long before = packs();
         await("what nobody needs leaves the target", () -> {
             b.collect(Duration.ofDays(1));
@@ -601,7 +603,7 @@ class PointersTest {
         a.move();
         b.atASection.set(() -> {
             var _ = a.node.routes().engine().recall(a.bucket(), new ObjectKey("late-0"), "test");
-            return a.node.routes().engine().settle("old", clock.instant(), Duration.ofSeconds(10));
+            return a.node.routes().engine().awaitRunMoves("old", clock.instant(), Duration.ofSeconds(10));
         });
         b.shut = false;
 
@@ -626,7 +628,7 @@ class PointersTest {
                 case 2 -> a.node.delete(BUCKET, key);
                 case 3 -> {
                     var _ = a.node.routes().engine().recall(a.bucket(), new ObjectKey(key), "test");
-                    boolean _ = a.node.routes().engine().settle("old", clock.instant(), Duration.ofSeconds(5));
+                    boolean _ = a.node.routes().engine().awaitRunMoves("old", clock.instant(), Duration.ofSeconds(5));
                 }
                 case 4 -> {
                     ahead = ahead.plusDays(2);

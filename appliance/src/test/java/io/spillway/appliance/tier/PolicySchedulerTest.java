@@ -132,7 +132,7 @@ class PolicySchedulerTest {
             }
             var records = (PolicyRecords) Proxy.newProxyInstance(PolicyRecords.class.getClassLoader(),
                     new Class<?>[]{PolicyRecords.class}, (_, method, arguments) -> {
-                        if (method.getName().equals("record") && arguments[0] instanceof PolicyRunRecord run
+                        if (method.getName().equals("saveRun") && arguments[0] instanceof PolicyRunRecord run
                                 && run.policy().equals("broken") && run.state() == PolicyRunRecord.State.RUNNING) {
                             throw new IllegalStateException("a defect");
                         }

@@ -101,7 +101,7 @@ class PolicyWeekTest {
             }
             if (!down && tier().runs().runDue() > 0) {
                 boolean away = Files.exists(folder.resolve("unmounted"));
-                tier().engine().settle("hot", clock.now, Duration.ofMillis(away ? 100 : 120_000));
+                tier().engine().awaitRunMoves("hot", clock.now, Duration.ofMillis(away ? 100 : 120_000));
             }
         }
         List<String> ran = new ArrayList<>();
@@ -198,25 +198,25 @@ class PolicyWeekTest {
         node.applyByPlan("hot");
         tier().runs().requestRun("hot", Optional.empty());
         assertThat(tier().runs().runDue()).isOne();
-        assertThat(tier().engine().settle("hot", clock.now, Duration.ofMinutes(2))).isTrue();
-        tier().plans().promises().recordUsage();
+        assertThat(tier().engine().awaitRunMoves("hot", clock.now, Duration.ofMinutes(2))).isTrue();
+        tier().plans().costPromises().recordActualPolicyUsage();
         node.close();
         clock.now = MONDAY.plus(Duration.ofDays(10)).minusSeconds(1);
         open();
         while (tier().census().latest().isEmpty()) {
             Thread.yield();
         }
-        tier().plans().promises().recordUsage();
-        tier().plans().promises().recordUsage();
+        tier().plans().costPromises().recordActualPolicyUsage();
+        tier().plans().costPromises().recordActualPolicyUsage();
 
-        Promises.Comparison seen = tier().plans().promises().compare("hot").orElseThrow();
+        Promises.Comparison seen = tier().plans().costPromises().compare("hot").orElseThrow();
         assertThat(List.of(seen.promise().totalsAfter(seen.days()), seen.actual())).allSatisfy(figures -> {
             assertThat(figures.moved()).isEqualTo(1 << 20);
             assertThat(figures.requests()).isPositive();
             assertThat(figures.cost().orElseThrow()).isBetween(9.99, 10.01);
         });
         apply("hot", "", "object.size > 1");
-        assertThat(tier().plans().promises().compare("hot")).isEmpty();
+        assertThat(tier().plans().costPromises().compare("hot")).isEmpty();
     }
 
     private TierOnDisk.Tier tier() {

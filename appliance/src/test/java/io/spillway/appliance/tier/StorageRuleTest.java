@@ -91,13 +91,13 @@ class StorageRuleTest {
         node.put("raw", "old", content);
         apply("- { name: out, when: object.size > 5, then: { tier: cold } }\n");
         run();
-        assertThat(tier().engine().settle("p", clock.now, Duration.ofMinutes(2))).isTrue();
+        assertThat(tier().engine().awaitRunMoves("p", clock.now, Duration.ofMinutes(2))).isTrue();
         assertThat(candidate("old").local()).isFalse();
     }
 
     private void recall() throws Exception {
         tier().engine().recall(bucket(), new ObjectKey("old"), "test");
-        assertThat(tier().engine().settle("p", clock.now, Duration.ofMinutes(2))).isTrue();
+        assertThat(tier().engine().awaitRunMoves("p", clock.now, Duration.ofMinutes(2))).isTrue();
         assertThat(candidate("old").target()).isEmpty();
         assertThat(node.read("raw", "old")).isEqualTo(content);
     }

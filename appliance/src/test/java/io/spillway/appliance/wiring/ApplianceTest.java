@@ -26,8 +26,8 @@ class ApplianceTest {
     Path folder;
 
     private Appliance start(int adminPort) throws Exception {
-        Configuration configuration = new Configuration.Builder().data(folder.resolve("data").toString())
-                .s3("127.0.0.1:0").admin("127.0.0.1:" + adminPort).build();
+        Configuration configuration = new Configuration.Builder().dataDirectory(folder.resolve("data").toString())
+                .s3("127.0.0.1:0").adminAddress("127.0.0.1:" + adminPort).build();
         return Appliance.start(configuration, "test", Map.of(), Clock.systemUTC(), Optional.empty());
     }
 

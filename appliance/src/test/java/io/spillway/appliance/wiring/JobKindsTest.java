@@ -101,7 +101,7 @@ class JobKindsTest {
         @BeforeEach
         void moveOut() throws Exception {
             tier.engine().move(bucket, KEY, object().generation().version(), "cold");
-            assertThat(tier.engine().settle("none", Instant.now(), Duration.ofMinutes(2))).isTrue();
+            assertThat(tier.engine().awaitRunMoves("none", Instant.now(), Duration.ofMinutes(2))).isTrue();
         }
 
         @Override
@@ -133,7 +133,7 @@ class JobKindsTest {
             tier.targets().add(new TargetRequest("other", "directory",
                     Map.of("path", folder.resolve("other").toString()), Map.of()));
             tier.engine().move(bucket, KEY, object().generation().version(), "cold");
-            assertThat(tier.engine().settle("none", Instant.now(), Duration.ofMinutes(2))).isTrue();
+            assertThat(tier.engine().awaitRunMoves("none", Instant.now(), Duration.ofMinutes(2))).isTrue();
             // The engine can move nothing until the job has begun to wait for it.
             Path away = Files.move(folder.resolve("cold"), folder.resolve("away"));
             Ticker returnsTheTarget = new Ticker() {
@@ -145,7 +145,7 @@ class JobKindsTest {
                 @Override
                 public void park(long nanos) {
                     var _ = away.toFile().renameTo(folder.resolve("cold").toFile());
-                    tier.engine().retry("cold");
+                    tier.engine().retryTarget("cold");
                     Ticker.super.park(nanos);
                 }
             };

@@ -60,8 +60,8 @@ class JobOutcomesTest {
 
     @BeforeAll
     static void start() throws Exception {
-        appliance = Appliance.start(new Configuration.Builder().data(folder.resolve("data").toString())
-                .s3("127.0.0.1:0").admin("127.0.0.1:0").set("tier.release-grace=0s").build(), "test", Map.of(),
+        appliance = Appliance.start(new Configuration.Builder().dataDirectory(folder.resolve("data").toString())
+                .s3("127.0.0.1:0").adminAddress("127.0.0.1:0").set("tier.release-grace=0s").build(), "test", Map.of(),
                 Clock.systemUTC(), Optional.empty());
         admin = AdminClient.at(appliance.admin(), AdminToken.read(appliance.data()), Optional.empty());
     }

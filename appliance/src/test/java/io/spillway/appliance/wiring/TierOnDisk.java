@@ -154,7 +154,7 @@ public final class TierOnDisk implements AutoCloseable {
 
     /** The same, in which larger objects have several metachunks. */
     public static TierOnDisk open(Path folder, NodeIdentity identity, Clock clock, int metachunk) throws Exception {
-        var settings = new Configuration.Builder().data(folder.resolve("data").toString())
+        var settings = new Configuration.Builder().dataDirectory(folder.resolve("data").toString())
                 .set("tier.release-grace=0s").set("storage-policies." + STORAGE_POLICY + "=copies(1)");
         if (Files.exists(folder.resolve(PRICES))) {
             settings.set("prices.contract=" + folder.resolve(PRICES));
@@ -173,7 +173,7 @@ public final class TierOnDisk implements AutoCloseable {
                     new VolumeIdentity(identity.cluster(), identity.node(), new VolumeId(UUID.randomUUID())));
         }
         ApplicationContext beans = parts.add("context",
-                new PartialContext(AdminServer.context(configuration.admin()),
+                new PartialContext(AdminServer.newContextBuilder(configuration.admin()),
                         List.of(BackReferences.class, KeyFactory.class, IdentityFactory.class, TargetFactory.class,
                                 TieringFactory.class,
                                 PolicyFactory.class, NotificationFactory.class, TransferFactory.class)));
@@ -281,7 +281,7 @@ public final class TierOnDisk implements AutoCloseable {
                 () -> beans.getBean(ProtectionSurvey.class).latest().map(ProtectionSurvey.Result::rows)
                         .orElse(List.of()),
                 cluster.directory().namespaces(),
-                cluster.directory().levels(), routes.plans().promises(), Clock.systemUTC()))
+                cluster.directory().levels(), routes.plans().costPromises(), Clock.systemUTC()))
                 .withGroups(cluster.directory().groups(), cluster.conscience()::isReachable);
     }
 

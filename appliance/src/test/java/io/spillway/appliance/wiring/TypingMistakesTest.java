@@ -39,8 +39,8 @@ class TypingMistakesTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        Configuration configuration = new Configuration.Builder().data(folder.resolve("data").toString())
-                .s3("127.0.0.1:0").admin("127.0.0.1:0").build();
+        Configuration configuration = new Configuration.Builder().dataDirectory(folder.resolve("data").toString())
+                .s3("127.0.0.1:0").adminAddress("127.0.0.1:0").build();
         appliance = Appliance.start(configuration, "test", Map.of(), Clock.systemUTC(), Optional.empty());
         token = AdminToken.read(appliance.data()).reveal();
         assertThat(send("POST /v1/s3/requests", "{'method':'PUT','account':'default','bucket':'films'}").statusCode())

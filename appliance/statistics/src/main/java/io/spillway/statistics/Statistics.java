@@ -41,8 +41,8 @@ public final class Statistics implements UsageSource, AutoCloseable {
     private final ClusterView view;
     private final TierStatistics census;
     private final PriceCatalog prices;
-    private final Supplier<Optional<ReplicationLag>> site;
-    private final Duration rpo;
+    private final Supplier<Optional<ReplicationLag>> replicationLag;
+    private final Duration recoveryPointObjective;
     private final Clock clock;
     private final TimeSeries series;
     private final UsageLedger ledger;
@@ -54,14 +54,14 @@ public final class Statistics implements UsageSource, AutoCloseable {
     public Statistics(StateStore rows, UsageLedger ledger, BooleanSupplier leader, Supplier<List<String>> nodes,
             ClusterView view,
             TierStatistics census, PriceCatalog prices,
-            Supplier<Optional<ReplicationLag>> site, Duration rpo, Clock clock) {
+            Supplier<Optional<ReplicationLag>> replicationLag, Duration recoveryPointObjective, Clock clock) {
         this.leader = leader;
-        this.rpo = rpo;
+        this.recoveryPointObjective = recoveryPointObjective;
         this.nodes = nodes;
         this.view = view;
         this.census = census;
         this.prices = prices;
-        this.site = site;
+        this.replicationLag = replicationLag;
         this.clock = clock;
         series = new TimeSeries(rows);
         this.ledger = ledger;
@@ -122,7 +122,7 @@ public final class Statistics implements UsageSource, AutoCloseable {
     }
 
     private Optional<Double> lag() {
-        return site.get().map(ReplicationLag::behind).filter(lag -> lag.compareTo(NEVER_COMPLETE) < 0)
+        return replicationLag.get().map(ReplicationLag::behind).filter(lag -> lag.compareTo(NEVER_COMPLETE) < 0)
                 .map(lag -> lag.toMillis() / 1000.0);
     }
 
@@ -154,7 +154,7 @@ public final class Statistics implements UsageSource, AutoCloseable {
                 series.read(range, range.oldest(second), second).stream().map(Statistics::point).toList(),
                 census.latest().flatMap(count -> StorageCost.of(count, prices))
                         .map(cost -> cost.inMonth(series.read(Range.MONTH, 0, second), now)).orElse(null),
-                site.get().isPresent(), lag().orElse(null), rpo.toSeconds());
+                replicationLag.get().isPresent(), lag().orElse(null), recoveryPointObjective.toSeconds());
     }
 
     private static StatisticsAnswer.Point point(Sample sample) {

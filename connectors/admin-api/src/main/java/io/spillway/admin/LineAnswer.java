@@ -15,8 +15,8 @@ import io.spillway.cluster.api.text.DataSize;
 public record LineAnswer(Instant measured, double roundTripMillis, long connectionUpload, long connectionDownload,
         long upload, long download) {
     /** Shown before a measurement. */
-    public static final String COST =
-            "It sends and fetches up to 256 MiB in up to 300 requests each way, and ignores rate limits."
+    public static final String COST = "It sends and fetches up to 256 MiB in up to 300 requests each way, and"
+            + " ignores rate limits."
             + " That usually takes less than a minute, and costs about 3 cents at the list prices of AWS.";
 
     @Override

@@ -78,7 +78,7 @@ final class Operations implements FuseOperations {
     @Override
     public int getattr(String path, Stat stat, @Nullable FileInfo info) {
         return call(path, key -> {
-            Optional<OpenFile> file = opened(key, info);
+            Optional<OpenFile> file = findOpenFile(key, info);
             Optional<Inode> inode = file.isPresent() ? file.map(OpenFile::inode) : tree.find(key);
             inode.ifPresent(found -> Libfuse.fill(stat, found));
             return inode.isPresent() ? 0 : Errno.ENOENT.result();
@@ -272,7 +272,7 @@ final class Operations implements FuseOperations {
         return tree.prepare(key, mode, libfuse.caller());
     }
 
-    private Optional<OpenFile> opened(String key, @Nullable FileInfo info) {
+    private Optional<OpenFile> findOpenFile(String key, @Nullable FileInfo info) {
         return files.find(key).or(() -> Optional.ofNullable(info).map(open -> files.get(open.getFh()).file()));
     }
 

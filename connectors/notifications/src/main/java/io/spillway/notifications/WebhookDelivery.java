@@ -275,7 +275,7 @@ public final class WebhookDelivery implements AutoCloseable {
 
         @Override
         public void refresh() throws ObjectStoreException {
-            rules = directory.notifications(bucket).stream().filter(rule -> rule.webhook().equals(webhook.name()))
+            rules = directory.notificationRules(bucket).stream().filter(rule -> rule.webhook().equals(webhook.name()))
                     .toList();
         }
 

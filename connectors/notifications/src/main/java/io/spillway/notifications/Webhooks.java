@@ -197,7 +197,7 @@ public final class Webhooks implements AutoCloseable {
         List<String> buckets = new ArrayList<>();
         for (AccountName account : directory.accounts()) {
             for (ContainerEntry bucket : directory.containersOf(account)) {
-                if (directory.notifications(bucket.ref()).stream().anyMatch(rule -> rule.webhook().equals(name))) {
+                if (directory.notificationRules(bucket.ref()).stream().anyMatch(rule -> rule.webhook().equals(name))) {
                     buckets.add(bucket.name().value());
                 }
             }

@@ -97,14 +97,16 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
     public String source() {
         return switch (route) {
             case Route.FromFolder(Folder folder) -> folder.path();
-            case Route.FromS3 s3 -> "s3://" + path(s3.bucket(), s3.prefix());
-            case Route.ToFolder _ -> path(bucket.value(), prefix);
+            case Route.FromS3 s3 -> "s3://" + joinBucketAndPrefix(s3.bucket(), s3.prefix());
+            case Route.ToFolder _ -> joinBucketAndPrefix(bucket.value(), prefix);
         };
     }
 
     /** Returns the destination in command-line notation. */
     public String destination() {
-        return route instanceof Route.ToFolder(Folder folder) ? folder.path() : path(bucket.value(), prefix);
+        return route instanceof Route.ToFolder(Folder folder)
+                ? folder.path()
+                : joinBucketAndPrefix(bucket.value(), prefix);
     }
 
     /** Returns the wait category for I/O on the external source or destination. */
@@ -112,7 +114,7 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
         return route instanceof Route.FromS3 ? Wait.LINE : Wait.FOLDER;
     }
 
-    private static String path(String bucket, String prefix) {
+    private static String joinBucketAndPrefix(String bucket, String prefix) {
         return prefix.isEmpty() ? bucket : bucket + "/" + prefix;
     }
 }

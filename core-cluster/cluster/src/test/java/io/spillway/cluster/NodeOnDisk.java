@@ -31,7 +31,7 @@ public record NodeOnDisk(Path folder, VolumeOwner owner, int inlineBytes) {
     public static final StoragePolicyName SINGLE = new StoragePolicyName("single");
     public static final StoragePolicyName TWO = new StoragePolicyName("two-copies");
     public static final StoragePolicies POLICIES = new StoragePolicies(
-            Map.of(SINGLE, StoragePolicy.copies(1), TWO, StoragePolicy.copies(2)), SINGLE);
+            Map.of(SINGLE, StoragePolicy.ofReplicas(1), TWO, StoragePolicy.ofReplicas(2)), SINGLE);
 
     public static NodeOnDisk in(Path folder) throws ChunkException {
         NodeOnDisk node = new NodeOnDisk(folder,

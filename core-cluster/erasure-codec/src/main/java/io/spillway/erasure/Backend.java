@@ -36,7 +36,8 @@ public enum Backend {
                     PROPERTY, name);
         }
         Backend backend = named
-                .or(() -> Stream.of(values()).filter(each -> each.isAvailable() && each.isAccelerated()).findFirst())
+                .or(() -> Stream.of(values()).filter(each -> each.isAvailable() && each.avoidsVectorEmulation())
+                        .findFirst())
                 .orElse(JAVA);
         LOG.info("Erasure coding uses the {} back end", backend);
         return backend;
@@ -56,7 +57,7 @@ public enum Backend {
         }
     }
 
-    private boolean isAccelerated() {
+    private boolean avoidsVectorEmulation() {
         return this != VECTOR || VectorMultiplier.isAccelerated();
     }
 

@@ -17,12 +17,12 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 final class IsalMultiplier implements Multiplier {
     /** ISA-L's ec_init_tables writes this many bytes for each coefficient. */
     private static final long TABLE_BYTES = 32;
-    private static final SymbolLookup LIBRARY = SymbolLookup.libraryLookup("libisal.so.2", Arena.global());
+    private static final SymbolLookup ISAL_SYMBOL_LOOKUP = SymbolLookup.libraryLookup("libisal.so.2", Arena.global());
     private static final MethodHandle INIT_TABLES = Linker.nativeLinker().downcallHandle(
-            LIBRARY.findOrThrow("ec_init_tables"),
+            ISAL_SYMBOL_LOOKUP.findOrThrow("ec_init_tables"),
             FunctionDescriptor.ofVoid(JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
     private static final MethodHandle ENCODE = Linker.nativeLinker().downcallHandle(
-            LIBRARY.findOrThrow("ec_encode_data"),
+            ISAL_SYMBOL_LOOKUP.findOrThrow("ec_encode_data"),
             FunctionDescriptor.ofVoid(JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS, ADDRESS));
 
     private final MemorySegment tables;

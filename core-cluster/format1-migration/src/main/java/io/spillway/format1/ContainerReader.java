@@ -91,7 +91,7 @@ final class ContainerReader {
     static ContainerImport.Imported importTo(Path path, ContainerImport.Use use, Database old, ContainerRef container,
             ClusterId site, Instant now) {
         ContainerImport.Source source = old
-                .one("SELECT account, name, state, log_time, last_change FROM container WHERE ref=?",
+                .queryFirst("SELECT account, name, state, log_time, last_change FROM container WHERE ref=?",
                         row -> new ContainerImport.Source(new CreateFile(container, new AccountName(row.text(1)),
                                 new ContainerName(row.text(2)), site), !row.text(3).equals("OPEN"), time(row, 4),
                                 row.number(5)),
@@ -173,14 +173,14 @@ final class ContainerReader {
     /** Each tiered version had a pack of its own, and kept the intent that moved it. */
     private ContainerImport.Tiered readTieredState(byte[] version, RemoteObject remote) {
         OldIntent move = old
-                .all("SELECT body FROM intent WHERE version=? ORDER BY open DESC, planned DESC",
+                .queryAll("SELECT body FROM intent WHERE version=? ORDER BY open DESC, planned DESC",
                         row -> Cbor.decode(row.bytes(1), OldIntent.class), version)
                 .stream()
                 .filter(intent -> intent.state().attempt().isEmpty() && intent.state().evidence().isPresent())
                 .findFirst()
                 .orElseThrow(() -> new DamagedFileException(
                         old.file() + " does not say how " + remote.key() + " was verified"));
-        List<PackEntry> places = old.all("SELECT remote, length FROM metachunk WHERE owner=? ORDER BY idx",
+        List<PackEntry> places = old.queryAll("SELECT remote, length FROM metachunk WHERE owner=? ORDER BY idx",
                 row -> new PackEntry(Cbor.decode(row.bytes(1), RemoteCopy.class).offset(), row.number(2)), version);
         OldMovement tier = move.movement();
         return new ContainerImport.Tiered(move.id(), move.cause(),

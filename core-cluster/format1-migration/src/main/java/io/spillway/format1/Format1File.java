@@ -27,7 +27,7 @@ enum Format1File {
     }
 
     /** Whether a backup, which has no write-ahead log, has format 1. */
-    static boolean matches(Path backup) throws IOException {
+    static boolean hasFormat1Header(Path backup) throws IOException {
         try (InputStream in = Files.newInputStream(backup)) {
             byte[] header = in.readNBytes(VERSION_OFFSET + Integer.BYTES);
             return header.length == VERSION_OFFSET + Integer.BYTES

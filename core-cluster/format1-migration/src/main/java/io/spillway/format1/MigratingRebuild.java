@@ -49,7 +49,7 @@ public final class MigratingRebuild implements DirectoryRebuild {
 
     private static void migrate(Path copy, Format1File kind, BiConsumer<Database, Path> reader)
             throws UnusableBackupException, IOException {
-        if (!Format1File.matches(copy)) {
+        if (!Format1File.hasFormat1Header(copy)) {
             return;
         }
         Path migrated = copy.resolveSibling(copy.getFileName() + ".migrated");
@@ -71,7 +71,7 @@ public final class MigratingRebuild implements DirectoryRebuild {
 
     @Override
     public void fillInline(ContainerRef container, Path copy) throws UnusableBackupException, IOException {
-        if (!Format1File.matches(copy)) {
+        if (!Format1File.hasFormat1Header(copy)) {
             rebuild.fillInline(container, copy);
         }
     }

@@ -71,7 +71,7 @@ public final class AccountKeys {
     private volatile String adoptedIn = "";
     private volatile SupersededKeys superseded = SupersededKeys.NONE;
     private final KeyReplicator replicator;
-    private volatile Optional<Peers.Service<KeyCalls>> root = Optional.empty();
+    private volatile Optional<Peers.Service<KeyCalls>> rootKeyService = Optional.empty();
 
     interface KeyCalls {
         /** Returns the key's ID, once a majority of the nodes has the key. */
@@ -370,14 +370,15 @@ public final class AccountKeys {
      * keys would deadlock.
      */
     public AccountKeys createKeysAtRootLeader(Peers peers) {
-        root = Optional.of(peers.register(KeyCalls.class, owner -> findOrCreate(owner).key().id()));
+        rootKeyService = Optional.of(peers.register(KeyCalls.class, owner -> findOrCreate(owner).key().id()));
         return this;
     }
 
     /** Returns the key of an account or the namespace, creating it on first use. */
     public StoredKey keyFor(String owner) throws IOException {
-        if (root.isPresent() && keys.values().stream().noneMatch(storedKey -> encryptsFor(owner, storedKey))
-                && root.get().atRoot(node -> node.create(owner)).filter(id -> !keys.containsKey(id)).isPresent()) {
+        if (rootKeyService.isPresent() && keys.values().stream().noneMatch(storedKey -> encryptsFor(owner, storedKey))
+                && rootKeyService.get().atRoot(node -> node.create(owner)).filter(id -> !keys.containsKey(id))
+                        .isPresent()) {
             throw new IOException("a new encryption key has not reached this node yet");
         }
         return findOrCreate(owner);

@@ -55,7 +55,7 @@ public final class Lane {
     /** The queue is bounded by the callers' threads and buffers. */
     private final Deque<Slot> queue = new ArrayDeque<>();
     /** Transfer times, keyed by the binary logarithm of the request size. */
-    private final Map<Integer, Cost> costs = new HashMap<>();
+    private final Map<Integer, TransferTimes> costs = new HashMap<>();
     private double limit = INITIAL_LIMIT;
     private int running;
     private long runningBytes;
@@ -102,7 +102,7 @@ public final class Lane {
      * Nanoseconds for each byte, of requests of about one size. Averages are compared, since single requests vary
      * widely.
      */
-    private static final class Cost {
+    private static final class TransferTimes {
         private double recent;
         private double unloaded;
         private long samples;
@@ -212,7 +212,7 @@ public final class Lane {
         recentBytes = DECAY * recentBytes + bytes;
         recentNanos = DECAY * recentNanos + took / concurrency;
         retryCredit = Math.min(MAX_RETRY_CREDIT, retryCredit + RETRY_CREDIT_PER_SUCCESS);
-        Cost cost = costs.computeIfAbsent(sizeClass(bytes), _ -> new Cost());
+        TransferTimes cost = costs.computeIfAbsent(sizeClass(bytes), _ -> new TransferTimes());
         cost.recent += ((double) took / (bytes + ROUND_TRIP_BYTES) - cost.recent) / Math.min(++cost.samples,
                 2 * INITIAL_LIMIT);
         // At the lowest limit we cause no congestion, so a slowdown resets the baseline.
@@ -307,7 +307,7 @@ public final class Lane {
                 if (nearest.getKey() - sizeClass(bytes) > 2) {
                     return false;
                 }
-                Cost usual = nearest.getValue();
+                TransferTimes usual = nearest.getValue();
                 wasRepeated = nanos.getAsLong() - begun > Math.max(MIN_STRAGGLER_NANOS,
                         (long) (STRAGGLER_FACTOR * usual.recent * (bytes + ROUND_TRIP_BYTES)));
                 if (wasRepeated) {

@@ -79,7 +79,7 @@ public final class ClusterMembership implements AutoCloseable {
     private final List<Runnable> heartbeats = new CopyOnWriteArrayList<>();
     private final Upgrade upgrade;
     private final PeriodicTask heartbeatTask;
-    private long round;
+    private long heartbeatCount;
 
     /** @param configured where others reach this node, if the configuration says so */
     public ClusterMembership(Path data, NodeIdentity identity, Optional<NodeAddress> configured, boolean storageOnly,
@@ -149,7 +149,7 @@ public final class ClusterMembership implements AutoCloseable {
                         known.address(), certificates(), storageOnly));
     }
 
-    private GroupMember member(NodeAddress address) {
+    private GroupMember selfAsGroupMember(NodeAddress address) {
         return GroupMember.of(identity.node(), address, certificates());
     }
 
@@ -298,7 +298,7 @@ public final class ClusterMembership implements AutoCloseable {
         new MemberFile("", address, List.of(), "").write(data);
         membership = Optional.of(new MemberFile("", address, List.of(), ""));
         serve(cluster());
-        cluster().bootstrapCluster(member(address));
+        cluster().bootstrapCluster(selfAsGroupMember(address));
         LOG.info("listening for cluster traffic at {} and {}", address, address.raftAddress());
     }
 
@@ -415,7 +415,7 @@ public final class ClusterMembership implements AutoCloseable {
             secrets.pollPeers();
             Revocations.update(cluster().member(), certificates());
             decommissioner.runIfDue(cluster(), identity.node());
-            if (round++ % HEARTBEATS_PER_RENEWAL_CHECK == 0) {
+            if (heartbeatCount++ % HEARTBEATS_PER_RENEWAL_CHECK == 0) {
                 renewCertificate(known.get());
             }
         }

@@ -29,7 +29,7 @@ final class Decommissioner {
             return;
         }
         Conscience conscience = own.conscience();
-        if (conscience.mark(self).filter(new Mark.Locked(0)::equals).isPresent()) {
+        if (conscience.findMark(self).filter(new Mark.Locked(0)::equals).isPresent()) {
             // Otherwise two locked nodes could pass the leadership back and forth for ever.
             directory.handOver(other -> mayLead(conscience, other));
             return;
@@ -37,7 +37,7 @@ final class Decommissioner {
         List<Peer> members = directory.members();
         for (Peer member : members) {
             NodeId node = GroupMember.nodeOf(member.name());
-            if (conscience.mark(node).filter(new Mark.Draining(true)::equals).isPresent()) {
+            if (conscience.findMark(node).filter(new Mark.Draining(true)::equals).isPresent()) {
                 if (node.equals(self)) {
                     directory.handOver();
                 } else if (own.repair().isEmpty(node) && !directory.groups().holdsReplicas(node)) {
@@ -49,7 +49,7 @@ final class Decommissioner {
     }
 
     private static boolean mayLead(Conscience conscience, NodeId node) {
-        return conscience.isReachable(node) && conscience.mark(node)
+        return conscience.isReachable(node) && conscience.findMark(node)
                 .filter(mark -> mark.equals(new Mark.Locked(0)) || mark.equals(new Mark.Draining(true))).isEmpty();
     }
 

@@ -77,7 +77,7 @@ record GroupPeers(ClusterMembership membership) implements Peers {
             }
 
             private S client(NodeId node, Duration timeout) {
-                return RemoteCalls.client(calls,
+                return RemoteCalls.createProxy(calls,
                         request -> membership.routes().callWhileReachable(node, route, request, timeout));
             }
         };

@@ -35,10 +35,10 @@ import io.spillway.dashboard.Visit;
 public class AlertPages {
     @Get
     HttpResponse<String> alerts(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         StatusAnswer status = visit.call(ClusterCalls.status());
         AlertChannelAnswer[] channels = visit.call(AlertCalls.list());
-        return Visit.show(out -> JtealertsGenerated.render(out, null, visit, status, channels));
+        return Visit.renderHtml(out -> JtealertsGenerated.render(out, null, visit, status, channels));
     }
 
     /** The severity of each alarm, for the menu; a question mark while the status is unavailable. */
@@ -46,7 +46,7 @@ public class AlertPages {
     @Produces(MediaType.APPLICATION_JSON)
     List<String> severities(HttpRequest<?> request) {
         try {
-            return PageAccess.visit(request).call(ClusterCalls.status()).alarms().stream()
+            return PageAccess.currentVisit(request).call(ClusterCalls.status()).alarms().stream()
                     .map(alarm -> String.valueOf(alarm.severity())).toList();
         } catch (UnreachableException | RefusedException _) {
             return List.of("?");
@@ -60,22 +60,23 @@ public class AlertPages {
                 "password"));
         channel.putIfAbsent("url", form.get("scheme") + "://" + form.getOrDefault("server", "").strip());
         channel.put("inside", form.containsKey("inside"));
-        PageAccess.visit(request).execute(AlertCalls.add(channel));
+        PageAccess.currentVisit(request).execute(AlertCalls.add(channel));
         return Visit.reloadPage();
     }
 
     @Post("/{name}/test")
     HttpResponse<String> test(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(AlertCalls.test(name));
+        PageAccess.currentVisit(request).execute(AlertCalls.test(name));
         return Visit
-                .show(out -> JtesuccessGenerated.render(out, null, "Channel " + name + " accepted a test message."));
+                .renderHtml(
+                        out -> JtesuccessGenerated.render(out, null, "Channel " + name + " accepted a test message."));
     }
 
     @Post("/{name}/remove")
     HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(AlertCalls.remove(name));
+        PageAccess.currentVisit(request).execute(AlertCalls.remove(name));
         return Visit.reloadPage();
     }
 }

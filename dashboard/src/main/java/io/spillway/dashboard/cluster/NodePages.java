@@ -46,21 +46,21 @@ public class NodePages {
 
     @Get
     HttpResponse<String> nodes(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         ClusterAnswer cluster = visit.call(ClusterCalls.nodes());
         Nodes nodes = new Nodes(cluster,
                 cluster.tolerance() == null ? Optional.empty() : Optional.of(visit.call(ClusterCalls.groups())),
                 visit.call(ClusterCalls.services()), List.of(visit.call(ClusterCalls.jobs())),
                 visit.call(ClusterCalls.upgradeStatus()),
                 Optional.ofNullable(visit.call(ClusterCalls.status()).redundancy()));
-        return Visit.show(out -> JtenodesGenerated.render(out, null, visit, nodes));
+        return Visit.renderHtml(out -> JtenodesGenerated.render(out, null, visit, nodes));
     }
 
     /** Changes the state of a node or volume, for example to draining or locked. */
     @Post("/{id}/{mark}")
-    HttpResponse<String> mark(HttpRequest<?> request, @PathVariable String id, @PathVariable String mark)
+    HttpResponse<String> setServiceState(HttpRequest<?> request, @PathVariable String id, @PathVariable String mark)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         if (mark.equals("unlocked")) {
             visit.execute(ClusterCalls.unmark(id));
         } else {
@@ -70,45 +70,45 @@ public class NodePages {
     }
 
     @Post("/jobs/{job}/{order}")
-    HttpResponse<String> order(HttpRequest<?> request, @PathVariable String job, @PathVariable String order)
+    HttpResponse<String> pauseOrResumeJob(HttpRequest<?> request, @PathVariable String job, @PathVariable String order)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(ClusterCalls.configureJob(job, order.equals("pause")));
+        PageAccess.currentVisit(request).execute(ClusterCalls.configureJob(job, order.equals("pause")));
         return Visit.reloadPage();
     }
 
     @Post("/invite")
     HttpResponse<String> invite(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        String token = PageAccess.visit(request).call(ClusterCalls.invite(Visit.nonBlankFields(form, "address",
+        String token = PageAccess.currentVisit(request).call(ClusterCalls.invite(Visit.nonBlankFields(form, "address",
                 "replaces")))
                 .token();
-        return Visit.show(out -> JteinvitationGenerated.render(out, null, "Run this on the new machine.",
+        return Visit.renderHtml(out -> JteinvitationGenerated.render(out, null, "Run this on the new machine.",
                 "spillway serve --join " + token));
     }
 
     @Post("/remove")
     HttpResponse<String> remove(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(ClusterCalls.removeNode(form.getOrDefault("node", "")));
+        PageAccess.currentVisit(request).execute(ClusterCalls.removeNode(form.getOrDefault("node", "")));
         return Visit.reloadPage();
     }
 
     @Post("/rebalance")
     HttpResponse<String> rebalance(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(ClusterCalls.rebalance());
+        PageAccess.currentVisit(request).execute(ClusterCalls.rebalance());
         return Visit.reloadPage();
     }
 
     @Post("/move")
-    HttpResponse<String> move(HttpRequest<?> request, @Body("bucket") String bucket, @Body("group") int group)
+    HttpResponse<String> moveBucket(HttpRequest<?> request, @Body("bucket") String bucket, @Body("group") int group)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(ClusterCalls.moveBucket(bucket.strip(), group));
+        PageAccess.currentVisit(request).execute(ClusterCalls.moveBucket(bucket.strip(), group));
         return Visit.reloadPage();
     }
 
     @Post("/upgrade")
     HttpResponse<String> finishUpgrade(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(ClusterCalls.finishUpgrade());
+        PageAccess.currentVisit(request).execute(ClusterCalls.finishUpgrade());
         return Visit.reloadPage();
     }
 
@@ -156,7 +156,7 @@ public class NodePages {
         }
 
         /** States what the quorum tolerates once this node has left. */
-        public String without(NodeService node) {
+        public String describeRemovalEffect(NodeService node) {
             int left = services.nodes().size() - 1;
             if (groups.isPresent() && left >= 3) {
                 return "The cluster then has " + Words.count(left, "node")
@@ -180,7 +180,7 @@ public class NodePages {
             return services.volumes().stream().filter(volume -> volume.node().equals(node.node())).toList();
         }
 
-        public String result(JobAnswer job, NodeRun run) {
+        public String describeJobResult(JobAnswer job, NodeRun run) {
             if (job.job().equals("balance")) {
                 return Words.size(run.count("bytes")) + " moved";
             }

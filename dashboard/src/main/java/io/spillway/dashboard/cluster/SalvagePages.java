@@ -31,27 +31,29 @@ public class SalvagePages {
 
     @Get
     HttpResponse<String> salvages(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         SalvageAnswer[] salvages = visit.call(SalvageCalls.list());
-        return Visit.show(out -> JtesalvageGenerated.render(out, null, visit, salvages));
+        return Visit.renderHtml(out -> JtesalvageGenerated.render(out, null, visit, salvages));
     }
 
     @Post
     HttpResponse<String> start(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(
-                SalvageCalls.start(bucket(form), form.getOrDefault("into", "").strip(), form.containsKey("force")));
+        PageAccess.currentVisit(request).execute(
+                SalvageCalls.start(requireBucketName(form), form.getOrDefault("into", "").strip(),
+                        form.containsKey("force")));
         return Visit.reloadPage();
     }
 
     @Post("/discard")
     HttpResponse<String> discard(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(SalvageCalls.discard(bucket(form), form.containsKey("force")));
+        PageAccess.currentVisit(request)
+                .execute(SalvageCalls.discard(requireBucketName(form), form.containsKey("force")));
         return Visit.reloadPage();
     }
 
-    private static String bucket(Map<String, String> form) throws RefusedException {
+    private static String requireBucketName(Map<String, String> form) throws RefusedException {
         String name = form.getOrDefault("bucket", "").strip();
         if (name.isEmpty()) {
             throw new RefusedException("enter the name of the lost bucket", HttpStatus.BAD_REQUEST.getCode());

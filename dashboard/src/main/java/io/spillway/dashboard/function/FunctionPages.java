@@ -47,9 +47,9 @@ public class FunctionPages {
 
     @Get
     HttpResponse<String> list(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         List<FunctionAnswer> functions = List.of(visit.call(FunctionCalls.list(Map.of())));
-        return Visit.show(out -> JtefunctionsGenerated.render(out, null, visit, functions));
+        return Visit.renderHtml(out -> JtefunctionsGenerated.render(out, null, visit, functions));
     }
 
     /** Returns the part's ID to functions.js. */
@@ -58,7 +58,8 @@ public class FunctionPages {
     HttpResponse<String> upload(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         return HttpResponse.ok(
-                PageAccess.visit(request).call(FunctionCalls.upload(Visit.nonBlankFields(form, "account", "module")))
+                PageAccess.currentVisit(request)
+                        .call(FunctionCalls.upload(Visit.nonBlankFields(form, "account", "module")))
                         .part());
     }
 
@@ -78,34 +79,35 @@ public class FunctionPages {
                 fields.put(field, value);
             }
         });
-        fields.put("environment", pairs(form.getOrDefault("environment", "")));
-        PageAccess.visit(request).execute(FunctionCalls.deploy(fields));
+        fields.put("environment", parseKeyValueLines(form.getOrDefault("environment", "")));
+        PageAccess.currentVisit(request).execute(FunctionCalls.deploy(fields));
         return Visit.redirectTo("/functions/" + fields.getOrDefault("account", "default") + "/" + fields.get("name"));
     }
 
     @Get("/{account}/{name}")
     HttpResponse<String> show(HttpRequest<?> request, @PathVariable String account, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         Map<String, String> owner = Map.of("account", account);
         boolean failed = request.getParameters().contains("failed");
-        List<FunctionRun> runs = visit.may("operator")
+        List<FunctionRun> runs = visit.hasRole("operator")
                 ? Stream.of(visit.call(FunctionCalls.runs(name, Map.of("account", account, "failed", failed))))
                         .limit(SHOWN_RUNS).toList()
                 : List.of();
         var details = new Details(visit.call(FunctionCalls.show(name, owner)),
                 List.of(visit.call(FunctionCalls.versions(name, owner))), runs, failed,
-                visit.call(FunctionCalls.quota(owner)), FunctionWorkPages.work(visit, account, name));
-        return Visit.show(out -> JtefunctionGenerated.render(out, null, visit, details));
+                visit.call(FunctionCalls.quota(owner)), FunctionWorkPages.fetchEventsAndBatches(visit, account, name));
+        return Visit.renderHtml(out -> JtefunctionGenerated.render(out, null, visit, details));
     }
 
     @Post("/{account}/{name}/test")
     HttpResponse<String> test(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
         Map<String, Object> fields = new HashMap<>(Visit.nonBlankFields(form, "object"));
-        fields.putAll(Map.of("account", account, "parameters", pairs(form.getOrDefault("parameters", ""))));
-        FunctionDryRun run = PageAccess.visit(request).call(FunctionCalls.test(name, fields));
-        return Visit.show(out -> JtedryRunGenerated.render(out, null, run));
+        fields.putAll(
+                Map.of("account", account, "parameters", parseKeyValueLines(form.getOrDefault("parameters", ""))));
+        FunctionDryRun run = PageAccess.currentVisit(request).call(FunctionCalls.test(name, fields));
+        return Visit.renderHtml(out -> JtedryRunGenerated.render(out, null, run));
     }
 
     @Post("/{account}/{name}/rollback")
@@ -113,21 +115,21 @@ public class FunctionPages {
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
         Map<String, String> fields = Visit.nonBlankFields(form, "version");
         fields.put("account", account);
-        PageAccess.visit(request).execute(FunctionCalls.rollBack(name, fields));
+        PageAccess.currentVisit(request).execute(FunctionCalls.rollBack(name, fields));
         return Visit.reloadPage();
     }
 
     @Post("/{account}/{name}/remove")
     HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String account, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(FunctionCalls.remove(name, Map.of("account", account)));
+        PageAccess.currentVisit(request).execute(FunctionCalls.remove(name, Map.of("account", account)));
         return Visit.redirectTo("/functions");
     }
 
     @Post("/quota")
     HttpResponse<String> setQuota(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request)
+        PageAccess.currentVisit(request)
                 .execute(FunctionCalls.setQuota(Visit.nonBlankFields(form, "account", "functions", "modules",
                         "runTime")));
         return Visit.reloadPage();
@@ -139,7 +141,7 @@ public class FunctionPages {
                 : String.format(Locale.ROOT, "%,.1f s", millis / 1000);
     }
 
-    private static Map<String, String> pairs(String text) throws RefusedException {
+    private static Map<String, String> parseKeyValueLines(String text) throws RefusedException {
         Map<String, String> pairs = new HashMap<>();
         for (String line : text.lines().filter(one -> !one.isBlank()).toList()) {
             String[] pair = line.split("=", 2);

@@ -34,56 +34,58 @@ public class FunctionWorkPages {
     /** @param events null for a viewer */
     public record Work(@Nullable FunctionEventsAnswer events, List<FunctionBatchAnswer> batches) {}
 
-    static Work work(Visit visit, String account, String name) throws UnreachableException, RefusedException {
+    static Work fetchEventsAndBatches(Visit visit, String account, String name)
+            throws UnreachableException, RefusedException {
         Map<String, String> owner = Map.of("account", account);
-        return new Work(visit.may("operator") ? visit.call(FunctionTriggerCalls.events(name, owner)) : null,
+        return new Work(visit.hasRole("operator") ? visit.call(FunctionTriggerCalls.events(name, owner)) : null,
                 List.of(visit.call(FunctionTriggerCalls.batches(name, owner))));
     }
 
     @Get("/batches")
     HttpResponse<String> batches(HttpRequest<?> request, @PathVariable String account, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         List<FunctionBatchAnswer> batches = List
                 .of(visit.call(FunctionTriggerCalls.batches(name, Map.of("account", account))));
-        return Visit.show(
+        return Visit.renderHtml(
                 out -> JtebatchesGenerated.render(out, null, visit, "/functions/" + account + "/" + name, batches));
     }
 
     @Post("/batches")
-    HttpResponse<String> plan(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
+    HttpResponse<String> planBatch(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
         Map<String, String> fields = Visit.nonBlankFields(form, "path", "filter");
         fields.put("account", account);
-        PageAccess.visit(request).execute(FunctionTriggerCalls.plan(name, fields));
+        PageAccess.currentVisit(request).execute(FunctionTriggerCalls.plan(name, fields));
         return Visit.reloadPage();
     }
 
     @Post("/batches/{id}/start")
     HttpResponse<String> start(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
             @PathVariable String id) throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(FunctionTriggerCalls.start(name, id, Map.of("account", account)));
+        PageAccess.currentVisit(request).execute(FunctionTriggerCalls.start(name, id, Map.of("account", account)));
         return Visit.reloadPage();
     }
 
     @Post("/batches/{id}/cancel")
     HttpResponse<String> cancel(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
             @PathVariable String id) throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(FunctionTriggerCalls.cancel(name, id, Map.of("account", account)));
+        PageAccess.currentVisit(request).execute(FunctionTriggerCalls.cancel(name, id, Map.of("account", account)));
         return Visit.reloadPage();
     }
 
     @Post("/dead-letters/{id}/retry")
-    HttpResponse<String> retry(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
+    HttpResponse<String> retryEvent(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
             @PathVariable String id) throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(FunctionTriggerCalls.retry(name, Map.of("account", account, "id", id)));
+        PageAccess.currentVisit(request)
+                .execute(FunctionTriggerCalls.retry(name, Map.of("account", account, "id", id)));
         return Visit.reloadPage();
     }
 
     @Post("/dead-letters/{id}/drop")
-    HttpResponse<String> drop(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
+    HttpResponse<String> dropEvent(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
             @PathVariable String id) throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(FunctionTriggerCalls.drop(name, Map.of("account", account, "id", id)));
+        PageAccess.currentVisit(request).execute(FunctionTriggerCalls.drop(name, Map.of("account", account, "id", id)));
         return Visit.reloadPage();
     }
 }

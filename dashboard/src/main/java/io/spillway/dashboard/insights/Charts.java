@@ -35,7 +35,7 @@ public record Charts(InsightsAnswer answer, String bucket, boolean byObjects, Pl
         return switch (chart.dimension()) {
             case "idle" -> "Idle time";
             case "prefix" -> "Top prefixes";
-            default -> Words.sentence(chart.dimension());
+            default -> Words.capitalize(chart.dimension());
         };
     }
 
@@ -69,13 +69,13 @@ public record Charts(InsightsAnswer answer, String bucket, boolean byObjects, Pl
         for (InsightShare share : bar.places()) {
             double width = Math.max(MIN_WIDTH_PERCENT,
                     100.0 * (byObjects ? share.objects() : share.bytes()) / Math.max(1, longest));
-            segments.add(new Segment(share.target(), percent(Math.min(x, 100 - width)), percent(width)));
+            segments.add(new Segment(share.target(), formatPercent(Math.min(x, 100 - width)), formatPercent(width)));
             x += width;
         }
         return segments;
     }
 
-    private static String percent(double value) {
+    private static String formatPercent(double value) {
         return String.format(Locale.ROOT, "%.1f%%", value);
     }
 
@@ -83,7 +83,7 @@ public record Charts(InsightsAnswer answer, String bucket, boolean byObjects, Pl
         return Objects.requireNonNullElse(share.target(), "Local");
     }
 
-    public static String breakdown(InsightBar bar) {
+    public static String describeByLocation(InsightBar bar) {
         return bar.places().stream().map(share -> name(share) + ": " + Words.size(share.bytes()) + " in "
                 + Words.count(share.objects(), "object")).collect(Collectors.joining("; "));
     }

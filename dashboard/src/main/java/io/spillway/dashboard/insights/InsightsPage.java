@@ -29,12 +29,12 @@ public class InsightsPage {
     @Get
     HttpResponse<String> show(HttpRequest<?> request, @QueryValue("bucket") @Nullable String name,
             @QueryValue(defaultValue = "bytes") String by) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         String bucket = name == null ? "" : name.strip();
         Charts charts = new Charts(visit.call(PolicyCalls.insights(bucket)), bucket, by.equals("objects"),
                 Places.of(visit));
         List<String> buckets = visit.call(ObjectCalls.buckets()).buckets().stream().map(BucketsAnswer.Bucket::bucket)
                 .toList();
-        return Visit.show(out -> JteinsightsGenerated.render(out, null, visit, charts, buckets));
+        return Visit.renderHtml(out -> JteinsightsGenerated.render(out, null, visit, charts, buckets));
     }
 }

@@ -29,15 +29,15 @@ import io.spillway.dashboard.Visit;
 public class JobPages {
     @Get
     HttpResponse<String> jobs(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         BackgroundJobAnswer[] jobs = visit.call(JobCalls.list(Map.of()));
-        return Visit.show(out -> JtejobsGenerated.render(out, null, visit, jobs));
+        return Visit.renderHtml(out -> JtejobsGenerated.render(out, null, visit, jobs));
     }
 
     @Post("/{job}/{action}")
     HttpResponse<String> control(HttpRequest<?> request, @PathVariable String job, @PathVariable String action)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(JobCalls.control(job, action));
+        PageAccess.currentVisit(request).execute(JobCalls.control(job, action));
         return Visit.reloadPage();
     }
 }

@@ -12,8 +12,8 @@ import static io.spillway.admin.S3Answer.element;
 final class BucketDocuments {
     private BucketDocuments() {}
 
-    static String versioning(String status) {
-        return nest("VersioningConfiguration", element("Status", status));
+    static String versioningXml(String status) {
+        return wrapInElement("VersioningConfiguration", element("Status", status));
     }
 
     /**
@@ -23,11 +23,12 @@ final class BucketDocuments {
      */
     static String of(String kind, UnaryOperator<String> field, S3Answer current) {
         return switch (kind) {
-            case "versioning" -> versioning(field.apply("status"));
+            case "versioning" -> versioningXml(field.apply("status"));
             case "object-lock" ->
-                nest("ObjectLockConfiguration", element("ObjectLockEnabled", "Enabled") + retention(field));
+                wrapInElement("ObjectLockConfiguration",
+                        element("ObjectLockEnabled", "Enabled") + retentionRuleXml(field));
             case "publicAccessBlock" -> field.apply("block").equals("no") ? "" : blockAll();
-            case "encryption" -> encryption(field, current);
+            case "encryption" -> encryptionXml(field, current);
             case "lifecycle" -> append("LifecycleConfiguration", current, lifecycleRule(field));
             case "cors" -> append("CORSConfiguration", current, corsRule(field));
             default -> current.body();
@@ -35,47 +36,51 @@ final class BucketDocuments {
     }
 
     private static String blockAll() {
-        return nest("PublicAccessBlockConfiguration",
+        return wrapInElement("PublicAccessBlockConfiguration",
                 Stream.of("BlockPublicAcls", "IgnorePublicAcls", "BlockPublicPolicy", "RestrictPublicBuckets")
                         .map(name -> element(name, "true")).collect(Collectors.joining()));
     }
 
-    private static String retention(UnaryOperator<String> field) {
+    private static String retentionRuleXml(UnaryOperator<String> field) {
         return field.apply("mode").isEmpty()
                 ? ""
-                : nest("Rule", nest("DefaultRetention", element("Mode", field.apply("mode"))
+                : wrapInElement("Rule", wrapInElement("DefaultRetention", element("Mode", field.apply("mode"))
                         + element(field.apply("unit").equals("Years") ? "Years" : "Days", field.apply("period"))));
     }
 
-    private static String encryption(UnaryOperator<String> field, S3Answer current) {
+    private static String encryptionXml(UnaryOperator<String> field, S3Answer current) {
         String algorithm = field.apply("algorithm");
         String key = algorithm.startsWith("aws:kms") && !field.apply("kmsKey").isEmpty()
                 ? element("KMSMasterKeyID", field.apply("kmsKey"))
                 : "";
         String rule = (algorithm.isEmpty()
                 ? ""
-                : nest("ApplyServerSideEncryptionByDefault", element("SSEAlgorithm", algorithm) + key) + element(
-                        "BucketKeyEnabled", Boolean.toString(current.text("BucketKeyEnabled").equals("true"))))
+                : wrapInElement("ApplyServerSideEncryptionByDefault", element("SSEAlgorithm", algorithm) + key)
+                        + element(
+                                "BucketKeyEnabled", Boolean.toString(current.text("BucketKeyEnabled").equals("true"))))
                 + (current.text("EncryptionType").isEmpty()
                         ? ""
-                        : nest("BlockedEncryptionTypes", element("EncryptionType", current.text("EncryptionType"))));
-        return rule.isEmpty() ? "" : nest("ServerSideEncryptionConfiguration", nest("Rule", rule));
+                        : wrapInElement("BlockedEncryptionTypes",
+                                element("EncryptionType", current.text("EncryptionType"))));
+        return rule.isEmpty() ? "" : wrapInElement("ServerSideEncryptionConfiguration", wrapInElement("Rule", rule));
     }
 
     private static String lifecycleRule(UnaryOperator<String> field) {
         String days = field.apply("days");
         String action = switch (field.apply("action")) {
-            case "expire" -> nest("Expiration", element("Days", days));
-            case "noncurrent" -> nest("NoncurrentVersionExpiration", element("NoncurrentDays", days));
-            case "abort" -> nest("AbortIncompleteMultipartUpload", element("DaysAfterInitiation", days));
-            default -> nest("Transition", element("Days", days) + element("StorageClass", field.apply("class")));
+            case "expire" -> wrapInElement("Expiration", element("Days", days));
+            case "noncurrent" -> wrapInElement("NoncurrentVersionExpiration", element("NoncurrentDays", days));
+            case "abort" -> wrapInElement("AbortIncompleteMultipartUpload", element("DaysAfterInitiation", days));
+            default ->
+                wrapInElement("Transition", element("Days", days) + element("StorageClass", field.apply("class")));
         };
-        return nest("Rule", element("ID", field.apply("rule"))
-                + nest("Filter", element("Prefix", field.apply("prefix"))) + element("Status", "Enabled") + action);
+        return wrapInElement("Rule", element("ID", field.apply("rule"))
+                + wrapInElement("Filter", element("Prefix", field.apply("prefix"))) + element("Status", "Enabled")
+                + action);
     }
 
     private static String corsRule(UnaryOperator<String> field) {
-        return nest("CORSRule",
+        return wrapInElement("CORSRule",
                 element("AllowedHeader", "*")
                         + Stream.of(field.apply("methods").split(", ")).map(method -> element("AllowedMethod", method))
                                 .collect(Collectors.joining())
@@ -84,10 +89,10 @@ final class BucketDocuments {
 
     private static String append(String root, S3Answer current, String rule) {
         String end = "</" + root + ">";
-        return current.body().contains(end) ? current.body().replace(end, rule + end) : nest(root, rule);
+        return current.body().contains(end) ? current.body().replace(end, rule + end) : wrapInElement(root, rule);
     }
 
-    private static String nest(String name, String children) {
+    private static String wrapInElement(String name, String children) {
         return "<" + name + ">" + children + "</" + name + ">";
     }
 }

@@ -63,13 +63,13 @@ public class BucketPages {
             String[] parts = find.strip().split("/", 2);
             return HttpResponse.seeOther(URI.create(Folder.at(parts[0], parts.length > 1 ? parts[1] : "").link()));
         }
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         S3Answer.S3Endpoint endpoint = visit.call(S3Calls.endpoint(""));
         BucketList list = visit.isTenant()
                 ? listTenantBuckets(visit, endpoint)
                 : listAllBuckets(visit, endpoint,
                         after);
-        return Visit.show(out -> JtebucketsGenerated.render(out, null, visit, list));
+        return Visit.renderHtml(out -> JtebucketsGenerated.render(out, null, visit, list));
     }
 
     private static BucketList listAllBuckets(Visit visit, S3Answer.S3Endpoint endpoint, @Nullable String after)
@@ -102,7 +102,7 @@ public class BucketPages {
     @ForTenants
     HttpResponse<String> create(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         String bucket = form.getOrDefault("bucket", "").strip();
         if (exists(visit, bucket)) {
             throw new RefusedException("Bucket " + bucket + " already exists; choose another name.", 409);
@@ -112,7 +112,7 @@ public class BucketPages {
                         Visit.nonBlankFields(form, "x-spillway-storage-policy", "x-amz-bucket-object-lock-enabled"))));
         if (form.containsKey("versioning")) {
             try {
-                visit.execute(S3Calls.send("PUT", bucket, "", "versioning", BucketDocuments.versioning("Enabled")));
+                visit.execute(S3Calls.send("PUT", bucket, "", "versioning", BucketDocuments.versioningXml("Enabled")));
             } catch (RefusedException e) {
                 throw new RefusedException("The bucket was created, but without versioning: " + e.getMessage(),
                         e.status());
@@ -124,7 +124,7 @@ public class BucketPages {
     /** S3 reports success when an owner creates its bucket again. */
     private static boolean exists(Visit visit, String bucket) throws UnreachableException {
         try {
-            visit.execute(Folder.at(bucket, "").listing(1));
+            visit.execute(Folder.at(bucket, "").listingCall(1));
             return true;
         } catch (RefusedException _) {
             return false;
@@ -135,7 +135,7 @@ public class BucketPages {
     @ForTenants
     HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(S3Calls.send("DELETE", bucket, "", "", ""));
+        PageAccess.currentVisit(request).execute(S3Calls.send("DELETE", bucket, "", "", ""));
         return Visit.redirectTo("/objects");
     }
 }

@@ -59,7 +59,7 @@ public class BucketSettingsPages {
             return "/objects/" + encode(bucket) + "/settings/" + kind;
         }
 
-        public String text(String element) {
+        public String elementText(String element) {
             return answer.text(element);
         }
 
@@ -76,19 +76,19 @@ public class BucketSettingsPages {
     @ForTenants
     HttpResponse<String> page(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         Administration administration = visit.isTenant()
                 ? null
-                : new Administration(visit.call(Folder.at(bucket, "").listing(1)),
+                : new Administration(visit.call(Folder.at(bucket, "").listingCall(1)),
                         visit.call(AccountCalls.bucketQuota(bucket)), visit.call(SiteCalls.status()),
                         failedReports(visit, bucket));
         Map<String, Setting> settings = new HashMap<>();
         if (visit.mayUseS3()) {
             for (String kind : Stream.concat(EDITABLE.stream(), READ_ONLY.stream()).toList()) {
-                settings.put(kind, setting(visit, bucket, kind));
+                settings.put(kind, loadSetting(visit, bucket, kind));
             }
         }
-        return Visit.show(out -> JtesettingsGenerated.render(out, null, visit, bucket, settings, administration));
+        return Visit.renderHtml(out -> JtesettingsGenerated.render(out, null, visit, bucket, settings, administration));
     }
 
     private static List<StatusAnswer.Warning> failedReports(Visit visit, String bucket)
@@ -98,7 +98,7 @@ public class BucketSettingsPages {
                 .toList();
     }
 
-    private static Setting setting(Visit visit, String bucket, String kind)
+    private static Setting loadSetting(Visit visit, String bucket, String kind)
             throws UnreachableException, RefusedException {
         try {
             return new Setting(bucket, kind, read(visit, bucket, kind), "");
@@ -131,7 +131,7 @@ public class BucketSettingsPages {
         if (!EDITABLE.contains(kind)) {
             throw new RefusedException("The dashboard cannot change this setting; use an S3 client.", 404);
         }
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         String document = form.containsKey("editor")
                 ? form.getOrDefault("document", "").strip()
                 : BucketDocuments.of(kind, name -> form.getOrDefault(name, ""), read(visit, bucket, kind));
@@ -149,7 +149,7 @@ public class BucketSettingsPages {
     @Post("/replication/start")
     HttpResponse<String> startReplication(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        SiteAnswer site = PageAccess.visit(request).call(SiteCalls.replicate(Map.of("add", List.of(bucket))));
+        SiteAnswer site = PageAccess.currentVisit(request).call(SiteCalls.replicate(Map.of("add", List.of(bucket))));
         if (site.buckets().stream()
                 .noneMatch(replicated -> NamespaceName.local(replicated.name()).equals(NamespaceName.local(bucket)))) {
             throw new RefusedException(
@@ -164,7 +164,7 @@ public class BucketSettingsPages {
     @Post("/replication/stop")
     HttpResponse<String> stopReplication(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(SiteCalls.endReplication(List.of(bucket)));
+        PageAccess.currentVisit(request).execute(SiteCalls.endReplication(List.of(bucket)));
         return Visit.reloadPage();
     }
 }

@@ -38,7 +38,7 @@ public class ChangePages {
     HttpResponse<String> delete(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
         ObjectLink object = ObjectLink.of(request, bucket);
-        object.delete(PageAccess.visit(request));
+        object.deleteObject(PageAccess.currentVisit(request));
         return Visit.redirectTo(object.folder().link());
     }
 
@@ -50,11 +50,11 @@ public class ChangePages {
     @ForTenants
     HttpResponse<String> undelete(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         ObjectLink object = ObjectLink.of(request, bucket);
-        for (var latest : visit.call(Folder.at(bucket, object.key()).as("versions").listing(1)).objects()) {
+        for (var latest : visit.call(Folder.at(bucket, object.key()).withView("versions").listingCall(1)).objects()) {
             if (latest.key().equals(object.key()) && latest.size() == null) {
-                object.at(latest.version()).matching(latest.etag()).delete(visit);
+                object.withVersion(latest.version()).withIfMatch(latest.etag()).deleteObject(visit);
             }
         }
         return Visit.reloadPage();
@@ -66,27 +66,29 @@ public class ChangePages {
     HttpResponse<String> revert(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
         ObjectLink object = ObjectLink.of(request, bucket);
-        PageAccess.visit(request).execute(S3Calls.send(Map.of("method", "PUT", "bucket", bucket, "key", object.key(),
-                "headers", Map.of("x-amz-copy-source", bucket + "/" + encode(object.key()) + "?" + object.s3Query()))));
-        return Visit.redirectTo(object.at("").to("object"));
+        PageAccess.currentVisit(request)
+                .execute(S3Calls.send(Map.of("method", "PUT", "bucket", bucket, "key", object.key(),
+                        "headers",
+                        Map.of("x-amz-copy-source", bucket + "/" + encode(object.key()) + "?" + object.s3Query()))));
+        return Visit.redirectTo(object.withVersion("").urlFor("object"));
     }
 
     @Post("/selection/delete")
     @ForTenants
     HttpResponse<String> deleteSelection(HttpRequest<?> request, @PathVariable String bucket,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
-        if (selected(bucket, form, "object-").isEmpty() && selected(bucket, form, "folder-").isEmpty()) {
+        Visit visit = PageAccess.currentVisit(request);
+        if (parseSelection(bucket, form, "object-").isEmpty() && parseSelection(bucket, form, "folder-").isEmpty()) {
             throw new RefusedException("Nothing is selected, perhaps because the list was refreshed. Select again.",
                     400);
         }
         long deleted = 0;
         try {
-            for (ObjectLink object : selected(bucket, form, "object-")) {
-                object.delete(visit);
+            for (ObjectLink object : parseSelection(bucket, form, "object-")) {
+                object.deleteObject(visit);
                 deleted++;
             }
-            for (ObjectLink folder : selected(bucket, form, "folder-")) {
+            for (ObjectLink folder : parseSelection(bucket, form, "folder-")) {
                 String cursor = "";
                 do {
                     var batch = visit.call(S3Calls.deletePrefix(bucket, folder.key(),
@@ -107,22 +109,24 @@ public class ChangePages {
     }
 
     @Post("/selection/quote")
-    HttpResponse<String> quote(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
+    HttpResponse<String> estimateRecall(HttpRequest<?> request, @PathVariable String bucket,
+            @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        SelectionRecall.Quote quote = new SelectionRecall(PageAccess.visit(request), selected(bucket, form, "object-"),
-                selected(bucket, form, "folder-")).quote();
-        return Visit.show(out -> JtequoteGenerated.render(out, null, bucket, quote));
+        SelectionRecall.Quote quote = new SelectionRecall(PageAccess.currentVisit(request),
+                parseSelection(bucket, form, "object-"),
+                parseSelection(bucket, form, "folder-")).quote();
+        return Visit.renderHtml(out -> JtequoteGenerated.render(out, null, bucket, quote));
     }
 
     @Post("/selection/recall")
     HttpResponse<String> recall(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        new SelectionRecall(PageAccess.visit(request), selected(bucket, form, "object-"),
-                selected(bucket, form, "folder-")).start();
+        new SelectionRecall(PageAccess.currentVisit(request), parseSelection(bucket, form, "object-"),
+                parseSelection(bucket, form, "folder-")).start();
         return Visit.redirectTo("/work");
     }
 
-    static List<ObjectLink> selected(String bucket, Map<String, String> form, String kind)
+    static List<ObjectLink> parseSelection(String bucket, Map<String, String> form, String kind)
             throws RefusedException {
         List<ObjectLink> links = new ArrayList<>();
         for (Map.Entry<String, String> field : form.entrySet()) {

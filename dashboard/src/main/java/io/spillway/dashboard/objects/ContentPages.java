@@ -48,7 +48,7 @@ public class ContentPages {
 
     static void allowContent(HttpRequest<?> request) throws UnreachableException, RefusedException {
         PageAccess.allowContentFrom(request,
-                URI.create(PageAccess.visit(request).call(S3Calls.endpoint(host(request))).url()));
+                URI.create(PageAccess.currentVisit(request).call(S3Calls.endpoint(host(request))).url()));
     }
 
     @Post("/download")
@@ -58,7 +58,7 @@ public class ContentPages {
         ObjectLink object = ObjectLink.of(request, bucket);
         String url = presign(request, "GET", object, S3Answer.attachment(object.name()) + CROSS_ORIGIN, URL_SECONDS)
                 .url();
-        return Visit.show(out -> JtecontentGenerated.render(out, null, "download", url));
+        return Visit.renderHtml(out -> JtecontentGenerated.render(out, null, "download", url));
     }
 
     /** The extension selects a passive element. Everything else, HTML included, is shown as text. */
@@ -81,7 +81,7 @@ public class ContentPages {
             default -> S3Answer.attachment(object.name());
         };
         String url = presign(request, "GET", object, query + CROSS_ORIGIN, PREVIEW_SECONDS).url();
-        return Visit.show(out -> JtecontentGenerated.render(out, null, kind, url));
+        return Visit.renderHtml(out -> JtecontentGenerated.render(out, null, kind, url));
     }
 
     @Post("/share")
@@ -90,34 +90,34 @@ public class ContentPages {
             throws UnreachableException, RefusedException {
         ObjectLink object = ObjectLink.of(request, bucket);
         try {
-            ShareLinkAnswer link = PageAccess.visit(request).call(S3Calls.share(Map.of("bucket", bucket, "key",
+            ShareLinkAnswer link = PageAccess.currentVisit(request).call(S3Calls.share(Map.of("bucket", bucket, "key",
                     object.key(), "version", object.version(), "seconds", seconds, "host", host(request))));
-            return Visit.show(out -> JtesharedGenerated.render(out, null, link));
+            return Visit.renderHtml(out -> JtesharedGenerated.render(out, null, link));
         } catch (RefusedException e) {
             if (e.status() != HttpStatus.CONFLICT.getCode()) {
                 throw e;
             }
             // Below format level 25 a link has no ID.
             S3Answer.PresignedUrl plain = presign(request, "GET", object, S3Answer.attachment(object.name()), seconds);
-            return Visit.show(out -> JtesharedGenerated.render(out, null,
+            return Visit.renderHtml(out -> JtesharedGenerated.render(out, null,
                     new ShareLinkAnswer("", bucket, object.key(), plain.accessKeyId(), plain.expires(), plain.url())));
         }
     }
 
     @Get("/links")
     @ForTenants
-    HttpResponse<String> links(HttpRequest<?> request, @PathVariable String bucket)
+    HttpResponse<String> showShareLinks(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         ShareLinkAnswer[] links = visit.call(S3Calls.links(Map.of("bucket", bucket)));
-        return Visit.show(out -> JtelinksGenerated.render(out, null, visit, bucket, links));
+        return Visit.renderHtml(out -> JtelinksGenerated.render(out, null, visit, bucket, links));
     }
 
     @Post("/links/{id}/revoke")
     @ForTenants
-    HttpResponse<String> revoke(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String id)
+    HttpResponse<String> revokeShareLink(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(S3Calls.revoke(id));
+        PageAccess.currentVisit(request).execute(S3Calls.revoke(id));
         return Visit.redirectTo("/objects/" + encode(bucket) + "/links");
     }
 
@@ -126,7 +126,7 @@ public class ContentPages {
     @ForTenants
     HttpResponse<String> upload(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String step,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         ObjectLink object = ObjectLink.of(request, bucket);
         String upload = "uploadId=" + encode(form.getOrDefault("upload", ""));
         String result = switch (step) {
@@ -136,14 +136,14 @@ public class ContentPages {
             case "part" -> presign(request, "PUT", object,
                     upload + "&partNumber=" + encode(form.getOrDefault("part", "")) + CROSS_ORIGIN, URL_SECONDS).url();
             case "complete" -> visit.call(S3Calls.send("POST", bucket, object.key(), upload,
-                    completion(form.getOrDefault("etags", "").split(" ")))).text("ETag");
+                    completeMultipartXml(form.getOrDefault("etags", "").split(" ")))).text("ETag");
             case "abort" -> visit.call(S3Calls.send("DELETE", bucket, object.key(), upload, "")).body();
             default -> throw new RefusedException("An upload has no such step; reload the page.", 404);
         };
         return HttpResponse.ok(result).contentType(MediaType.TEXT_PLAIN);
     }
 
-    private static String completion(String[] etags) {
+    private static String completeMultipartXml(String[] etags) {
         return IntStream.range(0, etags.length).mapToObj(
                 i -> "<Part>" + element("PartNumber", Integer.toString(i + 1)) + element("ETag", etags[i]) + "</Part>")
                 .collect(Collectors.joining("", "<CompleteMultipartUpload>", "</CompleteMultipartUpload>"));
@@ -151,8 +151,10 @@ public class ContentPages {
 
     private static S3Answer.PresignedUrl presign(HttpRequest<?> request, String method, ObjectLink object, String query,
             int seconds) throws UnreachableException, RefusedException {
-        return PageAccess.visit(request).call(S3Calls.presign(Map.of("method", method, "bucket", object.bucket(), "key",
-                object.key(), "query", object.s3Query() + "&" + query, "seconds", seconds, "host", host(request))));
+        return PageAccess.currentVisit(request)
+                .call(S3Calls.presign(Map.of("method", method, "bucket", object.bucket(), "key",
+                        object.key(), "query", object.s3Query() + "&" + query, "seconds", seconds, "host",
+                        host(request))));
     }
 
     /** The name by which the browser reaches this node. */

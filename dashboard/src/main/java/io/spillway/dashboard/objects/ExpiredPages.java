@@ -37,10 +37,10 @@ public class ExpiredPages {
     @Get("/{bucket}/expired")
     HttpResponse<String> expired(HttpRequest<?> request, @PathVariable String bucket,
             @Nullable @QueryValue String from) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         Expired expired = new Expired(bucket,
                 visit.call(ObjectCalls.expired(bucket, from == null ? Map.of() : Map.of("from", from))));
-        return Visit.show(out -> JteexpiredGenerated.render(out, null, visit, expired));
+        return Visit.renderHtml(out -> JteexpiredGenerated.render(out, null, visit, expired));
     }
 
     /** Restores one version, or all expired versions of the key if none is given. */
@@ -51,7 +51,7 @@ public class ExpiredPages {
         Map<String, String> wanted = new HashMap<>(Visit.nonBlankFields(form, "version"));
         // A key may begin or end with a space.
         wanted.put("key", key);
-        BroughtBack back = PageAccess.visit(request).call(ObjectCalls.restoreExpired(bucket, wanted));
+        BroughtBack back = PageAccess.currentVisit(request).call(ObjectCalls.restoreExpired(bucket, wanted));
         if (!back.taken().isEmpty()) {
             throw new RefusedException("A newer object exists at " + key + ". Rename or delete that one first.", 409);
         }
@@ -64,9 +64,9 @@ public class ExpiredPages {
 
     /** Approves the deletions that the brake has blocked. */
     @Post("/{bucket}/allow")
-    HttpResponse<String> allow(HttpRequest<?> request, @PathVariable String bucket)
+    HttpResponse<String> approveExpiry(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(ObjectCalls.allowExpiry(bucket));
+        PageAccess.currentVisit(request).execute(ObjectCalls.allowExpiry(bucket));
         return Visit.reloadPage();
     }
 

@@ -25,11 +25,11 @@ public record Folder(String bucket, String prefix, String view, String search, S
                 query.getFirst("after").orElse(""));
     }
 
-    Call<FolderAnswer> listing(int limit) {
-        return listing(limit, "quick");
+    Call<FolderAnswer> listingCall(int limit) {
+        return listingCall(limit, "quick");
     }
 
-    Call<FolderAnswer> listing(int limit, String sizes) {
+    Call<FolderAnswer> listingCall(int limit, String sizes) {
         return S3Calls.list(Map.of("bucket", bucket, "prefix", prefix, "view", view, "search", search, "cursor", cursor,
                 "limit", limit, "sizes", sizes));
     }
@@ -47,11 +47,11 @@ public record Folder(String bucket, String prefix, String view, String search, S
         return new Folder(bucket, other, showsVersions() ? view : "folder", "", "");
     }
 
-    public Folder as(String other) {
+    public Folder withView(String other) {
         return new Folder(bucket, prefix, other, search, "");
     }
 
-    public Folder after(String next) {
+    public Folder withCursor(String next) {
         return new Folder(bucket, prefix, view, search, next);
     }
 
@@ -71,7 +71,7 @@ public record Folder(String bucket, String prefix, String view, String search, S
         return prefix.substring(0, prefix.lastIndexOf('/') + 1);
     }
 
-    public String relative(String key) {
+    public String relativeName(String key) {
         return key.equals(directory()) ? "(folder marker)" : key.substring(directory().length());
     }
 

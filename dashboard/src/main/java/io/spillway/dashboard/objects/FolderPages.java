@@ -54,13 +54,13 @@ public class FolderPages {
      */
     public record Listing(Folder folder, @Nullable FolderAnswer page, Places places, String problem) {
         /** Briefly describes the policy's next action on the object. */
-        public String step(ListingAnswer.Entry object) {
+        public String describeNextMove(ListingAnswer.Entry object) {
             if (object.moving()) {
                 return object.target() != null && object.here() ? "local copy awaits release" : "moving";
             }
             String due = object.due() == null || object.due().isBefore(Instant.now())
                     ? "due now"
-                    : Words.when(object.due());
+                    : Words.formatTime(object.due());
             return object.step() == null ? "stays" : object.step() + ", " + due;
         }
     }
@@ -70,23 +70,23 @@ public class FolderPages {
     @ForTenants
     HttpResponse<String> page(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         ContentPages.allowContent(request);
         Folder folder = Folder.of(request, bucket);
         Listing listing = folder.isFlat()
                 ? new Listing(folder, null, new Places(List.of()), "")
                 : list(visit, folder, "quick");
-        return Visit.show(out -> JtebucketGenerated.render(out, null, visit, listing));
+        return Visit.renderHtml(out -> JtebucketGenerated.render(out, null, visit, listing));
     }
 
     @Get("/rows")
     @ForTenants
     HttpResponse<String> rows(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         Listing listing = list(visit, Folder.of(request, bucket),
                 request.getParameters().getFirst("sizes").orElse("quick"));
-        return Visit.show(out -> JterowsGenerated.render(out, null, visit, listing));
+        return Visit.renderHtml(out -> JterowsGenerated.render(out, null, visit, listing));
     }
 
     /** A key that may not list may still upload, so the refusal does not replace the page. */
@@ -94,7 +94,7 @@ public class FolderPages {
             throws UnreachableException, RefusedException {
         Places places = visit.isTenant() ? new Places(List.of()) : Places.of(visit);
         try {
-            return new Listing(folder, visit.call(folder.listing(PAGE_SIZE, sizes)), places, "");
+            return new Listing(folder, visit.call(folder.listingCall(PAGE_SIZE, sizes)), places, "");
         } catch (RefusedException e) {
             if (e.status() != HttpStatus.FORBIDDEN.getCode()) {
                 throw e;
@@ -112,21 +112,22 @@ public class FolderPages {
             throw new RefusedException("Enter a name for the folder.", 400);
         }
         String prefix = Folder.of(request, bucket).directory() + name + (name.endsWith("/") ? "" : "/");
-        PageAccess.visit(request).execute(S3Calls.send("PUT", bucket, prefix, "", ""));
+        PageAccess.currentVisit(request).execute(S3Calls.send("PUT", bucket, prefix, "", ""));
         return Visit.redirectTo(Folder.at(bucket, prefix).link());
     }
 
     /** Streams all current objects under the prefix that match the search. A failure aborts the download. */
     @Get("/export")
     @ForTenants
-    HttpResponse<Flux<byte[]>> export(HttpRequest<?> request, @PathVariable String bucket)
+    HttpResponse<Flux<byte[]>> exportCsv(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
-        Folder all = Folder.of(request, bucket).as("name");
-        Flux<byte[]> csv = Flux.just(visit.call(all.listing(EXPORT_PAGE_SIZE)))
+        Visit visit = PageAccess.currentVisit(request);
+        Folder all = Folder.of(request, bucket).withView("name");
+        Flux<byte[]> csv = Flux.just(visit.call(all.listingCall(EXPORT_PAGE_SIZE)))
                 .expand(page -> page.cursor().isEmpty()
                         ? Mono.empty()
-                        : Mono.fromCallable(() -> visit.call(all.after(page.cursor()).listing(EXPORT_PAGE_SIZE)))
+                        : Mono.fromCallable(
+                                () -> visit.call(all.withCursor(page.cursor()).listingCall(EXPORT_PAGE_SIZE)))
                                 .subscribeOn(Schedulers.boundedElastic()))
                 .map(page -> page.objects().stream().map(FolderPages::csvRow).collect(Collectors.joining()))
                 .startWith("key,size,last_modified,storage_class\r\n")

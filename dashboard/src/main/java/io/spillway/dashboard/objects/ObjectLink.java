@@ -27,7 +27,7 @@ public record ObjectLink(String bucket, String key, String version, String ifMat
     }
 
     static ObjectLink of(HttpRequest<?> request, String bucket) throws RefusedException {
-        return checked(bucket, request.getParameters().getFirst("key").orElse(""),
+        return ofNonEmptyKey(bucket, request.getParameters().getFirst("key").orElse(""),
                 request.getParameters().getFirst("version").orElse(""),
                 request.getParameters().getFirst("etag").orElse(""));
     }
@@ -36,7 +36,7 @@ public record ObjectLink(String bucket, String key, String version, String ifMat
     static ObjectLink ofSelection(String bucket, String value) throws RefusedException {
         String[] parts = value.split(":", 3);
         try {
-            return checked(bucket, parts.length < 2 ? "" : URLDecoder.decode(parts[1], StandardCharsets.UTF_8),
+            return ofNonEmptyKey(bucket, parts.length < 2 ? "" : URLDecoder.decode(parts[1], StandardCharsets.UTF_8),
                     parts[0],
                     parts.length < 3 ? "" : parts[2]);
         } catch (IllegalArgumentException _) {
@@ -45,7 +45,7 @@ public record ObjectLink(String bucket, String key, String version, String ifMat
     }
 
     /** Without a key, the S3 request would act on the bucket. */
-    private static ObjectLink checked(String bucket, String key, String version, String ifMatch)
+    private static ObjectLink ofNonEmptyKey(String bucket, String key, String version, String ifMatch)
             throws RefusedException {
         if (key.isEmpty()) {
             throw new RefusedException("The request names no object; reload the page.", 400);
@@ -58,7 +58,7 @@ public record ObjectLink(String bucket, String key, String version, String ifMat
      *
      * @param etag null for a delete marker, which only the empty ETag matches
      */
-    public ObjectLink matching(@Nullable String etag) {
+    public ObjectLink withIfMatch(@Nullable String etag) {
         return version.equals("null")
                 ? new ObjectLink(bucket, key, version, "\"" + (etag == null ? "" : etag) + "\"")
                 : this;
@@ -68,13 +68,13 @@ public record ObjectLink(String bucket, String key, String version, String ifMat
         return version + ":" + encode(key) + ":" + ifMatch;
     }
 
-    public String to(String action) {
+    public String urlFor(String action) {
         return "/objects/" + encode(bucket) + "/" + action + "?key=" + encode(key)
                 + (version.isEmpty() ? "" : "&version=" + encode(version))
                 + (ifMatch.isEmpty() ? "" : "&etag=" + encode(ifMatch));
     }
 
-    public ObjectLink at(String other) {
+    public ObjectLink withVersion(String other) {
         return new ObjectLink(bucket, key, other);
     }
 
@@ -90,7 +90,7 @@ public record ObjectLink(String bucket, String key, String version, String ifMat
         return version.isEmpty() ? "" : "versionId=" + encode(version);
     }
 
-    void delete(Visit visit) throws UnreachableException, RefusedException {
+    void deleteObject(Visit visit) throws UnreachableException, RefusedException {
         try {
             visit.execute(S3Calls.send(Map.of("method", "DELETE", "bucket", bucket, "key", key, "query", s3Query(),
                     "headers", ifMatch.isEmpty() ? Map.of() : Map.of("if-match", ifMatch))));

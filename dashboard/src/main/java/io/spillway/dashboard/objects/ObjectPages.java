@@ -57,13 +57,13 @@ public class ObjectPages {
 
     /** Shows who can access the bucket, and a form to test a request. */
     @Get("/{bucket}/access")
-    HttpResponse<String> access(HttpRequest<?> request, @PathVariable String bucket)
+    HttpResponse<String> explainAccess(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         Function<String, String> field = name -> request.getParameters().getFirst(name).orElse("");
         AccessAnswer access = visit.call(ObjectCalls.access(bucket, field.apply("key"), field.apply("action"),
                 field.apply("as"), field.apply("context").lines().toList()));
-        return Visit.show(out -> JteaccessGenerated.render(out, null, visit, access, field));
+        return Visit.renderHtml(out -> JteaccessGenerated.render(out, null, visit, access, field));
     }
 
     /** Shows a version's location, its cause and the next action. For a deleted object, shows how to restore it. */
@@ -71,7 +71,7 @@ public class ObjectPages {
     @PageAccess.ForTenants
     HttpResponse<String> object(HttpRequest<?> request, @PathVariable String bucket, @QueryValue String key,
             @Nullable @QueryValue String version) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         ContentPages.allowContent(request);
         if (visit.isTenant()) {
             return forTenant(visit, new ObjectLink(bucket, key, version == null ? "" : version));
@@ -92,7 +92,7 @@ public class ObjectPages {
                 throw e;
             }
 
-            return Visit.show(out -> JtegoneGenerated.render(out, null, visit, new Gone(bucket, key, story)));
+            return Visit.renderHtml(out -> JtegoneGenerated.render(out, null, visit, new Gone(bucket, key, story)));
         }
         // The history is fetched last, so that it includes the move that produced this placement.
         HistoryAnswer history = visit.call(ObjectCalls.history(query));
@@ -100,18 +100,18 @@ public class ObjectPages {
         Explained object = new Explained(placement, history, version == null, Places.of(all),
                 all.stream().filter(target -> !target.state().equals("in service"))
                         .collect(Collectors.toMap(TargetAnswer::name, TargetAnswer::state)));
-        return Visit.show(out -> JteobjectGenerated.render(out, null, visit, object));
+        return Visit.renderHtml(out -> JteobjectGenerated.render(out, null, visit, object));
     }
 
     /** Shows what S3 listings tell the tenant, and nothing about tiering. */
     private static HttpResponse<String> forTenant(Visit visit, ObjectLink link)
             throws UnreachableException, RefusedException {
-        List<FolderAnswer.FolderEntry> versions = entries(visit, link, "versions");
-        List<FolderAnswer.FolderEntry> known = versions.isEmpty() ? entries(visit, link, "folder") : versions;
-        return Visit.show(out -> JtetenantObjectGenerated.render(out, null, visit, link, known));
+        List<FolderAnswer.FolderEntry> versions = listEntriesOfKey(visit, link, "versions");
+        List<FolderAnswer.FolderEntry> known = versions.isEmpty() ? listEntriesOfKey(visit, link, "folder") : versions;
+        return Visit.renderHtml(out -> JtetenantObjectGenerated.render(out, null, visit, link, known));
     }
 
-    private static List<FolderAnswer.FolderEntry> entries(Visit visit, ObjectLink link, String view)
+    private static List<FolderAnswer.FolderEntry> listEntriesOfKey(Visit visit, ObjectLink link, String view)
             throws UnreachableException, RefusedException {
         try {
             return visit.call(S3Calls.list(Map.of("bucket", link.bucket(), "prefix", link.key(), "view", view)))
@@ -127,7 +127,7 @@ public class ObjectPages {
     @Post("/{bucket}/recall")
     HttpResponse<String> recall(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        RecallAnswer answer = PageAccess.visit(request)
+        RecallAnswer answer = PageAccess.currentVisit(request)
                 .call(RecallCalls.recallObject(bucket, form.getOrDefault("key", "")));
         if (answer.busy() > 0) {
             throw new RefusedException("Another move of this object is in progress. Try again when it has finished.",
@@ -137,7 +137,7 @@ public class ObjectPages {
     }
 
     private static String link(String bucket, String key, String version) {
-        return new ObjectLink(bucket, key, version).to("object");
+        return new ObjectLink(bucket, key, version).urlFor("object");
     }
 
     /** The view model of a deleted object. */
@@ -178,7 +178,8 @@ public class ObjectPages {
 
         /** Returns the targets that hold the object's data, including both mirrors of a pair. */
         public List<String> targets() {
-            return remoteLocations().stream().flatMap(pointer -> Places.members(pointer).stream()).distinct().toList();
+            return remoteLocations().stream().flatMap(pointer -> Places.pairMembers(pointer).stream()).distinct()
+                    .toList();
         }
 
         public boolean isHere() {
@@ -213,7 +214,7 @@ public class ObjectPages {
                         + (isHere() ? " Its data is still on local volumes." : "");
             }
             // One target of a pair is enough.
-            Optional<String> trouble = remoteLocations().stream().map(Places::members)
+            Optional<String> trouble = remoteLocations().stream().map(Places::pairMembers)
                     .filter(troubles.keySet()::containsAll)
                     .map(List::getFirst).findFirst();
             if (trouble.isPresent() && !isHere()) {
@@ -237,14 +238,14 @@ public class ObjectPages {
             String move = last.movement().equals("recall")
                     ? "It was to be recalled"
                     : "It was to go to "
-                            + Words.list(Places.members(last.movement().replaceFirst("^\\w+ to ", "")));
+                            + Words.list(Places.pairMembers(last.movement().replaceFirst("^\\w+ to ", "")));
             return switch (last.state()) {
                 case "abandoned" -> move + " because " + cause + ". The move was abandoned: " + last.reason() + ".";
-                case "recalled" -> "It was recalled because " + cause + ", at " + Words.when(last.proven() == null
+                case "recalled" -> "It was recalled because " + cause + ", at " + Words.formatTime(last.proven() == null
                         ? last.planned()
                         : last.proven()) + ".";
                 case "committed", "released" -> "It was moved there because " + cause + ", at "
-                        + Words.when(last.proven() == null ? last.planned() : last.proven()) + ".";
+                        + Words.formatTime(last.proven() == null ? last.planned() : last.proven()) + ".";
                 default -> "It is being moved because " + cause + ".";
             };
         }
@@ -253,7 +254,7 @@ public class ObjectPages {
         public String next() {
             String remedy = history.remedy(placement);
             if (remedy != null) {
-                return Words.sentence(remedy);
+                return Words.capitalize(remedy);
             }
             if (history.staysForGood()) {
                 return "It was recalled indefinitely, so no rule moves it out or deletes it. A recall with --stay"
@@ -264,7 +265,7 @@ public class ObjectPages {
                 return "Nothing: no policy governs this bucket.";
             }
             if (history.stays() != null) {
-                return "It was recalled, so rules leave it here until " + Words.when(history.stays()) + ".";
+                return "It was recalled, so rules leave it here until " + Words.formatTime(history.stays()) + ".";
             }
             if (outlook.nextRule() == null) {
                 return "Nothing: no rule of policy " + outlook.policy() + " will ever apply to it as it is.";
@@ -276,13 +277,13 @@ public class ObjectPages {
             }
             String due = outlook.nextAt() == null || !outlook.nextAt().isAfter(Instant.now())
                     ? "Now due"
-                    : "From " + Words.when(outlook.nextAt()) + " on";
+                    : "From " + Words.formatTime(outlook.nextAt()) + " on";
             return due + ": " + outlook.nextAction() + ", by rule \"" + outlook.nextRule() + "\"."
                     + (outlook.waitsFor() == null
                             ? ""
                             : " It waits" + (outlook.waitsUntil() == null
                                     ? ""
-                                    : " until " + Words.when(outlook.waitsUntil()) + " at least") + ": "
+                                    : " until " + Words.formatTime(outlook.waitsUntil()) + " at least") + ": "
                                     + outlook.waitsFor() + ".");
         }
 

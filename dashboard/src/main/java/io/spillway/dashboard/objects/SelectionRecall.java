@@ -58,7 +58,7 @@ public record SelectionRecall(Visit visit, List<ObjectLink> objects, List<Object
     Quote quote() throws UnreachableException, RefusedException {
         Quote quote = new Quote();
         for (ObjectLink object : objects) {
-            Optional<ListingAnswer.Entry> tiered = tiered(object);
+            Optional<ListingAnswer.Entry> tiered = findTieredEntry(object);
             if (tiered.isPresent() && tiered.get().here()) {
                 quote.objects++;
             } else if (tiered.isPresent()) {
@@ -67,7 +67,7 @@ public record SelectionRecall(Visit visit, List<ObjectLink> objects, List<Object
             }
         }
         for (ObjectLink folder : folders) {
-            addTo(quote, visit, selection(folder));
+            addTo(quote, visit, toSelectionFields(folder));
         }
         return quote;
     }
@@ -81,7 +81,7 @@ public record SelectionRecall(Visit visit, List<ObjectLink> objects, List<Object
 
     private static void addTo(Quote quote, Visit visit, Map<String, ?> selection)
             throws UnreachableException, RefusedException {
-        RecallJobAnswer job = count(visit, selection);
+        RecallJobAnswer job = planAndAwaitCount(visit, selection);
         // The number of open plans is limited, and this one may never be confirmed.
         visit.execute(RecallCalls.cancel(job.recall()));
         for (RecallJobAnswer.Part part : job.targets()) {
@@ -93,19 +93,19 @@ public record SelectionRecall(Visit visit, List<ObjectLink> objects, List<Object
     }
 
     public static void start(Visit visit, Map<String, ?> selection) throws UnreachableException, RefusedException {
-        RecallJobAnswer job = count(visit, selection);
+        RecallJobAnswer job = planAndAwaitCount(visit, selection);
         visit.execute(job.isOver() ? RecallCalls.cancel(job.recall()) : RecallCalls.resume(job.recall()));
     }
 
     void start() throws UnreachableException, RefusedException {
         long busy = 0;
         for (ObjectLink object : objects) {
-            if (tiered(object).isPresent()) {
+            if (findTieredEntry(object).isPresent()) {
                 busy += visit.call(RecallCalls.recallObject(object.bucket(), object.key())).busy();
             }
         }
         for (ObjectLink folder : folders) {
-            start(visit, selection(folder));
+            start(visit, toSelectionFields(folder));
         }
         if (busy > 0) {
             throw new RefusedException("Another move is under way for " + Words.count(busy, "object")
@@ -113,17 +113,18 @@ public record SelectionRecall(Visit visit, List<ObjectLink> objects, List<Object
         }
     }
 
-    private Optional<ListingAnswer.Entry> tiered(ObjectLink object) throws UnreachableException, RefusedException {
-        return visit.call(Folder.at(object.bucket(), object.key()).listing(1)).objects().stream()
+    private Optional<ListingAnswer.Entry> findTieredEntry(ObjectLink object)
+            throws UnreachableException, RefusedException {
+        return visit.call(Folder.at(object.bucket(), object.key()).listingCall(1)).objects().stream()
                 .flatMap(entry -> Stream.ofNullable(entry.tiering()))
                 .filter(entry -> entry.key().equals(object.key()) && entry.target() != null).findFirst();
     }
 
-    private static Map<String, String> selection(ObjectLink folder) {
+    private static Map<String, String> toSelectionFields(ObjectLink folder) {
         return Map.of("bucket", folder.bucket(), "prefix", folder.key());
     }
 
-    private static RecallJobAnswer count(Visit visit, Map<String, ?> selection)
+    private static RecallJobAnswer planAndAwaitCount(Visit visit, Map<String, ?> selection)
             throws UnreachableException, RefusedException {
         RecallJobAnswer job = visit.call(RecallCalls.plan(selection));
         for (int polls = 0; job.state().equals("counting"); polls++) {

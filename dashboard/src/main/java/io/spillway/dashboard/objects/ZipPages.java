@@ -39,19 +39,20 @@ public class ZipPages {
     /** A selection is kept for only one round trip, so more than this many means that they were abandoned. */
     private static final int MAX_WAITING = 32;
 
-    private final Map<String, Call<InputStream>> waiting = new ConcurrentHashMap<>();
+    private final Map<String, Call<InputStream>> pendingDownloads = new ConcurrentHashMap<>();
 
     @Post
     @ForTenants
-    HttpResponse<String> select(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
+    HttpResponse<String> prepareDownload(HttpRequest<?> request, @PathVariable String bucket,
+            @Body Map<String, String> form)
             throws RefusedException {
-        List<String> keys = names(bucket, form, "object-");
-        List<String> folders = names(bucket, form, "folder-");
-        if (waiting.size() >= MAX_WAITING) {
-            waiting.clear();
+        List<String> keys = selectedKeys(bucket, form, "object-");
+        List<String> folders = selectedKeys(bucket, form, "folder-");
+        if (pendingDownloads.size() >= MAX_WAITING) {
+            pendingDownloads.clear();
         }
         String ticket = UUID.randomUUID().toString();
-        waiting.put(ticket, S3Calls.archive(bucket, Folder.of(request, bucket).directory(), keys, folders));
+        pendingDownloads.put(ticket, S3Calls.archive(bucket, Folder.of(request, bucket).directory(), keys, folders));
         return Visit.redirectTo("/objects/" + AdminClient.encode(bucket) + "/zip/" + ticket);
     }
 
@@ -59,16 +60,17 @@ public class ZipPages {
     @ForTenants
     HttpResponse<InputStream> download(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String ticket)
             throws UnreachableException, RefusedException {
-        Call<InputStream> selection = waiting.remove(ticket);
+        Call<InputStream> selection = pendingDownloads.remove(ticket);
         if (selection == null) {
             throw new RefusedException("this download cannot be repeated; select the objects again", 404);
         }
-        return HttpResponse.ok(PageAccess.visit(request).open(selection)).contentType("application/zip")
+        return HttpResponse.ok(PageAccess.currentVisit(request).open(selection)).contentType("application/zip")
                 .header("Content-Disposition", "attachment; filename=" + AdminClient.encode(bucket) + ".zip");
     }
 
-    private static List<String> names(String bucket, Map<String, String> form, String kind) throws RefusedException {
-        List<String> names = ChangePages.selected(bucket, form, kind).stream().map(ObjectLink::key).toList();
+    private static List<String> selectedKeys(String bucket, Map<String, String> form, String kind)
+            throws RefusedException {
+        List<String> names = ChangePages.parseSelection(bucket, form, kind).stream().map(ObjectLink::key).toList();
         if (names.size() > FolderPages.PAGE_SIZE || names.stream().anyMatch(name -> name.length() > 1024)) {
             throw new RefusedException("The selection is malformed; reload the page.", 400);
         }

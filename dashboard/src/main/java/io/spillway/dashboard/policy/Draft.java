@@ -61,7 +61,7 @@ public record Draft(Optional<PolicyAnswer> policy, String text, String note, Lis
                             ? chart.dimension() + " " + bar.label().strip()
                             : "by " + chart.dimension();
                     RuleTemplate rule = new RuleTemplate(name, "", bar.condition(), RuleTemplate.TIER);
-                    return ofRule(visit, rule.to(target), Objects.requireNonNullElse(bar.bucket(), ""), into);
+                    return ofRule(visit, rule.withTarget(target), Objects.requireNonNullElse(bar.bucket(), ""), into);
                 }
             }
         }

@@ -66,7 +66,7 @@ public class EditorPage {
     @Get
     HttpResponse<String> edit(HttpRequest<?> request, @Nullable @QueryValue String policy,
             @Nullable @QueryValue Long version) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         List<TargetAnswer> writable = Stream.of(visit.call(TargetCalls.list()))
                 .filter(target -> !target.state().equals("read only")).toList();
         List<String> targets = writable.stream()
@@ -80,12 +80,12 @@ public class EditorPage {
         String query = Stream.of("bar", "template", "bucket")
                 .map(name -> name + "=" + AdminClient.encode(parameter(request, name)))
                 .collect(Collectors.joining("&"));
-        return Visit.show(out -> JteeditorGenerated.render(out, null, visit, draft, targets, words, query));
+        return Visit.renderHtml(out -> JteeditorGenerated.render(out, null, visit, draft, targets, words, query));
     }
 
     private static Draft newRule(HttpRequest<?> request, Optional<String> target)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         String bucket = parameter(request, "bucket");
         String into = parameter(request, "into");
         String bar = parameter(request, "bar");
@@ -98,7 +98,7 @@ public class EditorPage {
         RuleTemplate template = RuleTemplate.ALL.stream()
                 .filter(one -> one.name().equals(parameter(request, "template"))).findFirst()
                 .orElse(RuleTemplate.ALL.getFirst());
-        return Draft.ofRule(visit, template.to(target), bucket, into);
+        return Draft.ofRule(visit, template.withTarget(target), bucket, into);
     }
 
     private static String parameter(HttpRequest<?> request, String name) {
@@ -108,40 +108,40 @@ public class EditorPage {
     @Get("/suggestions")
     HttpResponse<String> suggestions(HttpRequest<?> request, @QueryValue String bucket)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         SuggestionAnswer found = visit.call(PolicyCalls.suggestions(bucket, ""));
-        return Visit.show(out -> JtesuggestGenerated.render(out, null, visit, found));
+        return Visit.renderHtml(out -> JtesuggestGenerated.render(out, null, visit, found));
     }
 
     @Post("/check")
     HttpResponse<String> check(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
-        if (LifecycleConversion.isLifecycle(text(form))) {
-            return Visit.show(out -> JtelifecycleGenerated.render(out, null));
+        Visit visit = PageAccess.currentVisit(request);
+        if (LifecycleConversion.isLifecycle(policyText(form))) {
+            return Visit.renderHtml(out -> JtelifecycleGenerated.render(out, null));
         }
-        CheckAnswer check = visit.call(PolicyCalls.check(text(form)));
-        return Visit.show(out -> JtecheckGenerated.render(out, null, visit, check));
+        CheckAnswer check = visit.call(PolicyCalls.check(policyText(form)));
+        return Visit.renderHtml(out -> JtecheckGenerated.render(out, null, visit, check));
     }
 
     /** The policy that does what a pasted lifecycle configuration does. */
     @Post("/convert")
     HttpResponse<String> convert(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PolicyAnswer.Written policy = PageAccess.visit(request).call(PolicyCalls.convert(text(form)));
-        return Visit.show(out -> JtesheetGenerated.render(out, null, policy.text()));
+        PolicyAnswer.Written policy = PageAccess.currentVisit(request).call(PolicyCalls.convert(policyText(form)));
+        return Visit.renderHtml(out -> JtesheetGenerated.render(out, null, policy.text()));
     }
 
     /** Starts a cost estimate. The previous one is discarded first, or the new one would queue behind it. */
     @Post("/bill")
-    HttpResponse<String> bill(HttpRequest<?> request, @Body Map<String, String> form)
+    HttpResponse<String> startCostEstimate(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         discardPrevious(visit, PolicyCalls::discardSimulation, form.getOrDefault("bill", ""));
         double readRate = Optional.ofNullable(form.get("readRate")).filter(rate -> rate.matches("\\d\\.\\d+(E-\\d+)?"))
                 .map(Double::valueOf).orElse(0.0);
-        return showingValidationErrors(() -> show(visit,
-                visit.call(PolicyCalls.startSimulation(Map.of("text", text(form), "readRate", readRate)))));
+        return showingValidationErrors(() -> renderCostEstimate(visit,
+                visit.call(PolicyCalls.startSimulation(Map.of("text", policyText(form), "readRate", readRate)))));
     }
 
     private interface PageAction {
@@ -157,21 +157,21 @@ public class EditorPage {
             if (e.status() != HttpStatus.BAD_REQUEST.getCode()) {
                 throw e;
             }
-            return Visit.show(out -> JterefusalGenerated.render(out, null, String.valueOf(e.getMessage())));
+            return Visit.renderHtml(out -> JterefusalGenerated.render(out, null, String.valueOf(e.getMessage())));
         }
     }
 
     @Get("/bills/{id}")
     HttpResponse<String> lookAtBill(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
-        return show(visit, visit.call(PolicyCalls.simulation(id)));
+        Visit visit = PageAccess.currentVisit(request);
+        return renderCostEstimate(visit, visit.call(PolicyCalls.simulation(id)));
     }
 
-    private static HttpResponse<String> show(Visit visit, BillAnswer bill)
+    private static HttpResponse<String> renderCostEstimate(Visit visit, BillAnswer bill)
             throws UnreachableException, RefusedException {
         Forecast forecast = new Forecast(bill, Places.of(visit));
-        return Visit.show(out -> JtebillGenerated.render(out, null, visit, forecast));
+        return Visit.renderHtml(out -> JtebillGenerated.render(out, null, visit, forecast));
     }
 
     private static void discardPrevious(Visit visit, Function<String, Call<Void>> discard, String id)
@@ -185,27 +185,27 @@ public class EditorPage {
     @Post("/plan")
     HttpResponse<String> plan(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         discardPrevious(visit, PolicyCalls::discardPlan, form.getOrDefault("plan", ""));
         return showingValidationErrors(() -> {
-            PlanAnswer plan = visit.call(PolicyCalls.startPlan(text(form)));
-            return Visit.show(out -> JteplanGenerated.render(out, null, visit, plan, ""));
+            PlanAnswer plan = visit.call(PolicyCalls.startPlan(policyText(form)));
+            return Visit.renderHtml(out -> JteplanGenerated.render(out, null, visit, plan, ""));
         });
     }
 
     @Get("/plans/{id}")
-    HttpResponse<String> look(HttpRequest<?> request, @PathVariable String id, @Nullable @QueryValue String bill)
+    HttpResponse<String> pollPlan(HttpRequest<?> request, @PathVariable String id, @Nullable @QueryValue String bill)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         PlanAnswer plan = visit.call(PolicyCalls.plan(id));
         String price = bill == null || bill.isEmpty()
                 ? ""
-                : price(visit.call(PolicyCalls.simulation(bill)));
-        return Visit.show(out -> JteplanGenerated.render(out, null, visit, plan, price));
+                : formatOneOffCost(visit.call(PolicyCalls.simulation(bill)));
+        return Visit.renderHtml(out -> JteplanGenerated.render(out, null, visit, plan, price));
     }
 
     /** Returns the formatted one-off cost of the moves, or an empty string if it is unknown. */
-    private static String price(BillAnswer bill) {
+    private static String formatOneOffCost(BillAnswer bill) {
         return bill.state().equals("done") && bill.total().complete() && bill.moved().objects() > 0
                 ? Words.money(bill.total().oneOff(), bill.currency(), true)
                 : "";
@@ -215,27 +215,28 @@ public class EditorPage {
     @Post("/plans/{id}/apply")
     HttpResponse<String> apply(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Map<String, Object> seen = new HashMap<>(form.containsKey("text") ? Map.of("text", text(form)) : Map.of());
+        Map<String, Object> seen = new HashMap<>(
+                form.containsKey("text") ? Map.of("text", policyText(form)) : Map.of());
         if (request.getParameters().contains("confirmRetention")) {
             seen.put("confirmRetention", true);
         }
-        PlanAnswer plan = PageAccess.visit(request).call(PolicyCalls.applyPlan(id, seen));
+        PlanAnswer plan = PageAccess.currentVisit(request).call(PolicyCalls.applyPlan(id, seen));
         return Visit.redirectTo(plan.next() == null ? "/policies" : "/policies/" + plan.policy());
     }
 
     /** Returns the policy text, with the browser's CRLF line endings normalized. */
-    private static String text(Map<String, String> form) {
+    private static String policyText(Map<String, String> form) {
         return form.getOrDefault("text", "").replace("\r\n", "\n");
     }
 
     /** Whether a rule of the planned policy deletes objects, now or later. */
-    public static boolean deletes(PlanAnswer plan) {
+    public static boolean deletesObjects(PlanAnswer plan) {
         return plan.next() != null && plan.rules().stream().anyMatch(rule -> BillAnswer.deletes(rule.action()));
     }
 
     /** Returns the apply button's confirmation prompt, or null if none is needed. */
-    public static @Nullable String question(PlanAnswer plan) {
-        String effects = (deletes(plan) ? "This policy deletes objects. " : "")
+    public static @Nullable String confirmationPrompt(PlanAnswer plan) {
+        String effects = (deletesObjects(plan) ? "This policy deletes objects. " : "")
                 + plan.irreversible().map(locks -> locks + " ").orElse("");
         return effects.isEmpty() ? null : effects + "Apply it?";
     }
@@ -250,7 +251,7 @@ public class EditorPage {
         long deleted = due.getOrDefault(true, 0L);
         long moved = due.getOrDefault(false, 0L);
         List<String> effects = new ArrayList<>();
-        if (deletes(plan)) {
+        if (deletesObjects(plan)) {
             effects.add(deleted == 0
                     ? "delete objects as they become due"
                     : "delete " + Words.count(deleted, "object") + " at the next run");

@@ -41,47 +41,47 @@ public class PolicyPages {
 
     @Get
     HttpResponse<String> policies(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         Policies policies = new Policies(List.of(visit.call(PolicyCalls.list())),
                 List.of(visit.call(PolicyCalls.lifecycles())));
-        return Visit.show(out -> JtepoliciesGenerated.render(out, null, visit, policies));
+        return Visit.renderHtml(out -> JtepoliciesGenerated.render(out, null, visit, policies));
     }
 
     @Get("/{name}")
     HttpResponse<String> policy(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         InForce policy = new InForce(visit.call(PolicyCalls.show(name)),
                 List.of(visit.call(PolicyCalls.runs(name))),
                 List.of(visit.call(PolicyCalls.versions(name))));
-        return Visit.show(out -> JtepolicyGenerated.render(out, null, visit, policy));
+        return Visit.renderHtml(out -> JtepolicyGenerated.render(out, null, visit, policy));
     }
 
     @Post("/{name}/pause")
     HttpResponse<String> pause(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(PolicyCalls.pause(name));
+        PageAccess.currentVisit(request).execute(PolicyCalls.pause(name));
         return Visit.reloadPage();
     }
 
     @Post("/{name}/resume")
     HttpResponse<String> resume(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(PolicyCalls.resume(name));
+        PageAccess.currentVisit(request).execute(PolicyCalls.resume(name));
         return Visit.reloadPage();
     }
 
     @Post("/lifecycles/{bucket}/pause")
     HttpResponse<String> pauseLifecycle(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(PolicyCalls.pauseLifecycles(bucket));
+        PageAccess.currentVisit(request).execute(PolicyCalls.pauseLifecycles(bucket));
         return Visit.reloadPage();
     }
 
     @Post("/lifecycles/{bucket}/resume")
     HttpResponse<String> resumeLifecycle(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        Paused now = PageAccess.visit(request).call(PolicyCalls.resumeLifecycles(bucket));
+        Paused now = PageAccess.currentVisit(request).call(PolicyCalls.resumeLifecycles(bucket));
         if (!now.still().isEmpty()) {
             throw new RefusedException("its rules are still paused for " + String.join("; and for ", now.still()));
         }
@@ -91,32 +91,34 @@ public class PolicyPages {
     @Post("/{name}/run")
     HttpResponse<String> run(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(PolicyCalls.startRun(name));
+        PageAccess.currentVisit(request).execute(PolicyCalls.startRun(name));
         return Visit.redirectTo("/work");
     }
 
     /** Prices the recall of what later versions have moved, and this one would keep local. */
     @Post("/{name}/versions/{version}/quote")
-    HttpResponse<String> quote(HttpRequest<?> request, @PathVariable String name, @PathVariable long version)
+    HttpResponse<String> estimateRollbackRecall(HttpRequest<?> request, @PathVariable String name,
+            @PathVariable long version)
             throws UnreachableException, RefusedException {
-        var quote = SelectionRecall.quote(PageAccess.visit(request), Map.of("policy", name, "rollbackTo", version));
-        return Visit.show(out -> JtewayBackGenerated.render(out, null, name, version, quote));
+        var quote = SelectionRecall.quote(PageAccess.currentVisit(request),
+                Map.of("policy", name, "rollbackTo", version));
+        return Visit.renderHtml(out -> JtewayBackGenerated.render(out, null, name, version, quote));
     }
 
     @Post("/{name}/versions/{version}/recall")
     HttpResponse<String> recall(HttpRequest<?> request, @PathVariable String name, @PathVariable long version)
             throws UnreachableException, RefusedException {
-        SelectionRecall.start(PageAccess.visit(request), Map.of("policy", name, "rollbackTo", version));
+        SelectionRecall.start(PageAccess.currentVisit(request), Map.of("policy", name, "rollbackTo", version));
         return Visit.redirectTo("/work");
     }
 
     /** Plans the removal of a policy, for the user to confirm. */
     @Post("/{name}/end")
-    HttpResponse<String> end(HttpRequest<?> request, @PathVariable String name)
+    HttpResponse<String> planRemoval(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         PlanAnswer plan = visit.call(PolicyCalls.startRemovalPlan(name));
-        return Visit.show(out -> JteplanGenerated.render(out, null, visit, plan, ""));
+        return Visit.renderHtml(out -> JteplanGenerated.render(out, null, visit, plan, ""));
     }
 
     /** @param lifecycles the rules that S3 clients gave to their buckets */
@@ -130,7 +132,7 @@ public class PolicyPages {
     }
 
     /** Briefly summarises the result of a policy run. */
-    public static String found(RunAnswer run) {
+    public static String describeRunResult(RunAnswer run) {
         if (run.problem() != null) {
             return "ended early: " + run.problem();
         }
@@ -142,6 +144,6 @@ public class PolicyPages {
                 : due == 0 ? "nothing to move" : Words.count(due, "object") + " due at the time, " + Words.size(bytes);
         List<String> reasons = Stream.concat(run.problems().stream(), run.waitsFor().stream()).toList();
         return found + (givenUp == 0 ? "" : "; " + Words.count(givenUp, "move") + " abandoned")
-                + (reasons.isEmpty() ? "" : ". " + Words.sentence(String.join(". ", reasons)));
+                + (reasons.isEmpty() ? "" : ". " + Words.capitalize(String.join(". ", reasons)));
     }
 }

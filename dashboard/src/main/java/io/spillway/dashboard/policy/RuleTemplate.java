@@ -64,12 +64,12 @@ public record RuleTemplate(String name, String description, String condition, St
      * Without a target, a rule that would move objects holds them, so that the policy is valid. A capacity rule cannot,
      * and asks for one.
      */
-    RuleTemplate to(Optional<String> target) {
+    RuleTemplate withTarget(Optional<String> target) {
         return !action.contains("TARGET")
                 ? this
                 : new RuleTemplate(name, description, condition,
                         target.or(() -> Optional.of("your-target").filter(_ -> freesSpace()))
-                                .map(to -> action.replace("TARGET", scalar(to)))
+                                .map(to -> action.replace("TARGET", quoteYamlScalar(to)))
                                 .orElse(condition.isEmpty() ? "{ history: 7d }" : HOLD));
     }
 
@@ -88,7 +88,7 @@ public record RuleTemplate(String name, String description, String condition, St
                   account: %s
                   containers: [%s]
                 %s
-                """.formatted(policy, scalar(account),
+                """.formatted(policy, quoteYamlScalar(account),
                 buckets.stream().map(Facts::quoted).collect(Collectors.joining(", ")), asKey());
     }
 
@@ -103,7 +103,7 @@ public record RuleTemplate(String name, String description, String condition, St
     }
 
     private String asKey() {
-        return condition.isEmpty() ? "protect: " + action : "rules:\n  " + block(name, 2);
+        return condition.isEmpty() ? "protect: " + action : "rules:\n  " + toYaml(name, 2);
     }
 
     private String insertAt(String policy, Yaml.Position list) {
@@ -120,19 +120,20 @@ public record RuleTemplate(String name, String description, String condition, St
         StringBuilder text = new StringBuilder(policy);
         return (policy.startsWith("[", at)
                 ? text.insert(at + 1,
-                        "{ name: %s, when: %s, then: %s }, ".formatted(scalar(unique), scalar(condition), action))
-                : text.insert(at, block(unique, indent) + "\n" + " ".repeat(indent))).toString();
+                        "{ name: %s, when: %s, then: %s }, ".formatted(quoteYamlScalar(unique),
+                                quoteYamlScalar(condition), action))
+                : text.insert(at, toYaml(unique, indent) + "\n" + " ".repeat(indent))).toString();
     }
 
     /** A folded scalar needs no escapes, and YAML reads each of its line breaks as the space that it replaces. */
-    private String block(String ruleName, int indent) {
+    private String toYaml(String ruleName, int indent) {
         String folded = condition.replaceAll("(?<! ) (?=&& |\\|\\| )", "\n    ");
-        return ("- name: " + scalar(ruleName) + "\n  when: >-\n    " + folded
+        return ("- name: " + quoteYamlScalar(ruleName) + "\n  when: >-\n    " + folded
                 + (freesSpace() ? "\n  until: pool.used < 0.70" : "") + "\n  then: " + action).replace("\n",
                         "\n" + " ".repeat(indent));
     }
 
-    private static String scalar(String text) {
+    private static String quoteYamlScalar(String text) {
         return text.matches("[a-z][a-z0-9 ./-]*") && !text.equals("null") ? text : "'" + text.replace("'", "''") + "'";
     }
 }

@@ -49,7 +49,7 @@ public record ChangeChart(String range, Instant from, Duration step, List<Protec
                     long overwrites = period.getValue().stream().mapToLong(ProtectionAnswer.Activity::overwrites).sum();
                     long deletes = period.getValue().stream().mapToLong(ProtectionAnswer.Activity::deletes).sum();
                     return new Bar(place(period.getKey()), overwrites, deletes,
-                            "From " + Words.when(period.getKey()) + ": " + changes(overwrites, deletes));
+                            "From " + Words.formatTime(period.getKey()) + ": " + describeChanges(overwrites, deletes));
                 }).toList();
     }
 
@@ -69,11 +69,11 @@ public record ChangeChart(String range, Instant from, Duration step, List<Protec
     }
 
     public String summary() {
-        return changes(rows.stream().mapToLong(ProtectionAnswer.Activity::overwrites).sum(),
+        return describeChanges(rows.stream().mapToLong(ProtectionAnswer.Activity::overwrites).sum(),
                 rows.stream().mapToLong(ProtectionAnswer.Activity::deletes).sum()) + " in the last " + range + ".";
     }
 
-    public static String changes(long overwrites, long deletes) {
+    public static String describeChanges(long overwrites, long deletes) {
         return Words.count(overwrites, "overwrite") + " and " + Words.count(deletes, "delete");
     }
 }

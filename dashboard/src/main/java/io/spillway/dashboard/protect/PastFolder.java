@@ -25,7 +25,7 @@ public record PastFolder(String home, Instant asOf, String prefix) {
     }
 
     /** The value of a time field. */
-    public static String field(Instant at) {
+    public static String formatForInputField(Instant at) {
         return FIELD.format(at.atZone(ZoneId.systemDefault()));
     }
 
@@ -34,7 +34,7 @@ public record PastFolder(String home, Instant asOf, String prefix) {
     }
 
     /** Returns the URL that plans a rollback of one key, or of a prefix. */
-    public String restore(String keys, boolean exact) {
+    public String rollbackUrl(String keys, boolean exact) {
         return home + "/rollbacks?to=" + asOf
                 + (keys.isEmpty() ? "" : (exact ? "&key=" : "&prefix=") + AdminClient.encode(keys));
     }

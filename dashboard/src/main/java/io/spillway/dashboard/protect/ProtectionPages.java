@@ -55,49 +55,51 @@ public class ProtectionPages {
 
     @Get
     HttpResponse<String> list(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         List<ProtectionAnswer> buckets = List.of(visit.call(ProtectionCalls.list()));
         StatusAnswer.Protection all = visit.call(ClusterCalls.status()).protection();
-        return Visit.show(
+        return Visit.renderHtml(
                 out -> JteprotectionGenerated.render(out, null, visit, buckets, all == null ? "" : all.exposed()));
     }
 
     @Get("/{bucket}")
     HttpResponse<String> bucket(HttpRequest<?> request, @PathVariable String bucket,
             @QueryValue(defaultValue = "day") String range) throws UnreachableException, RefusedException {
-        Visit visit = visit(request, bucket);
+        Visit visit = visitInBucketNamespace(request, bucket);
         ProtectionAnswer answer = visit.call(ProtectionCalls.show(bucket));
         ChangeChart chart = ChangeChart.of(visit, answer, range, Instant.now());
-        boolean selected = visit.namespace().equals(PageAccess.visit(request).namespace());
-        return Visit.show(out -> JtebucketGenerated.render(out, null, visit, answer, chart, selected));
+        boolean selected = visit.namespace().equals(PageAccess.currentVisit(request).namespace());
+        return Visit.renderHtml(out -> JtebucketGenerated.render(out, null, visit, answer, chart, selected));
     }
 
     @Get("/{bucket}/objects")
     HttpResponse<String> objects(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        Visit visit = visit(request, bucket);
-        var folder = new PastFolder(link(visit, bucket), parseTime(query(request, "asOf")), query(request, "prefix"));
+        Visit visit = visitInBucketNamespace(request, bucket);
+        var folder = new PastFolder(link(visit, bucket), parseTime(queryParameter(request, "asOf")),
+                queryParameter(request, "prefix"));
         Map<String, String> wanted = new HashMap<>(Map.of("asOf", folder.asOf().toString(), "prefix", folder.prefix()));
         request.getParameters().getFirst("after").ifPresent(after -> wanted.put("after", after));
         try {
             ProtectionAnswer.Listing page = visit.call(ProtectionCalls.objects(bucket, wanted));
             return Visit
-                    .show(out -> JtepastGenerated.render(out, null, visit, NamespaceName.local(bucket), folder, page));
+                    .renderHtml(out -> JtepastGenerated.render(out, null, visit, NamespaceName.local(bucket), folder,
+                            page));
         } catch (RefusedException e) {
             // Throws if the bucket is the cause, and not the moment.
             String name = visit.call(ProtectionCalls.show(bucket)).bucket();
-            return Visit.show(out -> JteunreachedGenerated.render(out, null, visit, name, folder,
+            return Visit.renderHtml(out -> JteunreachedGenerated.render(out, null, visit, name, folder,
                     String.valueOf(e.getMessage())));
         }
     }
 
     /** The key and the prefix come in the query, since a form would change their line breaks. */
     @Post("/{bucket}/rollbacks")
-    HttpResponse<String> plan(HttpRequest<?> request, @PathVariable String bucket)
+    HttpResponse<String> planRollback(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        Visit visit = visit(request, bucket);
+        Visit visit = visitInBucketNamespace(request, bucket);
         Map<String, String> wanted = new HashMap<>(
-                Map.of("bucket", bucket, "to", parseTime(query(request, "to")).toString()));
+                Map.of("bucket", bucket, "to", parseTime(queryParameter(request, "to")).toString()));
         for (String scope : List.of("key", "prefix")) {
             request.getParameters().getFirst(scope).ifPresent(value -> wanted.put(scope, value));
         }
@@ -107,51 +109,52 @@ public class ProtectionPages {
     @Get("/{bucket}/rollbacks/{id}")
     HttpResponse<String> rollback(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        Visit visit = visit(request, bucket);
+        Visit visit = visitInBucketNamespace(request, bucket);
         RollbackAnswer job = visit.call(ProtectionCalls.rollback(id));
-        return Visit.show(out -> JterollbackGenerated.render(out, null, visit, job));
+        return Visit.renderHtml(out -> JterollbackGenerated.render(out, null, visit, job));
     }
 
     @Post("/{bucket}/rollbacks/{id}/start")
     HttpResponse<String> start(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        visit(request, bucket).execute(ProtectionCalls.start(id));
+        visitInBucketNamespace(request, bucket).execute(ProtectionCalls.start(id));
         return Visit.reloadPage();
     }
 
     @Post("/{bucket}/rollbacks/{id}/cancel")
     HttpResponse<String> cancel(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        Visit visit = visit(request, bucket);
+        Visit visit = visitInBucketNamespace(request, bucket);
         return visit.call(ProtectionCalls.cancel(id)).undo() == null
                 ? Visit.redirectTo(link(visit, bucket))
                 : Visit.reloadPage();
     }
 
     @Post("/{bucket}/dismiss")
-    HttpResponse<String> dismiss(HttpRequest<?> request, @PathVariable String bucket)
+    HttpResponse<String> dismissChangeWave(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        visit(request, bucket).execute(ProtectionCalls.dismissWave(bucket));
+        visitInBucketNamespace(request, bucket).execute(ProtectionCalls.dismissWave(bucket));
         return Visit.reloadPage();
     }
 
     @Post("/{bucket}/purge")
-    HttpResponse<String> purge(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
+    HttpResponse<String> purgeHistory(HttpRequest<?> request, @PathVariable String bucket,
+            @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Visit visit = visit(request, bucket);
+        Visit visit = visitInBucketNamespace(request, bucket);
         ProtectionAnswer left = visit.call(ProtectionCalls.purge(bucket, parseTime(form.getOrDefault("before", ""))));
         return Visit.redirectTo(left.state().equals("deleted") ? "/protection" : link(visit, bucket));
     }
 
-    private static Visit visit(HttpRequest<?> request, String bucket) throws RefusedException {
+    private static Visit visitInBucketNamespace(HttpRequest<?> request, String bucket) throws RefusedException {
         try {
-            return PageAccess.visit(request).in(new ContainerName(bucket).namespace());
+            return PageAccess.currentVisit(request).inNamespace(new ContainerName(bucket).namespace());
         } catch (IllegalArgumentException e) {
             throw new RefusedException(String.valueOf(e.getMessage()), HttpStatus.BAD_REQUEST.getCode());
         }
     }
 
-    private static String query(HttpRequest<?> request, String name) {
+    private static String queryParameter(HttpRequest<?> request, String name) {
         return request.getParameters().getFirst(name).orElse("");
     }
 

@@ -46,69 +46,69 @@ public class IdentityPages {
     @Get("/identities")
     HttpResponse<String> identities(HttpRequest<?> request, @QueryValue(defaultValue = "default") String account)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         String shown = visit.namespace().prefix() + NamespaceName.local(account);
         var view = new Identities(shown, Stream
                 .concat(Stream.of(shown), Stream.of(visit.call(AccountCalls.list())).map(AccountAnswer::account))
                 .distinct().sorted().toList(),
                 List.of(visit.call(AccessCalls.identities())), List.of(visit.call(IamCalls.policies(account))));
-        return Visit.show(out -> JteidentitiesGenerated.render(out, null, visit, view));
+        return Visit.renderHtml(out -> JteidentitiesGenerated.render(out, null, visit, view));
     }
 
     @Post("/identities/revoke")
     HttpResponse<String> revokeIdentity(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(AccessCalls.revokeIdentity(form.getOrDefault("arn", "")));
+        PageAccess.currentVisit(request).execute(AccessCalls.revokeIdentity(form.getOrDefault("arn", "")));
         return Visit.reloadPage();
     }
 
     @Post("/iam/{account}/users")
     HttpResponse<String> createUser(HttpRequest<?> request, @PathVariable String account,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(IamCalls.createUser(account, form.getOrDefault("name", "")));
+        PageAccess.currentVisit(request).execute(IamCalls.createUser(account, form.getOrDefault("name", "")));
         return Visit.reloadPage();
     }
 
     @Post("/iam/{account}/users/{user}/delete")
     HttpResponse<String> deleteUser(HttpRequest<?> request, @PathVariable String account, @PathVariable String user)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(IamCalls.deleteUser(account, user));
+        PageAccess.currentVisit(request).execute(IamCalls.deleteUser(account, user));
         return Visit.reloadPage();
     }
 
     @Post("/iam/{account}/users/{user}/keys")
     HttpResponse<String> createKey(HttpRequest<?> request, @PathVariable String account, @PathVariable String user)
             throws UnreachableException, RefusedException {
-        UserKey key = PageAccess.visit(request).call(IamCalls.createKey(account, user));
-        return Visit.show(out -> JtesecretGenerated.render(out, null, "Key " + key.accessKeyId() + " of " + user,
+        UserKey key = PageAccess.currentVisit(request).call(IamCalls.createKey(account, user));
+        return Visit.renderHtml(out -> JtesecretGenerated.render(out, null, "Key " + key.accessKeyId() + " of " + user,
                 "Secret access key", key.secretAccessKey())).header("HX-Trigger", "keys-changed");
     }
 
     @Post("/iam/{account}/users/{user}/keys/{id}/delete")
     HttpResponse<String> deleteKey(HttpRequest<?> request, @PathVariable String account, @PathVariable String user,
             @PathVariable String id) throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(IamCalls.deleteKey(account, user, id));
+        PageAccess.currentVisit(request).execute(IamCalls.deleteKey(account, user, id));
         return Visit.reloadPage();
     }
 
     @Post("/iam/{account}/users/{user}/attachments")
     HttpResponse<String> attach(HttpRequest<?> request, @PathVariable String account, @PathVariable String user,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(IamCalls.attach(account, user, form.getOrDefault("arn", "")));
+        PageAccess.currentVisit(request).execute(IamCalls.attach(account, user, form.getOrDefault("arn", "")));
         return Visit.reloadPage();
     }
 
     @Post("/iam/{account}/users/{user}/detachments")
     HttpResponse<String> detach(HttpRequest<?> request, @PathVariable String account, @PathVariable String user,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(IamCalls.detach(account, user, form.getOrDefault("arn", "")));
+        PageAccess.currentVisit(request).execute(IamCalls.detach(account, user, form.getOrDefault("arn", "")));
         return Visit.reloadPage();
     }
 
     @Post("/iam/{account}/policies")
     HttpResponse<String> savePolicy(HttpRequest<?> request, @PathVariable String account,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(
+        PageAccess.currentVisit(request).execute(
                 IamCalls.savePolicy(account, form.getOrDefault("name", ""), form.getOrDefault("document", "")));
         return Visit.reloadPage();
     }
@@ -116,22 +116,22 @@ public class IdentityPages {
     @Post("/iam/{account}/policies/{name}/delete")
     HttpResponse<String> deletePolicy(HttpRequest<?> request, @PathVariable String account, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(IamCalls.deletePolicy(account, name));
+        PageAccess.currentVisit(request).execute(IamCalls.deletePolicy(account, name));
         return Visit.reloadPage();
     }
 
     @Get("/sso")
     HttpResponse<String> singleSignOn(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         SsoAnswer sso = visit.call(IamCalls.singleSignOn());
-        return Visit.show(out -> JtessoGenerated.render(out, null, visit, sso));
+        return Visit.renderHtml(out -> JtessoGenerated.render(out, null, visit, sso));
     }
 
     @Post("/sso/{type}/test")
     HttpResponse<String> testProvider(HttpRequest<?> request, @PathVariable String type)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(IamCalls.testProvider(type));
-        return Visit.show(out -> JtesuccessGenerated.render(out, null, "The connection works."));
+        PageAccess.currentVisit(request).execute(IamCalls.testProvider(type));
+        return Visit.renderHtml(out -> JtesuccessGenerated.render(out, null, "The connection works."));
     }
 
     /** The identities of all accounts, and the policies of the selected one. */
@@ -158,13 +158,13 @@ public class IdentityPages {
             return "/settings/iam/" + account;
         }
 
-        public List<IamPolicy> attached(IdentityAnswer user) {
+        public List<IamPolicy> attachedPolicies(IdentityAnswer user) {
             return policies.stream().filter(policy -> policy.attachedTo().contains(user.arn())).toList();
         }
 
-        public List<String> inline(IdentityAnswer user) {
+        public List<String> inlinePolicyNames(IdentityAnswer user) {
             List<String> names = new ArrayList<>(user.policies());
-            attached(user).forEach(policy -> names.remove(policy.name()));
+            attachedPolicies(user).forEach(policy -> names.remove(policy.name()));
             return names;
         }
     }

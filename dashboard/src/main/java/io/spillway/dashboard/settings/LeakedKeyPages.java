@@ -36,26 +36,26 @@ public class LeakedKeyPages {
     @Get("/trace")
     HttpResponse<String> trace(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         String since = request.getParameters().getFirst("since").orElse("");
-        Instant cutoff = instant(since);
+        Instant cutoff = parseTime(since);
         KeyTraceAnswer trace = visit.call(AccessCalls.traceKey(id, cutoff));
-        return Visit.show(out -> JteleakGenerated.render(out, null, visit, trace, since, cutoff));
+        return Visit.renderHtml(out -> JteleakGenerated.render(out, null, visit, trace, since, cutoff));
     }
 
     @Post("/revoke")
     HttpResponse<String> revoke(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Instant since = instant(form.getOrDefault("since", ""));
-        if (!since.equals(instant(form.getOrDefault("shown", "")))) {
+        Instant since = parseTime(form.getOrDefault("since", ""));
+        if (!since.equals(parseTime(form.getOrDefault("shown", "")))) {
             throw new RefusedException("the list is for another time than the one you typed; press Show, then revoke");
         }
-        KeyTraceAnswer result = PageAccess.visit(request).call(AccessCalls.revokeKey(id, since));
-        return Visit.show(
+        KeyTraceAnswer result = PageAccess.currentVisit(request).call(AccessCalls.revokeKey(id, since));
+        return Visit.renderHtml(
                 out -> JteleakFindingsGenerated.render(out, null, result, since, result.revocationNotice()));
     }
 
-    private static Instant instant(String text) throws RefusedException {
+    private static Instant parseTime(String text) throws RefusedException {
         return text.isEmpty()
                 ? Instant.EPOCH
                 : TimeText.parse(text, ZonedDateTime.now(ZoneOffset.UTC))

@@ -26,17 +26,17 @@ import io.spillway.dashboard.Visit;
 public class CachePages {
     @Get
     HttpResponse<String> cache(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         return show(visit, visit.call(ClusterCalls.cache()));
     }
 
     @Post("/clear")
     HttpResponse<String> clear(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         return show(visit, visit.call(ClusterCalls.clearCache()));
     }
 
     private static HttpResponse<String> show(Visit visit, CacheAnswer cache) {
-        return Visit.show(out -> JtecacheGenerated.render(out, null, visit, cache));
+        return Visit.renderHtml(out -> JtecacheGenerated.render(out, null, visit, cache));
     }
 }

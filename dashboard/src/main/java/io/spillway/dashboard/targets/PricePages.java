@@ -30,15 +30,15 @@ import io.spillway.dashboard.Visit;
 public class PricePages {
     @Get
     HttpResponse<String> prices(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         PriceAnswer[] prices = visit.call(TargetCalls.prices());
-        return Visit.show(out -> JtepricesGenerated.render(out, null, visit, prices));
+        return Visit.renderHtml(out -> JtepricesGenerated.render(out, null, visit, prices));
     }
 
     @Post("/{target}")
     HttpResponse<String> set(HttpRequest<?> request, @PathVariable String target, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(
+        PageAccess.currentVisit(request).execute(
                 TargetCalls.setPrice(target, Visit.nonBlankFields(form, "currency", "storage", "download", "put",
                         "get")));
         return changed();
@@ -47,7 +47,7 @@ public class PricePages {
     @Post("/{target}/delete")
     HttpResponse<String> delete(HttpRequest<?> request, @PathVariable String target)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(TargetCalls.deletePrice(target));
+        PageAccess.currentVisit(request).execute(TargetCalls.deletePrice(target));
         return changed();
     }
 

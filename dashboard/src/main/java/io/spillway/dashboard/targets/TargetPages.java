@@ -48,7 +48,7 @@ public class TargetPages {
 
     @Get
     HttpResponse<String> targets(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         StatusAnswer status = visit.call(ClusterCalls.status());
         List<Row> rows = new ArrayList<>();
         for (TargetAnswer target : visit.call(TargetCalls.list())) {
@@ -59,25 +59,25 @@ public class TargetPages {
                                     .toList())));
         }
         Targets targets = new Targets(rows, new Places(rows.stream().map(row -> row.target().name()).toList()));
-        return Visit.show(out -> JtetargetsGenerated.render(out, null, visit, targets));
+        return Visit.renderHtml(out -> JtetargetsGenerated.render(out, null, visit, targets));
     }
 
     @Post("/{name}/probe")
     HttpResponse<String> probe(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException, InterruptedException {
-        return probe(PageAccess.visit(request), Map.of("name", name));
+        return probe(PageAccess.currentVisit(request), Map.of("name", name));
     }
 
     @Post("/{name}/full-probe")
     HttpResponse<String> probeInFull(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException, InterruptedException {
-        return probe(PageAccess.visit(request), Map.of("name", name, "full", true));
+        return probe(PageAccess.currentVisit(request), Map.of("name", name, "full", true));
     }
 
     @Post("/{name}/line-probe")
     HttpResponse<String> measureLine(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException, InterruptedException {
-        return probe(PageAccess.visit(request), Map.of("name", name, "line", true));
+        return probe(PageAccess.currentVisit(request), Map.of("name", name, "line", true));
     }
 
     private static HttpResponse<String> probe(Visit visit, Map<String, Object> asked)
@@ -88,68 +88,70 @@ public class TargetPages {
             probe = visit.call(TargetCalls.probe(probe.id()));
         }
         ProbeAnswer ended = probe;
-        return Visit.show(out -> JteprobeGenerated.render(out, null, ended));
+        return Visit.renderHtml(out -> JteprobeGenerated.render(out, null, ended));
     }
 
     /** Serves the retention gaps as a separate fragment, because they may have to wait for targets. */
     @Get("/retention-gaps")
     HttpResponse<String> retentionGaps(HttpRequest<?> request) throws UnreachableException, RefusedException {
         List<RetentionGapAnswer> gaps = List
-                .of(PageAccess.visit(request).call(TargetCalls.retentionGaps()));
-        return Visit.show(out -> JteretentionGapsGenerated.render(out, null, gaps));
+                .of(PageAccess.currentVisit(request).call(TargetCalls.retentionGaps()));
+        return Visit.renderHtml(out -> JteretentionGapsGenerated.render(out, null, gaps));
     }
 
     @Post("/{name}/remove")
     HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(TargetCalls.remove(name, /* lost= */ false));
+        PageAccess.currentVisit(request).execute(TargetCalls.remove(name, /* lost= */ false));
         return Visit.reloadPage();
     }
 
     @Post("/{name}/take-over")
     HttpResponse<String> takeOver(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        String warnings = PageAccess.visit(request).call(TargetCalls.takeOver(name)).details().stream()
-                .filter(line -> line.startsWith("warning: ")).map(line -> " " + Words.sentence(line) + ".")
+        String warnings = PageAccess.currentVisit(request).call(TargetCalls.takeOver(name)).details().stream()
+                .filter(line -> line.startsWith("warning: ")).map(line -> " " + Words.capitalize(line) + ".")
                 .collect(Collectors.joining());
-        return Visit.show(out -> JtenoteGenerated.render(out, null,
+        return Visit.renderHtml(out -> JtenoteGenerated.render(out, null,
                 "This appliance owns the target, and a backup has begun." + warnings, "/work", "Show progress"));
     }
 
     @Post("/detach")
     HttpResponse<String> detach(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(TargetCalls.detach());
+        PageAccess.currentVisit(request).execute(TargetCalls.detach());
         return Visit.reloadPage();
     }
 
     @Get("/{name}/branches")
     HttpResponse<String> branches(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         List<BranchAnswer> branches = List.of(visit.call(TargetCalls.branches(name)));
-        return Visit.show(out -> JtebranchesGenerated.render(out, null, visit, name, branches));
+        return Visit.renderHtml(out -> JtebranchesGenerated.render(out, null, visit, name, branches));
     }
 
     @Post("/{name}/branches/{branch}/delete")
-    HttpResponse<String> deleteBranch(HttpRequest<?> request, @PathVariable String name, @PathVariable String branch)
+    HttpResponse<String> deleteBackupBranch(HttpRequest<?> request, @PathVariable String name,
+            @PathVariable String branch)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(TargetCalls.deleteBranch(name, branch));
+        PageAccess.currentVisit(request).execute(TargetCalls.deleteBranch(name, branch));
         return branches(request, name);
     }
 
     @Post("/{name}/backup")
     HttpResponse<String> backUp(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(TargetCalls.startBackup(name));
+        PageAccess.currentVisit(request).execute(TargetCalls.startBackup(name));
         return Visit
-                .show(out -> JtenoteGenerated.render(out, null, "The backup has begun.", "/work", "Show progress"));
+                .renderHtml(
+                        out -> JtenoteGenerated.render(out, null, "The backup has begun.", "/work", "Show progress"));
     }
 
     @Post("/{name}/audit")
     HttpResponse<String> audit(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(TargetCalls.startAudit(name));
-        return Visit.show(out -> JtenoteGenerated.render(out, null,
+        PageAccess.currentVisit(request).execute(TargetCalls.startAudit(name));
+        return Visit.renderHtml(out -> JtenoteGenerated.render(out, null,
                 "The audit has begun. Any problem raises an alarm.", "/", "See the alarms"));
     }
 

@@ -49,7 +49,8 @@ public class TargetSetupPages {
         List<TargetProvider> all = TargetProvider.installed().stream()
                 .sorted(Comparator.comparing(provider -> provider.form().title())).toList();
         TargetProvider chosen = TargetProvider.installed(type).orElseGet(all::getFirst);
-        return Visit.show(out -> JteaddGenerated.render(out, null, PageAccess.visit(request), all, chosen));
+        return Visit
+                .renderHtml(out -> JteaddGenerated.render(out, null, PageAccess.currentVisit(request), all, chosen));
     }
 
     /**
@@ -59,7 +60,7 @@ public class TargetSetupPages {
     @Post("/new")
     HttpResponse<String> add(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         String name = form.getOrDefault("name", "").strip();
         if (Stream.of(visit.call(TargetCalls.list()))
                 .anyMatch(target -> NamespaceName.local(target.name()).equals(NamespaceName.local(name)))) {
@@ -73,7 +74,8 @@ public class TargetSetupPages {
                         Stream.of("proxy", "ca")).toArray(String[]::new)));
         settings.put("encryption", form.containsKey("encryption") ? "on" : "off");
         TargetAnswer added = save(visit, name, settings, form);
-        return Visit.show(out -> JteaddedGenerated.render(out, null, visit, added)).header("HX-Retarget", "#setup");
+        return Visit.renderHtml(out -> JteaddedGenerated.render(out, null, visit, added)).header("HX-Retarget",
+                "#setup");
     }
 
     @Post("/{name}/credentials")
@@ -83,8 +85,8 @@ public class TargetSetupPages {
             // The API would keep the old ones.
             throw new RefusedException("enter the new credentials", HttpStatus.BAD_REQUEST.getCode());
         }
-        save(PageAccess.visit(request), name, Map.of(), form);
-        return Visit.show(out -> JtenoteGenerated.render(out, null, "The target now uses the new credentials.",
+        save(PageAccess.currentVisit(request), name, Map.of(), form);
+        return Visit.renderHtml(out -> JtenoteGenerated.render(out, null, "The target now uses the new credentials.",
                 "/targets", "Back to targets")).header("HX-Retarget", "this");
     }
 
@@ -105,23 +107,23 @@ public class TargetSetupPages {
     }
 
     @Get("/recovery-key")
-    HttpResponse<String> recovery(HttpRequest<?> request) {
-        return Visit.show(out -> JterecoveryGenerated.render(out, null, PageAccess.visit(request)));
+    HttpResponse<String> showRecoveryKeyForm(HttpRequest<?> request) {
+        return Visit.renderHtml(out -> JterecoveryGenerated.render(out, null, PageAccess.currentVisit(request)));
     }
 
     @Post("/recovery-key")
-    HttpResponse<String> confirm(HttpRequest<?> request, @Body Map<String, String> form)
+    HttpResponse<String> confirmRecoveryKey(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        RecoveryAnswer answer = PageAccess.visit(request)
+        RecoveryAnswer answer = PageAccess.currentVisit(request)
                 .call(AccessCalls.checkWholeRecoveryKey(form.getOrDefault("key", "")));
-        return Visit.show(out -> JteconfirmedGenerated.render(out, null, answer.left())).header("HX-Retarget",
+        return Visit.renderHtml(out -> JteconfirmedGenerated.render(out, null, answer.left())).header("HX-Retarget",
                 "#recovery");
     }
 
     @Post("/recovery-key/rotate")
-    HttpResponse<String> rotate(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+    HttpResponse<String> rotateRecoveryKey(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.currentVisit(request);
         RecoveryAnswer answer = visit.call(AccessCalls.rotateRecoveryKey());
-        return Visit.show(out -> JterecoveryKeyGenerated.render(out, null, visit, answer.recoveryKey()));
+        return Visit.renderHtml(out -> JterecoveryKeyGenerated.render(out, null, visit, answer.recoveryKey()));
     }
 }

@@ -49,12 +49,12 @@ public class TransferPages {
     @Get
     HttpResponse<String> list(HttpRequest<?> request, @QueryValue(defaultValue = "folder") String form)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         List<TransferAnswer> jobs = List.of(visit.call(TransferCalls.list()));
         String tab = List.of("s3", "export").contains(form) ? form : "folder";
         AllowedFoldersAnswer allowed = allowedFolders(visit);
         String folders = String.join(", ", tab.equals("export") ? allowed.exports() : allowed.imports());
-        return Visit.show(out -> JtetransfersGenerated.render(out, null, visit, jobs, tab, folders));
+        return Visit.renderHtml(out -> JtetransfersGenerated.render(out, null, visit, jobs, tab, folders));
     }
 
     private static AllowedFoldersAnswer allowedFolders(Visit visit) throws UnreachableException, RefusedException {
@@ -72,14 +72,14 @@ public class TransferPages {
     @Get("/{id}")
     HttpResponse<String> show(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
+        Visit visit = PageAccess.currentVisit(request);
         TransferAnswer job = visit.call(TransferCalls.show(id));
-        boolean named = visit.may("operator") && !Shown.isBusy(job) && !job.findings().isEmpty();
+        boolean named = visit.hasRole("operator") && !Shown.isBusy(job) && !job.findings().isEmpty();
         Shown shown = new Shown(job,
                 Stream.of(visit.call(TransferCalls.activity())).filter(one -> one.run().equals(job.transfer()))
                         .findAny(),
                 named ? List.of(visit.call(TransferCalls.findings(id))) : List.of());
-        return Visit.show(out -> JtetransferGenerated.render(out, null, visit, shown));
+        return Visit.renderHtml(out -> JtetransferGenerated.render(out, null, visit, shown));
     }
 
     @Post("/import")
@@ -88,41 +88,43 @@ public class TransferPages {
         Map<String, Object> wanted = requestFields(form, "source", "bucket", "prefix", "endpoint", "region",
                 "sourceCa");
         wanted.put("credentials", Visit.nonBlankFields(form, "aws_access_key_id", "aws_secret_access_key"));
-        return redirectToTransfer(PageAccess.visit(request).call(TransferCalls.planImport(wanted)));
+        return redirectToTransfer(PageAccess.currentVisit(request).call(TransferCalls.planImport(wanted)));
     }
 
     @Post("/export")
     HttpResponse<String> planExport(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        return redirectToTransfer(PageAccess.visit(request).call(TransferCalls.planExport(requestFields(form, "bucket",
-                "prefix", "folder"))));
+        return redirectToTransfer(
+                PageAccess.currentVisit(request).call(TransferCalls.planExport(requestFields(form, "bucket",
+                        "prefix", "folder"))));
     }
 
     @Post("/{id}/resume")
     HttpResponse<String> resume(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(TransferCalls.resume(id));
+        PageAccess.currentVisit(request).execute(TransferCalls.resume(id));
         return Visit.reloadPage();
     }
 
     @Post("/{id}/pause")
     HttpResponse<String> pause(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(TransferCalls.pause(id));
+        PageAccess.currentVisit(request).execute(TransferCalls.pause(id));
         return Visit.reloadPage();
     }
 
     @Post("/{id}/cancel")
     HttpResponse<String> cancel(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(TransferCalls.cancel(id));
+        PageAccess.currentVisit(request).execute(TransferCalls.cancel(id));
         return Visit.redirectTo("/transfers");
     }
 
     @Post("/{id}/rate")
-    HttpResponse<String> rate(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form)
+    HttpResponse<String> setRateLimit(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        return redirectToTransfer(PageAccess.visit(request).call(TransferCalls.setRate(id, requestFields(form))));
+        return redirectToTransfer(
+                PageAccess.currentVisit(request).call(TransferCalls.setRate(id, requestFields(form))));
     }
 
     private static Map<String, Object> requestFields(Map<String, String> form, String... names)

@@ -24,11 +24,12 @@ class RuleTemplateTest {
         for (RuleTemplate template : RuleTemplate.ALL) {
             for (Optional<String> target : List.of(Optional.of("cold"), Optional.<String>empty())) {
                 if (template.freesSpace() && target.isEmpty()) {
-                    assertThat(new PolicyChecker().check(template.to(target).asPolicy("capacity", "*", List.of("*")),
+                    assertThat(new PolicyChecker().check(
+                            template.withTarget(target).asPolicy("capacity", "*", List.of("*")),
                             Set.of())).isInstanceOf(CheckResult.Rejected.class).asString().contains("your-target");
                     continue;
                 }
-                assertThat(rules(template.to(target).asPolicy("archive", "default", List.of("*"))))
+                assertThat(rules(template.withTarget(target).asPolicy("archive", "default", List.of("*"))))
                         .hasSize(template.name().equals("protect") ? 0 : 1);
             }
         }
@@ -36,8 +37,8 @@ class RuleTemplateTest {
 
     @Test
     void protectionAndRulesAreAddedToEachOther() throws Exception {
-        RuleTemplate rule = RuleTemplate.ALL.getFirst().to(Optional.of("cold"));
-        RuleTemplate protect = RuleTemplate.ALL.getLast().to(Optional.of("cold"));
+        RuleTemplate rule = RuleTemplate.ALL.getFirst().withTarget(Optional.of("cold"));
+        RuleTemplate protect = RuleTemplate.ALL.getLast().withTarget(Optional.of("cold"));
 
         for (String text : List.of(rule.insertInto(protect.asPolicy("p", "default", List.of("*"))),
                 protect.onlyIn("media").insertInto(rule.asPolicy("p", "default", List.of("*"))))) {

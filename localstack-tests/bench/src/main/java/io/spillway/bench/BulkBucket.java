@@ -47,7 +47,7 @@ record BulkBucket(Path file, ContainerRef ref) {
 
     /** @param data the appliance's data directory */
     static BulkBucket in(Path data, String name) throws IOException {
-        Path file = BulkCommit.find(data, new ContainerName(name));
+        Path file = BulkCommit.findContainerFile(data, new ContainerName(name));
         return new BulkBucket(file, new ContainerRef(file.getFileName().toString().replace(".db", "")));
     }
 

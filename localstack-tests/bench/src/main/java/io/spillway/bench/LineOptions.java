@@ -54,7 +54,7 @@ final class LineOptions {
     List<Workload> loads = List.of();
     @Option(names = "--size", defaultValue = "2GiB",
             description = "for the part LINE: size of a load; SMALL, B2 and AZURE take a quarter; default:"
-            + " ${DEFAULT-VALUE}")
+                    + " ${DEFAULT-VALUE}")
     Size size = new Size(0);
     @Option(names = "--read-seconds", defaultValue = "30",
             description = "for the part LINE: time limit for starting reads; default: ${DEFAULT-VALUE}")

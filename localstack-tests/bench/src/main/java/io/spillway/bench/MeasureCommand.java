@@ -128,7 +128,7 @@ final class MeasureCommand implements Callable<Integer> {
     private int seconds;
     @Option(names = "--objects",
             description = "number of objects; default: 100000 for MANY and SITES, 20000 for REPAIR, 1000000 for SOAK,"
-            + " 10000000 for POLICY, HUGE and ARCHIVE")
+                    + " 10000000 for POLICY, HUGE and ARCHIVE")
     private Optional<Long> objects = Optional.empty();
     @Option(names = "--large", defaultValue = "5GiB", description = "the large object; default: ${DEFAULT-VALUE}")
     private Size large = new Size(0);

@@ -26,7 +26,7 @@ final class TreeOptions {
     Path source = Path.of("");
     @Option(names = "--tree-scales", split = ",", defaultValue = "1,10",
             description = "for the part TREE: 0.2 takes every fifth file, and 10 adds nine variants of each; default:"
-            + " ${DEFAULT-VALUE}")
+                    + " ${DEFAULT-VALUE}")
     List<Double> scales = List.of();
     @Option(names = "--tree-rows", split = ",",
             description = "for the part TREE: some of ${COMPLETION-CANDIDATES}; default: all")
@@ -41,7 +41,7 @@ final class TreeOptions {
     boolean systemCalls;
     @Option(names = "--profiler",
             description = "for the parts TREE and LINE: a program that runs around each row, with the arguments start"
-            + " or stop, the node's process id and the row")
+                    + " or stop, the node's process id and the row")
     Optional<Path> profiler = Optional.empty();
 
     boolean isValid() {

@@ -36,7 +36,7 @@ public final class EmbeddedAppliance implements RunningAppliance {
         }
         try {
             // The profile is the one that the heap of an ApplianceProcess selects.
-            Configuration.Builder configuration = new Configuration.Builder().data(launch.data().toString())
+            Configuration.Builder configuration = new Configuration.Builder().dataDirectory(launch.data().toString())
                     .s3(launch.s3()).set("admin.address=127.0.0.1:0").set("profile=small");
             for (String setting : launch.settings()) {
                 configuration.set(setting);

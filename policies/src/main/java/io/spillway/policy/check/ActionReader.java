@@ -30,8 +30,8 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
             + " \"then: { store: NAME }\", \"then: { expire: {} }\", \"then: { hold: {} }\" or"
             + " \"then: { recall: {} }\"";
 
-    private static final String PAIR_REMEDY =
-            "write \"tier: NAME\", or two names for a copy in each, as in \"tier: [NEAR, FAR]\"";
+    private static final String PAIR_REMEDY = "write \"tier: NAME\", or two names for a copy in each, as in \"tier:"
+            + " [NEAR, FAR]\"";
 
     /** The name of another site. */
     static final Pattern SITE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");

@@ -22,8 +22,8 @@ record RetentionReader(Function<String, Compiled> language, Problems problems) {
     private static final Duration MAX_RETENTION = Duration.ofDays(36_500);
     private static final String MODE_REMEDY = "write \"mode: compliance\", which nobody can lift, or \"mode:"
             + " governance\", which privileged keys can";
-    private static final String UNTIL_REMEDY =
-            "count from object.created or object.mtime, as in \"until: object.created + years(7)\" or"
+    private static final String UNTIL_REMEDY = "count from object.created or object.mtime, as in \"until:"
+            + " object.created + years(7)\" or"
             + " \"until: endOfYear(object.mtime) + years(10)\"";
 
     Optional<Action> read(Yaml node) {

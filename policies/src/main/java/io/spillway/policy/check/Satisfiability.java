@@ -28,11 +28,13 @@ final class Satisfiability {
                     || contradict(parts);
             case Predicate.Or(List<Predicate> parts) -> parts.stream().allMatch(Satisfiability::isUnsatisfiable);
             case Predicate.SizeIs _,Predicate.VersionPositionIs _ -> contradict(List.of(predicate));
-            case Predicate.Not _,Predicate.ElapsedIs _,Predicate.CreatedIs _,Predicate.MtimeIs _,
-                    Predicate.KeyStartsWith _,Predicate.IsSet _,Predicate.TextIs _,Predicate.TextIn _,
-                    Predicate.HasTag _,Predicate.IsLocked _,Predicate.NowIs _,Predicate.FolderSizeIs _,
-                    Predicate.ReadsAtLeast _,Predicate.Residual _ ->
+            // spotless:off
+            case Predicate.Not _, Predicate.ElapsedIs _, Predicate.CreatedIs _, Predicate.MtimeIs _,
+                    Predicate.KeyStartsWith _, Predicate.IsSet _, Predicate.TextIs _, Predicate.TextIn _,
+                    Predicate.HasTag _, Predicate.IsLocked _, Predicate.NowIs _, Predicate.FolderSizeIs _,
+                    Predicate.ReadsAtLeast _, Predicate.Residual _ ->
                 false;
+            // spotless:on
         };
     }
 
@@ -56,10 +58,13 @@ final class Satisfiability {
                     add(bounds, "mtime", relation, toNanos(instant.getEpochSecond(), instant.getNano()));
                 case Predicate.VersionPositionIs(Relation relation, long number) ->
                     add(bounds, "place", relation, BigInteger.valueOf(number));
-                case Predicate.Constant _,Predicate.And _,Predicate.Or _,Predicate.Not _,Predicate.KeyStartsWith _,
-                        Predicate.IsSet _,Predicate.TextIs _,Predicate.TextIn _,Predicate.HasTag _,Predicate.IsLocked _,
-                        Predicate.NowIs _,Predicate.FolderSizeIs _,Predicate.ReadsAtLeast _,Predicate.Residual _ ->
+                // spotless:off
+                case Predicate.Constant _, Predicate.And _, Predicate.Or _, Predicate.Not _, Predicate.KeyStartsWith _,
+                        Predicate.IsSet _, Predicate.TextIs _, Predicate.TextIn _, Predicate.HasTag _,
+                        Predicate.IsLocked _, Predicate.NowIs _, Predicate.FolderSizeIs _, Predicate.ReadsAtLeast _,
+                        Predicate.Residual _ ->
                     {
+                // spotless:on
                 }
             }
         });

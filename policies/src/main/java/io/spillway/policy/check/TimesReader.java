@@ -25,8 +25,8 @@ import io.spillway.policy.yaml.Yaml;
 record TimesReader(ZoneId zone, Problems problems) {
     private static final Duration SHORTEST_INTERVAL = Duration.ofMinutes(1);
     private static final Duration LONGEST_INTERVAL = Duration.ofDays(365);
-    private static final String RUN_REMEDY =
-            "write \"run: { every: 6h }\" or \"run: { at: \"02:00\", days: mon-fri }\"";
+    private static final String RUN_REMEDY = "write \"run: { every: 6h }\" or \"run: { at: \"02:00\","
+            + " days: mon-fri }\"";
     private static final String WINDOW_REMEDY = "write \"window: { days: mon-fri, from: \"20:00\", to: \"06:00\" }\"";
     private static final String DAYS_REMEDY = "write days as mon, mon-fri or [tue, sat-sun]";
     private static final String TIME_REMEDY = "write hours and minutes, as in \"02:00\"; midnight is \"00:00\"";

@@ -59,8 +59,10 @@ public final class Deadlines {
 
     private static final class TimedRules {
         /** The rules by prefix, and then by one of their required tags, if they have any. */
-        private final NavigableMap<String, Map<Optional<Map.Entry<String, String>>,
-                List<TimedRule>>> rules = new TreeMap<>();
+        // spotless:off
+        private final NavigableMap<String, Map<Optional<Map.Entry<String, String>>, List<TimedRule>>> rules =
+                new TreeMap<>();
+        // spotless:on
         private int count;
 
         void add(LifecycleRule rule, When when) {

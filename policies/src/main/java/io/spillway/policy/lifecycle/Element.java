@@ -17,8 +17,8 @@ record Element(String name, String text, List<Element> children) {
     private static final int MAX_DEPTH = 8;
 
     /** The prefix of S3's MalformedXML message. */
-    static final String MALFORMED =
-            "The XML you provided was not well-formed or did not validate against our published schema: ";
+    static final String MALFORMED = "The XML you provided was not well-formed or did not validate against our"
+            + " published schema: ";
 
     Element {
         children = List.copyOf(children);

@@ -4,8 +4,8 @@ import java.util.Optional;
 
 /** A storage class of a provider in one of its regions, as people write it: {@code aws:us-east-1:GLACIER_IR}. */
 public record TariffId(String provider, String region, String storageClass) {
-    public static final String REMEDY =
-            "write PROVIDER:REGION:CLASS, as in aws:us-east-1:GLACIER_IR or b2:us-west:standard";
+    public static final String REMEDY = "write PROVIDER:REGION:CLASS, as in aws:us-east-1:GLACIER_IR or"
+            + " b2:us-west:standard";
 
     public static Optional<TariffId> parse(String text) {
         String[] parts = text.split(":", -1);

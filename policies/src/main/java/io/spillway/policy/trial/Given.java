@@ -32,12 +32,12 @@ record Given(Facts facts, Set<String> activeCapacityRules) {
     private static final Set<String> KEYS = Set.of("key", "size", "created", "read", "reads", "bucket", "tags",
             "versions", "replaced",
             "marker", "locked", "mtime", "metadata", "others", "pool");
-    private static final String READS_REMEDY =
-            "write the times of the reads, as in \"reads: [2026-01-05, 2026-01-06T08:00:00Z]\"";
+    private static final String READS_REMEDY = "write the times of the reads, as in \"reads: [2026-01-05,"
+            + " 2026-01-06T08:00:00Z]\"";
     private static final String OTHERS_REMEDY = "write the other objects of its folders, as in"
             + " \"others: [{ key: apollo/b.mov, size: 1GiB, created: 2026-01-01, read: 2026-02-01 }]\"";
-    private static final String POOL_REMEDY =
-            "write \"pool: { used: 0.9 }\", \"pool: { used: 90% }\" or \"pool: { free: 100GiB }\"";
+    private static final String POOL_REMEDY = "write \"pool: { used: 0.9 }\", \"pool: { used: 90% }\" or \"pool: {"
+            + " free: 100GiB }\"";
 
     static Optional<Given> read(Yaml node, Policy policy, Problems problems) {
         return Fields.of("\"given\"", node, KEYS, Set.of(), problems).map(given -> {

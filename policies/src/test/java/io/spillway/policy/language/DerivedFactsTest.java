@@ -104,7 +104,7 @@ class DerivedFactsTest {
             when: pool.used > 0.8, until: pool.free > 1*GiB   | one comparison of pool.used
             retain: { until: object.created + years(1) }      | has no "mode"
             retain: { mode: compliance, until: 7y }           | object.created + years(7)
-            retain: { mode: compliance, until: object.mtime } | no date after
+            retain: { mode: compliance, until: object.mtime } | not a date after
             retain: { mode: governance, until: object.mtime + years(101) } | at most 100 years
             """)
     void aMistakeGetsTheHintThatFitsIt(String rule, String hint) {

@@ -45,7 +45,7 @@ final class DivergentBuckets {
 
     /** Returns a bucket's settings, or empty if a node of an earlier release leads its group. */
     Optional<Section.Settings> settings(ContainerRef container) throws ObjectStoreException {
-        return directory.stream().check(container, Optional.empty(), 1).settings();
+        return directory.stream().digestVersions(container, Optional.empty(), 1).settings();
     }
 
     boolean hasPermissions(ContainerRef container, Section.Settings wanted) throws ObjectStoreException {

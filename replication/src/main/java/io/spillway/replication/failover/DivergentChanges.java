@@ -248,18 +248,18 @@ public final class DivergentChanges {
                             .add(entry.change().id()));
         }
         for (var ids : done.entrySet()) {
-            var request = new Message.SettleChanges(ids.getKey().container(), ids.getValue(), scope);
-            Message.Here _ = ids.getKey().here() ? settle(request) : callPeer(request, Message.Here.class);
+            var request = new Message.ResolveChanges(ids.getKey().container(), ids.getValue(), scope);
+            Message.Ack _ = ids.getKey().here() ? settle(request) : callPeer(request, Message.Ack.class);
         }
         return new Resolved(page.entries().size() - conflicts.size(), conflicts, page.next());
     }
 
-    public Message.Here settle(Message.SettleChanges request) throws ObjectStoreException {
+    public Message.Ack settle(Message.ResolveChanges request) throws ObjectStoreException {
         if (exists(request.container())) {
             directory.stream().settleDivergent(request.container(), request.ids(), request.scope());
             count(request.container());
         }
-        return new Message.Here(request.ids().size());
+        return new Message.Ack(request.ids().size());
     }
 
     /** Forgets the bare creation of buckets that the primary turns out to have. */
@@ -268,14 +268,14 @@ public final class DivergentChanges {
                 .filter(this::exists).toList()) {
             for (DivergentChange change : directory.stream().divergentChanges(container, 0, 1)) {
                 if (change.position() == 0 && change.settings().equals(Optional.of(DivergentChange.UNCONFIGURED))) {
-                    var _ = settle(new Message.SettleChanges(container, List.of(change.id()), Scope.ALL));
+                    var _ = settle(new Message.ResolveChanges(container, List.of(change.id()), Scope.ALL));
                 }
             }
         }
     }
 
-    private <T> T callPeer(Message.Said request, Class<T> expected) throws IOException {
-        Message.Answered answer = link.send(request);
+    private <T> T callPeer(Message.SiteRequest request, Class<T> expected) throws IOException {
+        Message.Response answer = link.send(request);
         if (!expected.isInstance(answer)) {
             throw new IOException(
                     "the other site: " + (answer instanceof Message.Failed(String reason) ? reason : answer));

@@ -188,7 +188,8 @@ public final class DivergentWrites {
     }
 
     private DivergencePage listPeer(DivergenceQuery wanted, Optional<DivergenceCursor> after) throws IOException {
-        if (!(callPeer(new Message.ListLeft(wanted, after)) instanceof Message.LeftPage(DivergencePage page))) {
+        if (!(callPeer(
+                new Message.ListDivergent(wanted, after)) instanceof Message.DivergentVersions(DivergencePage page))) {
             throw new IOException("the other site did not return its left-behind objects");
         }
         return new DivergencePage(
@@ -199,8 +200,8 @@ public final class DivergentWrites {
                 page.next().map(place -> new DivergenceCursor(/* here= */ false, place.bucket(), place.last())));
     }
 
-    private Message.Answered callPeer(Message.Said request) throws IOException {
-        Message.Answered answer = link.send(request);
+    private Message.Response callPeer(Message.SiteRequest request) throws IOException {
+        Message.Response answer = link.send(request);
         if (answer instanceof Message.Failed(String reason)) {
             throw new IOException("the other site: " + reason);
         }
@@ -301,15 +302,15 @@ public final class DivergentWrites {
      * Reads the empty piece after the stored bytes, which carries the bucket's settings. Authentication tags lie beyond
      * the version's size.
      */
-    private Message.LeftPiece emptyPiece(DivergentVersion left) throws IOException {
-        Message.LeftPiece atSize = readPiece(left, left.bytes());
+    private Message.DivergentPiece emptyPiece(DivergentVersion left) throws IOException {
+        Message.DivergentPiece atSize = readPiece(left, left.bytes());
         return atSize.bytes().length == 0 ? atSize : readPiece(left, atSize.head().storedSize());
     }
 
-    private Message.LeftPiece readPiece(DivergentVersion left, long from) throws IOException {
-        Message.ReadLeft wanted = new Message.ReadLeft(left.container().ref(), left.bucket(), left.key(),
+    private Message.DivergentPiece readPiece(DivergentVersion left, long from) throws IOException {
+        Message.ReadDivergent wanted = new Message.ReadDivergent(left.container().ref(), left.bucket(), left.key(),
                 left.version(), from, Optional.of(directory.levels().current().number()));
-        if ((left.here() ? handle(wanted) : callPeer(wanted)) instanceof Message.LeftPiece found) {
+        if ((left.here() ? handle(wanted) : callPeer(wanted)) instanceof Message.DivergentPiece found) {
             return found;
         }
         throw new IOException("it cannot be read at the site that holds it");
@@ -348,7 +349,7 @@ public final class DivergentWrites {
                 if (left.here()) {
                     remove(container, List.of(left.version()), taken);
                 } else {
-                    Message.Answered _ = callPeer(new Message.DropLeft(container, List.of(left.version()), taken));
+                    Message.Response _ = callPeer(new Message.DropDivergent(container, List.of(left.version()), taken));
                 }
                 done.add(left);
             } catch (ObjectStoreException.PreconditionFailed _) {
@@ -387,7 +388,7 @@ public final class DivergentWrites {
 
     /** Returns a condition that fails if a client writes the key concurrently. */
     private WriteCondition ifUnchanged(DivergentVersion left) throws ObjectStoreException {
-        return directory.current(left.container().ref(), left.key())
+        return directory.findCurrentVersion(left.container().ref(), left.key())
                 .<WriteCondition>map(older -> new WriteCondition.IfMatch(older.head().etag()))
                 .orElse(WriteCondition.IF_ABSENT);
     }
@@ -409,7 +410,7 @@ public final class DivergentWrites {
 
         DivergentSource(DivergentVersion left) throws IOException {
             this.left = left;
-            Message.LeftPiece first = next();
+            Message.DivergentPiece first = next();
             if (first.keys().isPresent()) {
                 siteContext.targets().importKeys(first.keys().get(), _ -> false);
             }
@@ -417,7 +418,7 @@ public final class DivergentWrites {
             this.piece = ByteBuffer.wrap(first.bytes());
         }
 
-        private Message.LeftPiece next() throws IOException {
+        private Message.DivergentPiece next() throws IOException {
             return readPiece(left, read);
         }
 
@@ -458,16 +459,16 @@ public final class DivergentWrites {
         }
     }
 
-    public Message.Answered handle(Message.ListLeft request) throws IOException {
-        return new Message.LeftPage(listLocal(request.wanted(), request.after()));
+    public Message.Response handle(Message.ListDivergent request) throws IOException {
+        return new Message.DivergentVersions(listLocal(request.wanted(), request.after()));
     }
 
-    public Message.Answered handle(Message.DropLeft request) throws IOException, ObjectStoreException {
+    public Message.Response handle(Message.DropDivergent request) throws IOException, ObjectStoreException {
         remove(request.container(), request.versions(), request.taken());
-        return new Message.Here(request.versions().size());
+        return new Message.Ack(request.versions().size());
     }
 
-    public Message.Answered handle(Message.ReadLeft request) throws IOException {
+    public Message.Response handle(Message.ReadDivergent request) throws IOException {
         try {
             ObjectVersion version = directory.findIncludingExpired(request.container(), request.key(),
                     request.version())
@@ -487,7 +488,7 @@ public final class DivergentWrites {
                     ObjectUploader.fill(content, ByteBuffer.wrap(bytes));
                 }
             }
-            return new Message.LeftPiece(version.head(), version.modified(), bytes,
+            return new Message.DivergentPiece(version.head(), version.modified(), bytes,
                     directory.findContainer(request.container()).filter(_ -> encrypted && request.from() == 0)
                             .map(container -> siteContext.targets().sseKeys(Set.of(container.account()))),
                     length == 0 ? buckets.settings(request.container()) : Optional.empty());
@@ -497,7 +498,7 @@ public final class DivergentWrites {
     }
 
     /** Checks that the requested version is divergent, so that the peer cannot read other objects this way. */
-    private boolean isDivergent(Message.ReadLeft request) {
+    private boolean isDivergent(Message.ReadDivergent request) {
         try {
             Optional<Position> after = Optional.empty();
             while (true) {

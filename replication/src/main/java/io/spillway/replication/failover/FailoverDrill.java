@@ -116,7 +116,8 @@ public final class FailoverDrill {
                 if (takesWrites) {
                     stream.rehearseFailover(container.ref());
                 }
-                for (ObjectVersion version : stream.sample(container.ref(), SAMPLES_PER_BUCKET, siteContext.random())) {
+                for (ObjectVersion version : stream.sampleVersions(container.ref(), SAMPLES_PER_BUCKET,
+                        siteContext.random())) {
                     bytes += verifyVersion(container.name(), version, problems);
                     read++;
                 }

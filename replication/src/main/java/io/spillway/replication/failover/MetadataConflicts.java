@@ -64,7 +64,7 @@ final class MetadataConflicts {
 
     private boolean hasSameLock(Entry entry) throws ObjectStoreException {
         ObjectHead head = entry.change().head().orElseThrow();
-        return directory.exact(entry.container().ref(), head.key(), entry.change().version())
+        return directory.findVersionById(entry.container().ref(), head.key(), entry.change().version())
                 .filter(version -> version.head().lock().equals(head.lock())).isPresent();
     }
 

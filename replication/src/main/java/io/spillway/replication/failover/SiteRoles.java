@@ -17,10 +17,10 @@ import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
-import io.spillway.replication.protocol.Message.Answered;
-import io.spillway.replication.protocol.Message.Finding;
-import io.spillway.replication.protocol.Message.Terms;
-import io.spillway.replication.protocol.Message.Wish;
+import io.spillway.replication.protocol.Message.Response;
+import io.spillway.replication.protocol.Message.SwitchoverMode;
+import io.spillway.replication.protocol.Message.SwitchoverRequest;
+import io.spillway.replication.protocol.Message.SwitchoverVerdict;
 import io.spillway.replication.settings.TargetClaims;
 import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.SiteContext;
@@ -60,10 +60,10 @@ public final class SiteRoles {
     private final Instant confirmationDeadline;
     private volatile boolean roleConfirmed;
     private volatile boolean roleApplied;
-    private volatile Optional<Wish> switchoverRequest = Optional.empty();
+    private volatile Optional<SwitchoverRequest> switchoverRequest = Optional.empty();
     /** When the wait for the peer to step down began. */
     private volatile Instant requestedAt = Instant.EPOCH;
-    private volatile Optional<Finding> switchoverResult = Optional.empty();
+    private volatile Optional<SwitchoverVerdict> switchoverResult = Optional.empty();
     private volatile @Nullable Instant lastContact;
     private volatile Instant recoveryPoint;
     private volatile long peerEpoch;
@@ -150,8 +150,8 @@ public final class SiteRoles {
     }
 
     /** Handles the peer's response to a heartbeat or offer, and demotes this site if the peer's epoch is higher. */
-    public Message.Heard handle(Answered answer) throws IOException, ObjectStoreException {
-        if (!(answer instanceof Message.Heard other)) {
+    public Message.SiteState handle(Response answer) throws IOException, ObjectStoreException {
+        if (!(answer instanceof Message.SiteState other)) {
             throw new IOException(answer instanceof Message.Failed(String reason)
                     ? reason
                     : "the other site answered " + answer);
@@ -188,7 +188,7 @@ public final class SiteRoles {
                 .map(_ -> SPLIT_BRAIN_MESSAGE);
     }
 
-    public Message.Heard handle(Message.Beat beat) throws IOException, ObjectStoreException {
+    public Message.SiteState handle(Message.Heartbeat beat) throws IOException, ObjectStoreException {
         Site site = site();
         peerEpoch = beat.epoch();
         if (beat.marks().isPresent()) {
@@ -213,7 +213,7 @@ public final class SiteRoles {
         return heartbeatResponse();
     }
 
-    private synchronized void handle(Finding other) {
+    private synchronized void handle(SwitchoverVerdict other) {
         if (switchoverRequest.filter(mine -> mine.number() == other.wish()).isPresent()) {
             switchoverResult = Optional.of(other);
             requestedAt = other.proof().isPresent() ? requestedAt : siteContext.clock().instant();
@@ -221,7 +221,7 @@ public final class SiteRoles {
         }
     }
 
-    public Message.Heard handle(Message.Offer offer) throws IOException, ObjectStoreException {
+    public Message.SiteState handle(Message.OfferPrimaryRole offer) throws IOException, ObjectStoreException {
         Site site = site();
         if (site.role() == Role.FOLLOWS && offer.epoch() > site.epoch()) {
             becomePrimary(offer.epoch());
@@ -229,9 +229,9 @@ public final class SiteRoles {
         return heartbeatResponse();
     }
 
-    private Message.Heard heartbeatResponse() throws IOException {
+    private Message.SiteState heartbeatResponse() throws IOException {
         Site site = site();
-        return new Message.Heard(site.role(), site.epoch(), switchoverRequest, leftBehind.localCount(),
+        return new Message.SiteState(site.role(), site.epoch(), switchoverRequest, leftBehind.localCount(),
                 siteContext.targets().fingerprints(), Optional.of(siteContext.directory().levels().current().number()),
                 Optional.of(leftBehind.changes().localCount()), timeline.marks());
     }
@@ -351,11 +351,11 @@ public final class SiteRoles {
         Instant end = switchoverStartedAt.plus(SWITCHOVER_TIMEOUT);
         try {
             // After a restart, the peer may already be the primary.
-            Message.Heard _ = handle(link.send(newHeartbeat(Optional.empty())));
+            Message.SiteState _ = handle(link.send(newHeartbeat(Optional.empty())));
             if (site().role() == Role.HANDS_OVER) {
                 replicator.drainForSwitchover(site(), end);
                 if (recordOffer(next)) {
-                    Message.Heard _ = handle(link.send(new Message.Offer(next)));
+                    Message.SiteState _ = handle(link.send(new Message.OfferPrimaryRole(next)));
                 }
             }
         } catch (IOException | ObjectStoreException e) {
@@ -373,29 +373,28 @@ public final class SiteRoles {
     }
 
     /** @param found the result of the peer's switchover request */
-    public Message.Beat newHeartbeat(Optional<Finding> found) throws IOException, ObjectStoreException {
+    public Message.Heartbeat newHeartbeat(Optional<SwitchoverVerdict> found) throws IOException, ObjectStoreException {
         Site site = site();
-        return new Message.Beat(siteContext.self(), site.role(), site.epoch(), recoveryPoint, found,
+        return new Message.Heartbeat(siteContext.self(), site.role(), site.epoch(), recoveryPoint, found,
                 timeline.advance());
     }
 
     /** Aborts a switchover and stays primary. If the peer may hold an offer, it must acknowledge this first. */
     private void abortSwitchover(Link link, long epoch, Exception reason) throws IOException, ObjectStoreException {
         if (offered) {
-            Answered answer;
+            Response answer;
             try {
-                answer = link.send(new Message.Beat(siteContext.self(), Role.WRITES, epoch, recoveryPoint,
+                answer = link.send(new Message.Heartbeat(siteContext.self(), Role.WRITES, epoch, recoveryPoint,
                         Optional.empty(),
                         timeline.marks()));
             } catch (IOException e) {
                 throw new IOException("the other site stopped answering during the failover: " + e.getMessage()
                         + ". If it is lost, make this site the primary again with: spillway site promote --lost", e);
             }
-            if (!(answer instanceof Message.Heard(Role role, long there, Optional<Wish> _, long _, var _, var _, var _,
-                    var _)
-                    && role == Role.FOLLOWS
-                    && there == epoch)) {
-                Message.Heard _ = handle(answer);
+            if (!(answer instanceof Message.SiteState peer
+                    && peer.role() == Role.FOLLOWS
+                    && peer.epoch() == epoch)) {
+                Message.SiteState _ = handle(answer);
                 return;
             }
         }
@@ -420,15 +419,15 @@ public final class SiteRoles {
         } else {
             requireSecondary();
         }
-        return awaitPromotion(Terms.NOW);
+        return awaitPromotion(SwitchoverMode.NOW);
     }
 
     /** Promotes this site once verification finds no difference between the sites. */
     public VerificationReport failBack() throws IOException {
         requireNotRestored();
         requireSecondary();
-        Site _ = awaitPromotion(Terms.AFTER_COMPARISON);
-        return switchoverResult.flatMap(Finding::proof)
+        Site _ = awaitPromotion(SwitchoverMode.AFTER_COMPARISON);
+        return switchoverResult.flatMap(SwitchoverVerdict::proof)
                 .orElseThrow(() -> new IOException("this site is the primary, but the sites were not compared first"));
     }
 
@@ -448,7 +447,7 @@ public final class SiteRoles {
         }
     }
 
-    private Site awaitPromotion(Terms terms) throws IOException {
+    private Site awaitPromotion(SwitchoverMode terms) throws IOException {
         requestSwitchover(terms);
         Optional<Site> writing = pollPromotion();
         while (writing.isEmpty()) {
@@ -461,11 +460,11 @@ public final class SiteRoles {
         return writing.get();
     }
 
-    private synchronized void requestSwitchover(Terms terms) throws IOException {
+    private synchronized void requestSwitchover(SwitchoverMode terms) throws IOException {
         switchoverResult = Optional.empty();
         switchoverRequest = site().role() == Role.WRITES
                 ? Optional.empty()
-                : Optional.of(new Wish(siteContext.random().nextLong(), terms));
+                : Optional.of(new SwitchoverRequest(siteContext.random().nextLong(), terms));
         requestedAt = siteContext.clock().instant();
     }
 
@@ -524,7 +523,7 @@ public final class SiteRoles {
                     : Optional.empty();
         }
         if (switchoverRequest.isEmpty()) {
-            Optional<String> reason = switchoverResult.flatMap(Finding::refusal);
+            Optional<String> reason = switchoverResult.flatMap(SwitchoverVerdict::refusal);
             return reason.isPresent()
                     ? reason
                     : Optional.of("the other site is still the primary; its spillway site status says why");

@@ -63,13 +63,13 @@ public final class SiteTimeline {
     /** Returns a link that carries only heartbeats once this site has diverged. */
     public Link guard(Link link) {
         return request -> {
-            if (!(request instanceof Message.Beat)) {
+            if (!(request instanceof Message.Heartbeat)) {
                 requireUndiverged();
             }
             try {
                 return link.send(request);
             } finally {
-                if (request instanceof Message.Take || request instanceof Message.Accounts) {
+                if (request instanceof Message.ApplySection || request instanceof Message.Accounts) {
                     sentChanges.set(true);
                 }
             }

@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-import io.spillway.replication.protocol.Message.Finding;
-import io.spillway.replication.protocol.Message.Terms;
-import io.spillway.replication.protocol.Message.Wish;
+import io.spillway.replication.protocol.Message.SwitchoverMode;
+import io.spillway.replication.protocol.Message.SwitchoverRequest;
+import io.spillway.replication.protocol.Message.SwitchoverVerdict;
 import io.spillway.replication.status.MissingBuckets;
 import io.spillway.replication.status.VerificationReport;
 
@@ -19,7 +19,7 @@ public final class SwitchoverCheck {
     private final Verifier verifier;
     private final Supplier<MissingBuckets> missing;
     private final Executor threads;
-    private volatile Optional<Finding> finding = Optional.empty();
+    private volatile Optional<SwitchoverVerdict> finding = Optional.empty();
 
     public interface Verifier {
         VerificationReport run() throws IOException;
@@ -32,7 +32,7 @@ public final class SwitchoverCheck {
     }
 
     /** Returns the result to report to the site that requested the switchover. */
-    public Optional<Finding> finding() {
+    public Optional<SwitchoverVerdict> finding() {
         return finding;
     }
 
@@ -41,27 +41,27 @@ public final class SwitchoverCheck {
      *
      * @param reported the result that the peer has received; it needs the report before it becomes primary
      */
-    public boolean allows(Optional<Wish> request, Optional<Finding> reported) {
+    public boolean allows(Optional<SwitchoverRequest> request, Optional<SwitchoverVerdict> reported) {
         if (request.isEmpty()) {
             finding = Optional.empty();
             return false;
         }
-        if (request.get().terms() == Terms.NOW) {
+        if (request.get().terms() == SwitchoverMode.NOW) {
             return true;
         }
         long number = request.get().number();
         if (finding.filter(known -> known.wish() == number).isEmpty()) {
-            finding = Optional.of(Finding.underWay(number));
+            finding = Optional.of(SwitchoverVerdict.underWay(number));
             threads.execute(() -> {
-                Finding found = compare(number);
+                SwitchoverVerdict found = compare(number);
                 // A newer request may have replaced this one.
                 finding = finding.map(known -> known.wish() == number ? found : known);
             });
         }
-        return reported.filter(known -> known.wish() == number).flatMap(Finding::proof).isPresent();
+        return reported.filter(known -> known.wish() == number).flatMap(SwitchoverVerdict::proof).isPresent();
     }
 
-    private Finding compare(long number) {
+    private SwitchoverVerdict compare(long number) {
         try {
             VerificationReport report = verifier.run();
             for (int i = 1; i < MAX_PASSES && report.passed() && report.mended() > 0; i++) {
@@ -69,18 +69,19 @@ public final class SwitchoverCheck {
             }
             Optional<String> problem = missing.get().problems().findFirst();
             if (problem.isPresent()) {
-                return Finding.refusal(number, problem.get());
+                return SwitchoverVerdict.refusal(number, problem.get());
             }
             if (!report.passed()) {
-                return Finding.refusal(number, "not all objects are fully replicated; spillway site status names them");
+                return SwitchoverVerdict.refusal(number,
+                        "not all objects are fully replicated; spillway site status names them");
             }
             return report.mended() == 0
-                    ? new Finding(number, Optional.of(report), Optional.empty())
-                    : Finding.refusal(number,
+                    ? new SwitchoverVerdict(number, Optional.of(report), Optional.empty())
+                    : SwitchoverVerdict.refusal(number,
                             "the sites differed in every comparison, which indicates a bug; the differences were"
                                     + " repaired, but please report it");
         } catch (IOException e) {
-            return Finding.refusal(number, "the sites could not be compared: " + e.getMessage());
+            return SwitchoverVerdict.refusal(number, "the sites could not be compared: " + e.getMessage());
         }
     }
 }

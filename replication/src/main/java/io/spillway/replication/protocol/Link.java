@@ -9,5 +9,5 @@ public interface Link {
      *
      * @throws IOException if none arrived; the peer may still have executed the request
      */
-    Message.Answered send(Message.Said message) throws IOException;
+    Message.Response send(Message.SiteRequest message) throws IOException;
 }

@@ -35,13 +35,13 @@ import io.spillway.replication.status.VerificationReport;
 
 /** The primary's requests and the secondary's responses. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "@")
-@JsonSubTypes({@JsonSubTypes.Type(value = Message.Beat.class, name = "beat"),
+@JsonSubTypes({@JsonSubTypes.Type(value = Message.Heartbeat.class, name = "beat"),
         @JsonSubTypes.Type(value = Message.Accounts.class, name = "accounts"),
         @JsonSubTypes.Type(value = Message.Functions.class, name = "functions"),
         @JsonSubTypes.Type(value = Message.MissingRows.class, name = "missing-rows"),
-        @JsonSubTypes.Type(value = Message.Where.class, name = "where"),
-        @JsonSubTypes.Type(value = Message.Take.class, name = "take"),
-        @JsonSubTypes.Type(value = Message.GoBack.class, name = "go-back"),
+        @JsonSubTypes.Type(value = Message.GetContainerState.class, name = "where"),
+        @JsonSubTypes.Type(value = Message.ApplySection.class, name = "take"),
+        @JsonSubTypes.Type(value = Message.RollBack.class, name = "go-back"),
         @JsonSubTypes.Type(value = Message.Compare.class, name = "compare"),
         @JsonSubTypes.Type(value = Message.Compared.class, name = "compared"),
         @JsonSubTypes.Type(value = Message.Bytes.class, name = "bytes"),
@@ -49,43 +49,43 @@ import io.spillway.replication.status.VerificationReport;
         @JsonSubTypes.Type(value = Message.Received.class, name = "received"),
         @JsonSubTypes.Type(value = Message.Preview.class, name = "preview"),
         @JsonSubTypes.Type(value = Message.StartFetching.class, name = "start-fetching"),
-        @JsonSubTypes.Type(value = Message.Offer.class, name = "offer"),
-        @JsonSubTypes.Type(value = Message.Heard.class, name = "heard"),
-        @JsonSubTypes.Type(value = Message.Adopted.class, name = "adopted"),
-        @JsonSubTypes.Type(value = Message.Stands.class, name = "stands"),
-        @JsonSubTypes.Type(value = Message.Lacks.class, name = "lacks"),
+        @JsonSubTypes.Type(value = Message.OfferPrimaryRole.class, name = "offer"),
+        @JsonSubTypes.Type(value = Message.SiteState.class, name = "heard"),
+        @JsonSubTypes.Type(value = Message.AccountsApplied.class, name = "adopted"),
+        @JsonSubTypes.Type(value = Message.ContainerState.class, name = "stands"),
+        @JsonSubTypes.Type(value = Message.MissingVersions.class, name = "lacks"),
         @JsonSubTypes.Type(value = Message.Unreadable.class, name = "unreadable"),
-        @JsonSubTypes.Type(value = Message.Places.class, name = "places"),
+        @JsonSubTypes.Type(value = Message.RemoteLocations.class, name = "places"),
         @JsonSubTypes.Type(value = Message.TargetKeys.class, name = "target-keys"),
-        @JsonSubTypes.Type(value = Message.Here.class, name = "here"),
-        @JsonSubTypes.Type(value = Message.Lend.class, name = "lend"),
-        @JsonSubTypes.Type(value = Message.Lent.class, name = "lent"),
-        @JsonSubTypes.Type(value = Message.LendBytes.class, name = "lend-bytes"),
+        @JsonSubTypes.Type(value = Message.Ack.class, name = "here"),
+        @JsonSubTypes.Type(value = Message.FetchLateVersion.class, name = "lend"),
+        @JsonSubTypes.Type(value = Message.LateVersion.class, name = "lent"),
+        @JsonSubTypes.Type(value = Message.FetchLateBytes.class, name = "lend-bytes"),
         @JsonSubTypes.Type(value = Message.BeginDrill.class, name = "drill"),
-        @JsonSubTypes.Type(value = Message.Drilled.class, name = "drilled"),
-        @JsonSubTypes.Type(value = Message.ListLeft.class, name = "list-left"),
-        @JsonSubTypes.Type(value = Message.LeftPage.class, name = "left-page"),
-        @JsonSubTypes.Type(value = Message.ReadLeft.class, name = "read-left"),
-        @JsonSubTypes.Type(value = Message.LeftPiece.class, name = "left-piece"),
-        @JsonSubTypes.Type(value = Message.DropLeft.class, name = "drop-left"),
+        @JsonSubTypes.Type(value = Message.DrillResult.class, name = "drilled"),
+        @JsonSubTypes.Type(value = Message.ListDivergent.class, name = "list-left"),
+        @JsonSubTypes.Type(value = Message.DivergentVersions.class, name = "left-page"),
+        @JsonSubTypes.Type(value = Message.ReadDivergent.class, name = "read-left"),
+        @JsonSubTypes.Type(value = Message.DivergentPiece.class, name = "left-piece"),
+        @JsonSubTypes.Type(value = Message.DropDivergent.class, name = "drop-left"),
         @JsonSubTypes.Type(value = Message.ListChanges.class, name = "list-changes"),
         @JsonSubTypes.Type(value = Message.ChangePage.class, name = "change-page"),
-        @JsonSubTypes.Type(value = Message.SettleChanges.class, name = "settle-changes"),
-        @JsonSubTypes.Type(value = Message.LookAtCopies.class, name = "look-at-copies"),
-        @JsonSubTypes.Type(value = Message.Copies.class, name = "copies"),
+        @JsonSubTypes.Type(value = Message.ResolveChanges.class, name = "settle-changes"),
+        @JsonSubTypes.Type(value = Message.VerifySiteReplicas.class, name = "look-at-copies"),
+        @JsonSubTypes.Type(value = Message.SiteReplicaVerdicts.class, name = "copies"),
         @JsonSubTypes.Type(value = Message.Settings.class, name = "settings"),
         @JsonSubTypes.Type(value = Message.Failed.class, name = "failed")})
 public sealed interface Message {
     /** A request from the primary. */
-    sealed interface Said extends Message {}
+    sealed interface SiteRequest extends Message {}
 
     /** A request about one container. */
-    sealed interface OfContainer extends Said {
+    sealed interface ContainerRequest extends SiteRequest {
         ContainerRef container();
     }
 
     /** A response from the secondary. */
-    sealed interface Answered extends Message {}
+    sealed interface Response extends Message {}
 
     /**
      * The heartbeat, sent every second.
@@ -93,11 +93,11 @@ public sealed interface Message {
      * @param complete the recovery point: the secondary has every earlier change, except late objects
      * @param finding the result of the secondary's switchover request, if any
      */
-    record Beat(ClusterId site, Role role, long epoch, Instant complete, Optional<Finding> finding,
-            Optional<TimelineMarks> marks) implements Said {}
+    record Heartbeat(ClusterId site, Role role, long epoch, Instant complete, Optional<SwitchoverVerdict> finding,
+            Optional<TimelineMarks> marks) implements SiteRequest {}
 
     /**
-     * The response to a {@link Beat} or an {@link Offer}, which describes the responding site.
+     * The response to a {@link Heartbeat} or an {@link OfferPrimaryRole}, which describes the responding site.
      *
      * @param wish its pending switchover request
      * @param left the number of its divergent objects
@@ -105,19 +105,19 @@ public sealed interface Message {
      * @param level its format level; absent at format 23
      * @param changes its divergent metadata changes; absent at format 23
      */
-    record Heard(Role role, long epoch, Optional<Wish> wish, long left, Map<String, String> readable,
+    record SiteState(Role role, long epoch, Optional<SwitchoverRequest> wish, long left, Map<String, String> readable,
             Optional<Integer> level, Optional<DivergentChange.Count> changes,
-            Optional<TimelineMarks> marks) implements Answered {}
+            Optional<TimelineMarks> marks) implements Response {}
 
     /**
      * The secondary's request to become primary.
      *
      * @param number distinguishes it from earlier requests
      */
-    record Wish(long number, Terms terms) {}
+    record SwitchoverRequest(long number, SwitchoverMode terms) {}
 
     /** Whether a switchover happens at once or after verification. */
-    enum Terms {
+    enum SwitchoverMode {
         NOW, AFTER_COMPARISON
     }
 
@@ -126,13 +126,13 @@ public sealed interface Message {
      *
      * @param proof the report that lets the switchover proceed
      */
-    record Finding(long wish, Optional<VerificationReport> proof, Optional<String> refusal) {
-        public static Finding underWay(long wish) {
-            return new Finding(wish, Optional.empty(), Optional.empty());
+    record SwitchoverVerdict(long wish, Optional<VerificationReport> proof, Optional<String> refusal) {
+        public static SwitchoverVerdict underWay(long wish) {
+            return new SwitchoverVerdict(wish, Optional.empty(), Optional.empty());
         }
 
-        public static Finding refusal(long wish, String reason) {
-            return new Finding(wish, Optional.empty(), Optional.of(reason));
+        public static SwitchoverVerdict refusal(long wish, String reason) {
+            return new SwitchoverVerdict(wish, Optional.empty(), Optional.of(reason));
         }
     }
 
@@ -148,10 +148,11 @@ public sealed interface Message {
      * @param identities IAM documents by account and ID; absent below format level 24
      * @param bucketsOnly present if keys, limits and identities are sent as {@link Settings}, and are empty here
      */
-    record Accounts(Age as, List<SharedKey> keys, Map<String, Map<Limit, Long>> limits, List<ContainerEntry> containers,
+    record Accounts(AccountsVersion as, List<SharedKey> keys, Map<String, Map<Limit, Long>> limits,
+            List<ContainerEntry> containers,
             List<ContainerRef> others, List<String> patterns, List<String> strict,
             Optional<String> targetKeys, Optional<Map<String, Map<String, String>>> identities,
-            Optional<Boolean> bucketsOnly) implements Said {
+            Optional<Boolean> bucketsOnly) implements SiteRequest {
         @Override
         public String toString() {
             return "the accounts as of " + as;
@@ -163,8 +164,8 @@ public sealed interface Message {
      *
      * @param position the position in the log of accounts and containers
      */
-    record Age(long epoch, long position) {
-        public boolean isBefore(Age other) {
+    record AccountsVersion(long epoch, long position) {
+        public boolean isBefore(AccountsVersion other) {
             return epoch < other.epoch || epoch == other.epoch && position < other.position;
         }
     }
@@ -176,7 +177,8 @@ public sealed interface Message {
      * @param kept the names of containers that the primary has deleted and the secondary retains
      * @param copies containers that are no longer replicated and that the secondary retains
      */
-    record Adopted(Map<String, String> problems, List<String> kept, List<ContainerRef> copies) implements Answered {}
+    record AccountsApplied(Map<String, String> problems, List<String> kept,
+            List<ContainerRef> copies) implements Response {}
 
     /**
     * The rows of functions, from format level 24.
@@ -184,7 +186,7 @@ public sealed interface Message {
     * @param digests of all rows, by name; empty where any content will do
     * @param rows some of those that the standby reported missing
     */
-    record Functions(Age as, Map<String, String> digests, Map<String, String> rows) implements Said {
+    record Functions(AccountsVersion as, Map<String, String> digests, Map<String, String> rows) implements SiteRequest {
         @Override
         public String toString() {
             return "the functions as of " + as;
@@ -192,32 +194,32 @@ public sealed interface Message {
     }
 
     /** The rows that the standby needs, in the order in which to send them. */
-    record MissingRows(List<String> names) implements Answered {}
+    record MissingRows(List<String> names) implements Response {}
 
-    record Settings(SettingsMessage body) implements Said, Answered {}
+    record Settings(SettingsMessage body) implements SiteRequest, Response {}
 
     /** Requests a container's replication state. */
-    record Where(ContainerRef container) implements OfContainer {}
+    record GetContainerState(ContainerRef container) implements ContainerRequest {}
 
     /**
      * Asks the secondary to apply a section of changes.
      *
      * @param targets the fingerprints of the targets in which the primary may delete
      */
-    record Take(ContainerRef container, Section section, Set<String> targets) implements OfContainer {}
+    record ApplySection(ContainerRef container, Section section, Set<String> targets) implements ContainerRequest {}
 
     /** Asks the former primary to roll a container back to the position at which the sites diverged. */
-    record GoBack(ContainerRef container, long position) implements OfContainer {}
+    record RollBack(ContainerRef container, long position) implements ContainerRequest {}
 
     /** Asks the secondary to summarize the same range of slots, for comparison. */
-    record Compare(ContainerRef container, Check check) implements OfContainer {}
+    record Compare(ContainerRef container, Check check) implements ContainerRequest {}
 
     /**
      * The response to {@link Compare}.
      *
      * @param there the secondary's summary, which is comparable only at the same position
      */
-    record Compared(Check there) implements Answered {}
+    record Compared(Check there) implements Response {}
 
     /**
      * A container's replication state at the secondary.
@@ -225,20 +227,21 @@ public sealed interface Message {
      * @param late the first slots whose data has not arrived
      * @param most the maximum bytes of a section
      */
-    record Stands(Standing standing, List<LateSlot> late, int most) implements Answered {}
+    record ContainerState(Standing standing, List<LateSlot> late, int most) implements Response {}
 
     /**
      * The section was not applied, because the data of these versions must be sent first.
      *
      * @param streams the maximum concurrent {@link Pieces}; absent from releases that know only {@link Bytes}
      */
-    record Lacks(List<Lacking> versions, Optional<Integer> streams) implements Answered {}
+    record MissingVersions(List<MissingVersion> versions, Optional<Integer> streams) implements Response {}
 
-    /** Asks which bytes a later section will lack, and changes nothing. The answer is {@link Lacks}. */
-    record Preview(ContainerRef container, List<Item.Version> versions, Set<String> targets) implements OfContainer {}
+    /** Asks which bytes a later section will lack, and changes nothing. The answer is {@link MissingVersions}. */
+    record Preview(ContainerRef container, List<Item.Version> versions,
+            Set<String> targets) implements ContainerRequest {}
 
     /** Pieces of object data, which may arrive out of order or twice. Their bytes follow the CBOR. */
-    record Pieces(ContainerRef container, List<Part> parts, @JsonIgnore ByteBuffer bytes) implements OfContainer {
+    record Pieces(ContainerRef container, List<Part> parts, @JsonIgnore ByteBuffer bytes) implements ContainerRequest {
         /** Four blocks, which are checked as they are read. */
         public static final int MAX_BYTES = 1 << 20;
         /** Forty streams fill 1 Gbit/s at 250 ms. */
@@ -255,13 +258,13 @@ public sealed interface Message {
      * @param early whether a piece was refused, and has to come again after those before it
      * @param failed versions that could not be stored
      */
-    record Received(boolean early, List<Reason> failed) implements Answered {}
+    record Received(boolean early, List<Reason> failed) implements Response {}
 
     /** Asks a site that cannot be dialled to poll for {@link Pieces}. */
-    record StartFetching() implements Said {}
+    record StartFetching() implements SiteRequest {}
 
     /** The section was not applied, because the secondary cannot read these versions in their shared target now. */
-    record Unreadable(List<Reason> versions) implements Answered {}
+    record Unreadable(List<Reason> versions) implements Response {}
 
     record Reason(VersionId version, String reason) {}
 
@@ -269,7 +272,7 @@ public sealed interface Message {
      * The encryption keys of targets, for a secondary that cannot read them. A key may be newer than the last
      * {@link Accounts}.
      */
-    record TargetKeys(String keys) implements Said {
+    record TargetKeys(String keys) implements SiteRequest {
         @Override
         public String toString() {
             return "the keys of targets";
@@ -277,43 +280,43 @@ public sealed interface Message {
     }
 
     /**
-     * The locations of an object's metachunks in a target that both sites read. The response is {@link Here}, with
+     * The locations of an object's metachunks in a target that both sites read. The response is {@link Ack}, with
      * their count.
      */
-    record Places(ContainerRef container, ObjectKey key, VersionId version, List<Metachunk> metachunks)
+    record RemoteLocations(ContainerRef container, ObjectKey key, VersionId version, List<Metachunk> metachunks)
             implements
-                OfContainer {}
+                ContainerRequest {}
 
     /**
      * A version whose data the secondary needs.
      *
      * @param staged the metachunks that it has, up to the first gap
      */
-    record Lacking(VersionId version, int staged) {}
+    record MissingVersion(VersionId version, int staged) {}
 
     /** A piece of an object that is not small. Its bytes travel behind the CBOR, see {@link MessageFormat}. */
     record Bytes(ContainerRef container, VersionId version, Piece piece, @JsonIgnore ByteBuffer bytes)
             implements
-                OfContainer,
-                Answered {}
+                ContainerRequest,
+                Response {}
 
     /** An acknowledgement with a count: the bytes received of a metachunk, or the items processed. */
-    record Here(long bytes) implements Answered {}
+    record Ack(long bytes) implements Response {}
 
     /** Offers the primary role to the secondary, after the sender has stopped writes and sent all changes. */
-    record Offer(long epoch) implements Said {}
+    record OfferPrimaryRole(long epoch) implements SiteRequest {}
 
     /** Requests from the former primary a version whose data never reached the promoted site. */
-    record Lend(ContainerRef container, ObjectKey key, VersionId slot,
-            Optional<Integer> level) implements OfContainer {}
+    record FetchLateVersion(ContainerRef container, ObjectKey key, VersionId slot,
+            Optional<Integer> level) implements ContainerRequest {}
 
     /**
-     * The response to {@link Lend}.
+     * The response to {@link FetchLateVersion}.
      *
      * @param version empty if the former primary lacks it too
      * @param keys the account's keys, if the version is encrypted
      */
-    record Lent(Optional<Item.Version> version, Optional<String> keys) implements Answered {
+    record LateVersion(Optional<Item.Version> version, Optional<String> keys) implements Response {
         @Override
         public String toString() {
             return "lent " + version;
@@ -321,39 +324,41 @@ public sealed interface Message {
     }
 
     /**
-     * Requests a piece of a {@link Lent} version. The response is {@link Bytes}.
+     * Requests a piece of a {@link LateVersion} version. The response is {@link Bytes}.
      *
      * @param offset the metachunk's offset in the object
      * @param at the piece's offset in the metachunk
      */
-    record LendBytes(ContainerRef container, Item.Version version, long offset, long at) implements OfContainer {}
+    record FetchLateBytes(ContainerRef container, Item.Version version, long offset,
+            long at) implements ContainerRequest {}
 
     /** Starts a failover drill at the secondary, or polls for its result. */
-    record BeginDrill(long number) implements Said {}
+    record BeginDrill(long number) implements SiteRequest {}
 
     /**
      * The response to {@link BeginDrill}.
      *
      * @param certificate the report, or empty while the drill runs
      */
-    record Drilled(Optional<DrillReport> certificate) implements Answered {}
+    record DrillResult(Optional<DrillReport> certificate) implements Response {}
 
     /** Requests a page of the secondary's divergent versions. */
-    record ListLeft(DivergenceQuery wanted, Optional<DivergenceCursor> after) implements Said {}
+    record ListDivergent(DivergenceQuery wanted, Optional<DivergenceCursor> after) implements SiteRequest {}
 
-    record LeftPage(DivergencePage page) implements Answered {}
+    record DivergentVersions(DivergencePage page) implements Response {}
 
     /** Asks for the metadata changes that the secondary rolled back. */
-    record ListChanges(DivergenceQuery wanted, DivergentChangePage.Cursor after) implements Said {}
+    record ListChanges(DivergenceQuery wanted, DivergentChangePage.Cursor after) implements SiteRequest {}
 
-    record ChangePage(DivergentChangePage page) implements Answered {}
+    record ChangePage(DivergentChangePage page) implements Response {}
 
     /** The primary has merged the locks of these changes, or an operator has resolved them. */
-    record SettleChanges(ContainerRef container, List<Long> ids, DivergentChange.Scope scope) implements OfContainer {}
+    record ResolveChanges(ContainerRef container, List<Long> ids,
+            DivergentChange.Scope scope) implements ContainerRequest {}
 
     /** Requests a piece of a divergent version, from a byte offset. */
-    record ReadLeft(ContainerRef container, ContainerName bucket, ObjectKey key, VersionId version, long from,
-            Optional<Integer> level) implements Said {}
+    record ReadDivergent(ContainerRef container, ContainerName bucket, ObjectKey key, VersionId version, long from,
+            Optional<Integer> level) implements SiteRequest {}
 
     /**
      * A piece of a divergent version.
@@ -362,25 +367,26 @@ public sealed interface Message {
      * @param settings the bucket's settings, with the empty piece at the end
      */
     @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
-    record LeftPiece(ObjectHead head, Instant modified, byte[] bytes, Optional<String> keys,
-            Optional<Section.Settings> settings) implements Answered {}
+    record DivergentPiece(ObjectHead head, Instant modified, byte[] bytes, Optional<String> keys,
+            Optional<Section.Settings> settings) implements Response {}
 
     /** Deletes divergent versions that an operator has dropped, or that the primary has recovered ({@code taken}). */
-    record DropLeft(ContainerRef container, List<VersionId> versions, boolean taken) implements OfContainer {}
+    record DropDivergent(ContainerRef container, List<VersionId> versions, boolean taken) implements ContainerRequest {}
 
     /**
      * Asks the secondary to verify retained site replicas. The response may cover only the first few.
      *
      * @param read the bytes of the first version that earlier calls verified
      */
-    record LookAtCopies(ContainerRef container, List<CopyClaim> versions, long read) implements OfContainer {}
+    record VerifySiteReplicas(ContainerRef container, List<CopyClaim> versions,
+            long read) implements ContainerRequest {}
 
     /**
-     * The response to {@link LookAtCopies}.
+     * The response to {@link VerifySiteReplicas}.
      *
      * @param read the bytes of the next version that are verified so far
      */
-    record Copies(List<Copy> copies, long read) implements Answered {}
+    record SiteReplicaVerdicts(List<Copy> copies, long read) implements Response {}
 
-    record Failed(String reason) implements Answered {}
+    record Failed(String reason) implements Response {}
 }

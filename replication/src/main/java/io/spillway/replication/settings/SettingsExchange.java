@@ -329,7 +329,7 @@ final class SettingsExchange {
     }
 
     private <T extends SettingsMessage> T callPeer(SettingsMessage request, Class<T> type) throws IOException {
-        Message.Answered answer = link.send(new Message.Settings(request));
+        Message.Response answer = link.send(new Message.Settings(request));
         if (answer instanceof Message.Settings(SettingsMessage body) && type.isInstance(body)) {
             return type.cast(body);
         }

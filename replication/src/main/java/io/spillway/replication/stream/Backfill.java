@@ -85,8 +85,10 @@ final class Backfill {
 
     private void fetch(ContainerRef container, LateSlot slot) throws IOException, ObjectStoreException {
         int level = site.directory().levels().current().number();
-        Message.Answered answer = callPeer(new Message.Lend(container, slot.key(), slot.slot(), Optional.of(level)));
-        if (answer instanceof Message.Lent(Optional<Item.Version> lent, Optional<String> keys) && lent.isPresent()) {
+        Message.Response answer = callPeer(
+                new Message.FetchLateVersion(container, slot.key(), slot.slot(), Optional.of(level)));
+        if (answer instanceof Message.LateVersion(Optional<Item.Version> lent, Optional<String> keys)
+                && lent.isPresent()) {
             if (keys.isPresent()) {
                 site.targets().importKeys(keys.get(), _ -> false);
             }
@@ -94,15 +96,15 @@ final class Backfill {
         }
     }
 
-    private Message.Bytes fetchPiece(Message.LendBytes wanted) throws IOException {
+    private Message.Bytes fetchPiece(Message.FetchLateBytes wanted) throws IOException {
         if (callPeer(wanted) instanceof Message.Bytes bytes) {
             return bytes;
         }
         throw new IOException("the other site did not send the missing object data");
     }
 
-    private Message.Answered callPeer(Message.Said request) throws IOException {
-        Message.Answered answer = link.send(request);
+    private Message.Response callPeer(Message.SiteRequest request) throws IOException {
+        Message.Response answer = link.send(request);
         if (answer instanceof Message.Failed(String reason)) {
             throw new IOException("missing objects cannot be fetched from the other site: " + reason);
         }

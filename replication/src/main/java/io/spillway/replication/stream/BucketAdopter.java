@@ -48,7 +48,7 @@ final class BucketAdopter {
     }
 
     /** Applies the announced buckets and account limits, and reports the buckets that cannot be replicated. */
-    Message.Adopted adopt(Message.Accounts accounts) throws ObjectStoreException {
+    Message.AccountsApplied adopt(Message.Accounts accounts) throws ObjectStoreException {
         Map<String, String> problems = new TreeMap<>();
         List<String> kept = new ArrayList<>();
         removeDeletedBuckets(accounts, problems, kept);
@@ -83,7 +83,7 @@ final class BucketAdopter {
         accounts.limits().forEach((account, limits) -> applyLimits(new AccountName(account), limits));
         refused.replace(accounts.containers().stream().map(container -> container.name().value())
                 .filter(problems::containsKey).sorted().toList());
-        return new Message.Adopted(problems, kept, accounts.others().stream()
+        return new Message.AccountsApplied(problems, kept, accounts.others().stream()
                 .filter(other -> Boolean.FALSE.equals(replicated.get(other)) && hasContents(other)).toList());
     }
 

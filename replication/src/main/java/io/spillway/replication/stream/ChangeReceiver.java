@@ -72,14 +72,14 @@ public final class ChangeReceiver {
     }
 
     private interface RequestHandler {
-        Message.Answered run() throws ObjectStoreException;
+        Message.Response run() throws ObjectStoreException;
     }
 
     /**
      * Runs a request if its container is replicated here. The primary may name one that is not created yet, whose file
      * would look lost.
      */
-    private Message.Answered inReplicatedContainer(ContainerRef container, RequestHandler work) {
+    private Message.Response inReplicatedContainer(ContainerRef container, RequestHandler work) {
         try {
             if (!buckets.isHere(container)) {
                 return new Message.Failed("the bucket has not been created at the secondary yet");
@@ -105,12 +105,12 @@ public final class ChangeReceiver {
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
-    public Message.Answered reportState(ContainerRef container) {
+    public Message.Response reportState(ContainerRef container) {
         return inReplicatedContainer(container, () -> stateResponse(container, stream.replicationState(container)));
     }
 
-    private Message.Answered stateResponse(ContainerRef container, Standing there) throws ObjectStoreException {
-        return new Message.Stands(there,
+    private Message.Response stateResponse(ContainerRef container, Standing there) throws ObjectStoreException {
+        return new Message.ContainerState(there,
                 there.late() == 0
                         ? List.of()
                         : stream.lateSlots(container, Optional.empty(),
@@ -127,14 +127,14 @@ public final class ChangeReceiver {
      *
      * @param targets the fingerprints of the targets in which the primary may delete
      */
-    public Message.Answered receive(ContainerRef container, Section section, Set<String> targets) {
+    public Message.Response receive(ContainerRef container, Section section, Set<String> targets) {
         return inReplicatedContainer(container, () -> {
             List<Message.Reason> keyless = section.items().stream().flatMap(item -> missingKey(item).stream()).toList();
             if (!keyless.isEmpty()) {
                 return new Message.Unreadable(keyless);
             }
             List<Arrived> arrived = new ArrayList<>();
-            List<Message.Lacking> lacking = new ArrayList<>();
+            List<Message.MissingVersion> lacking = new ArrayList<>();
             List<Item.Version> pointed = new ArrayList<>();
             for (Item item : section.items()) {
                 if (item instanceof Item.Version version && version.metachunks() > 0) {
@@ -159,7 +159,7 @@ public final class ChangeReceiver {
                 }
             }
             if (!lacking.isEmpty()) {
-                return new Message.Lacks(lacking, Optional.of(Message.Pieces.STREAMS));
+                return new Message.MissingVersions(lacking, Optional.of(Message.Pieces.STREAMS));
             }
             Standing there = stream.applySection(container, section, pieces.stageOverflow(container, section, arrived));
             arrived.forEach(each -> chunks.markCommitted(container, each.write()));
@@ -167,20 +167,20 @@ public final class ChangeReceiver {
         });
     }
 
-    public Message.Answered preview(Message.Preview preview) {
+    public Message.Response preview(Message.Preview preview) {
         return inReplicatedContainer(preview.container(), () -> {
-            List<Message.Lacking> lacking = new ArrayList<>();
+            List<Message.MissingVersion> lacking = new ArrayList<>();
             for (Item.Version version : preview.versions()) {
                 if (firstMetachunk(preview.container(), version).filter(held -> isSafeFromDeletion(held,
                         preview.targets())).isEmpty()) {
                     classifyVersion(preview.container(), version, new ArrayList<>(), lacking);
                 }
             }
-            return new Message.Lacks(lacking, Optional.of(Message.Pieces.STREAMS));
+            return new Message.MissingVersions(lacking, Optional.of(Message.Pieces.STREAMS));
         });
     }
 
-    public Message.Answered receive(Message.Pieces message) {
+    public Message.Response receive(Message.Pieces message) {
         return inReplicatedContainer(message.container(), () -> pieces.receive(message));
     }
 
@@ -226,7 +226,7 @@ public final class ChangeReceiver {
     }
 
     /** Stages the target locations of a version's next metachunks. */
-    public Message.Answered receive(Message.Places places) {
+    public Message.Response receive(Message.RemoteLocations places) {
         return inReplicatedContainer(places.container(), () -> {
             if (!places.metachunks().stream().allMatch(place -> place.location() instanceof Location.Remote)) {
                 // Local locations would be mistaken for data on this site's volumes.
@@ -239,12 +239,12 @@ public final class ChangeReceiver {
             }
             Outcome.Applied _ = directory
                     .propose(new StageMetachunks(places.container(), arrival.write(), places.metachunks())).applied();
-            return new Message.Here(stream.incomingWrite(places.container(), places.version()).staged());
+            return new Message.Ack(stream.incomingWrite(places.container(), places.version()).staged());
         });
     }
 
     private void classifyVersion(ContainerRef container, Item.Version version, List<Arrived> arrived,
-            List<Message.Lacking> lacking) throws ObjectStoreException {
+            List<Message.MissingVersion> lacking) throws ObjectStoreException {
         IncomingWrite arrival = stream.incomingWrite(container, version.version());
         Optional<Metachunk> waiting = version.metachunks() == 1
                 ? chunks.findUncommitted(container, arrival.write())
@@ -252,27 +252,27 @@ public final class ChangeReceiver {
         if (waiting.isPresent() || arrival.staged() == version.metachunks()) {
             arrived.add(new Arrived(version.version(), arrival.write(), waiting.stream().toList()));
         } else {
-            lacking.add(new Message.Lacking(version.version(), arrival.staged()));
+            lacking.add(new Message.MissingVersion(version.version(), arrival.staged()));
         }
     }
 
-    public Message.Answered readForBackfill(Message.Lend wanted) {
+    public Message.Response readForBackfill(Message.FetchLateVersion wanted) {
         return inReplicatedContainer(wanted.container(), () -> {
             Optional<Item.Version> version = stream.readSlot(wanted.container(), wanted.key(), wanted.slot());
             if (version.filter(found -> Envelope.isIn(found.head().attributes())).isEmpty()) {
-                return new Message.Lent(version, Optional.empty());
+                return new Message.LateVersion(version, Optional.empty());
             }
             // An older site cannot decrypt it, so the object stays late until its upgrade.
             return wanted.level().orElse(0) < Envelope.requiredLevel(version.orElseThrow().head().attributes()).number()
-                    ? new Message.Lent(Optional.empty(), Optional.empty())
-                    : new Message.Lent(version, directory.findContainer(wanted.container())
+                    ? new Message.LateVersion(Optional.empty(), Optional.empty())
+                    : new Message.LateVersion(version, directory.findContainer(wanted.container())
                             .map(entry -> localTargets.sseKeys(Set.of(entry.account()))));
         });
     }
 
     /** Supplies the data of a version that this site lacks. */
     interface PieceSource {
-        Message.Bytes fetch(Message.LendBytes wanted) throws IOException;
+        Message.Bytes fetch(Message.FetchLateBytes wanted) throws IOException;
     }
 
     /** Stores a missing version in a container for which this site is primary. */
@@ -288,7 +288,7 @@ public final class ChangeReceiver {
             while (offset < version.head().storedSize()) {
                 offset = fetchMetachunk(container, version, offset, source);
             }
-            List<Message.Lacking> lacking = new ArrayList<>();
+            List<Message.MissingVersion> lacking = new ArrayList<>();
             classifyVersion(container, version, arrived, lacking);
             if (!lacking.isEmpty()) {
                 throw new IOException(version.key() + " has not fully arrived from the other site");
@@ -303,9 +303,9 @@ public final class ChangeReceiver {
             throws IOException {
         long at = 0;
         while (true) {
-            Message.Bytes bytes = source.fetch(new Message.LendBytes(container, version, offset, at));
+            Message.Bytes bytes = source.fetch(new Message.FetchLateBytes(container, version, offset, at));
             int length = bytes.bytes().remaining();
-            if (length == 0 || !(receive(bytes) instanceof Message.Here(long here)
+            if (length == 0 || !(receive(bytes) instanceof Message.Ack(long here)
                     && here == at + length)) {
                 throw new IOException(version.key() + " cannot be fetched completely from the other site");
             }
@@ -316,15 +316,16 @@ public final class ChangeReceiver {
         }
     }
 
-    public Message.Answered compare(ContainerRef container, Check check) {
-        return inReplicatedContainer(container, () -> new Message.Compared(stream.check(container, check.stretch())));
+    public Message.Response compare(ContainerRef container, Check check) {
+        return inReplicatedContainer(container,
+                () -> new Message.Compared(stream.digestVersions(container, check.stretch())));
     }
 
-    public Message.Answered rollBackTo(ContainerRef container, long position) {
+    public Message.Response rollBackTo(ContainerRef container, long position) {
         return inReplicatedContainer(container, () -> stateResponse(container, stream.rollBackTo(container, position)));
     }
 
-    public Message.Answered receive(Message.Bytes piece) {
+    public Message.Response receive(Message.Bytes piece) {
         try {
             return pieces.receive(piece);
         } catch (ObjectStoreException e) {
@@ -343,7 +344,7 @@ public final class ChangeReceiver {
                 || (namespace.contains(account) && directory.containersOf(account).isEmpty());
     }
 
-    public Message.Answered receive(Message.Accounts accounts) throws ObjectStoreException {
+    public Message.Response receive(Message.Accounts accounts) throws ObjectStoreException {
         if (accounts.bucketsOnly().isEmpty()) {
             keys.replaceKeys(accounts.keys(), followingAccounts(accounts.containers()));
         }

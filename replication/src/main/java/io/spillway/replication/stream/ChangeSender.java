@@ -183,16 +183,16 @@ public final class ChangeSender {
                 requireUndamaged(section);
             }
             uploader.forgetEnded(container);
-            switch (link.send(new Message.Take(container, section, shared.localFingerprints()))) {
-                case Message.Stands(Standing there, List<LateSlot> _, int _) when Section.lastCommonPosition(
+            switch (link.send(new Message.ApplySection(container, section, shared.localFingerprints()))) {
+                case Message.ContainerState(Standing there, List<LateSlot> _, int _) when Section.lastCommonPosition(
                         section.epochs(),
                         there.epochs()) < there.position() -> {
                     // The peer kept writing after this site was promoted, so it must set those writes aside.
-                    now = progress(link.send(new Message.GoBack(container,
+                    now = progress(link.send(new Message.RollBack(container,
                             Section.lastCommonPosition(section.epochs(), there.epochs()))));
                     wanted = now.late();
                 }
-                case Message.Stands(Standing there, List<LateSlot> late, int maxSectionBytes) -> {
+                case Message.ContainerState(Standing there, List<LateSlot> late, int maxSectionBytes) -> {
                     if (there.equals(now.there())
                             && (section.to() > there.position() || !section.epochs().equals(there.epochs()))) {
                         throw new IOException("the other site is at " + there + " and does not accept " + section.from()
@@ -210,15 +210,15 @@ public final class ChangeSender {
                     recordProgress(container, now);
                     canYield = true;
                 }
-                case Message.Lacks(List<Message.Lacking> versions, Optional<Integer> streams) -> {
+                case Message.MissingVersions(List<Message.MissingVersion> versions, Optional<Integer> streams) -> {
                     Map<VersionId, String> overtaken = inOrder
                             ? Map.of()
                             : overwrittenTooOften(section, versions,
                                     tries);
                     unsendable.putAll(overtaken);
-                    List<Message.Lacking> sent = versions.stream()
+                    List<Message.MissingVersion> sent = versions.stream()
                             .filter(lacking -> !overtaken.containsKey(lacking.version())).toList();
-                    uploader.start(container, section, new Message.Lacks(sent, streams));
+                    uploader.start(container, section, new Message.MissingVersions(sent, streams));
                     if (streams.isPresent()) {
                         sendAhead(container, now, section);
                     }
@@ -247,7 +247,7 @@ public final class ChangeSender {
                 case Message.Unreadable(List<Message.Reason> versions) ->
                     versions.forEach(each -> unsendable.put(each.version(), each.reason()));
                 case Message.Failed(String reason) -> throw new IOException(reason);
-                case Message.Answered other ->
+                case Message.Response other ->
                     throw new IOException("the other site answered a section with " + other);
             }
             // A new section would lack the bytes of what clients have written meanwhile, again and again.
@@ -267,9 +267,9 @@ public final class ChangeSender {
     }
 
     /** Returns the versions that are overwritten faster than they can be sent, so that they block no others. */
-    private static Map<VersionId, String> overwrittenTooOften(Section section, List<Message.Lacking> versions,
+    private static Map<VersionId, String> overwrittenTooOften(Section section, List<Message.MissingVersion> versions,
             Map<ObjectKey, Integer> tries) {
-        Set<VersionId> lacking = versions.stream().map(Message.Lacking::version).collect(Collectors.toSet());
+        Set<VersionId> lacking = versions.stream().map(Message.MissingVersion::version).collect(Collectors.toSet());
         Map<VersionId, String> overtaken = new HashMap<>();
         for (Item item : section.items()) {
             if (item instanceof Item.Version version && lacking.contains(version.version())
@@ -442,7 +442,7 @@ public final class ChangeSender {
             while (!send(container, Long.MAX_VALUE)) {
                 // There is no need to yield, since no other container waits for this thread.
             }
-            Check here = directory.stream().check(container, after, COMPARE_BATCH_SIZE);
+            Check here = directory.stream().digestVersions(container, after, COMPARE_BATCH_SIZE);
             if (here.position() == knownProgress(container).there().position()
                     && link.send(new Message.Compare(container, here)) instanceof Message.Compared(Check there)
                     && there.position() == here.position()) {
@@ -454,7 +454,7 @@ public final class ChangeSender {
     }
 
     private Progress fetchProgress(ContainerRef container) throws IOException {
-        Progress known = progress(link.send(new Message.Where(container)));
+        Progress known = progress(link.send(new Message.GetContainerState(container)));
         recordProgress(container, known);
         return known;
     }
@@ -468,12 +468,12 @@ public final class ChangeSender {
         progress.put(container, answered);
     }
 
-    private static Progress progress(Message.Answered answer) throws IOException {
+    private static Progress progress(Message.Response answer) throws IOException {
         return switch (answer) {
-            case Message.Stands(Standing there, List<LateSlot> late, int maxSectionBytes) ->
+            case Message.ContainerState(Standing there, List<LateSlot> late, int maxSectionBytes) ->
                 new Progress(there, late, Instant.EPOCH, maxSectionBytes);
             case Message.Failed(String reason) -> throw new IOException(reason);
-            case Message.Answered other -> throw new IOException("the other site answered " + other);
+            case Message.Response other -> throw new IOException("the other site answered " + other);
         };
     }
 
@@ -506,7 +506,7 @@ public final class ChangeSender {
                 .toList();
         if (!apart.isEmpty()
                 && link.send(new Message.Preview(container, apart,
-                        shared.localFingerprints())) instanceof Message.Lacks lacks) {
+                        shared.localFingerprints())) instanceof Message.MissingVersions lacks) {
             uploader.start(container, ahead.orElseThrow(), lacks);
         }
     }

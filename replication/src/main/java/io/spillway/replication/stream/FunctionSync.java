@@ -33,7 +33,7 @@ public final class FunctionSync {
     }
 
     /** Compares the rows of these accounts with the standby's, and sends the first that differ. */
-    synchronized void begin(Message.Age as, Predicate<AccountName> accounts) throws IOException {
+    synchronized void begin(Message.AccountsVersion as, Predicate<AccountName> accounts) throws IOException {
         next = Optional.of(new Message.Functions(as, digests(functions, accounts), Map.of()));
         step();
         step();
@@ -44,7 +44,7 @@ public final class FunctionSync {
             return;
         }
         Message.Functions sent = next.get();
-        Message.Answered answer = link.send(sent);
+        Message.Response answer = link.send(sent);
         Map<String, String> rows = new HashMap<>();
         if (answer instanceof Message.MissingRows(List<String> names)) {
             int size = 0;

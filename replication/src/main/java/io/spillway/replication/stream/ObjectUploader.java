@@ -171,12 +171,12 @@ public final class ObjectUploader implements AutoCloseable {
     }
 
     /** Starts to send what is lacking and not on its way yet. One thread at a time for each container. */
-    void start(ContainerRef container, Section section, Message.Lacks lacks) {
+    void start(ContainerRef container, Section section, Message.MissingVersions lacks) {
         pieces.setStreamLimit(lacks.streams());
         Map<VersionId, Item.Version> items = versions(section);
         List<List<Upload>> batches = new ArrayList<>();
         long free = 0;
-        for (Message.Lacking lacking : lacks.versions()) {
+        for (Message.MissingVersion lacking : lacks.versions()) {
             Item.Version item = items.get(lacking.version());
             if (item == null || uploads.containsKey(item.version())) {
                 continue;
@@ -201,10 +201,10 @@ public final class ObjectUploader implements AutoCloseable {
     }
 
     /** Waits for started uploads up to the timeout, and returns the reason for each one that has not arrived. */
-    Map<VersionId, String> await(List<Message.Lacking> versions, Duration wait) {
+    Map<VersionId, String> await(List<Message.MissingVersion> versions, Duration wait) {
         long deadline = System.nanoTime() + wait.toNanos();
         Map<VersionId, String> left = new HashMap<>();
-        for (Message.Lacking lacking : versions) {
+        for (Message.MissingVersion lacking : versions) {
             Optional.ofNullable(uploads.get(lacking.version())).flatMap(upload -> await(upload, deadline))
                     .ifPresent(reason -> left.put(lacking.version(), reason));
         }
@@ -279,8 +279,8 @@ public final class ObjectUploader implements AutoCloseable {
         if (!page.stream().allMatch(metachunk -> isIn(object, metachunk))) {
             // The version has moved out of that remote object, and the next section carries its new location.
             upload.succeed();
-        } else if (!(link.send(new Message.Places(upload.container, upload.item.key(), upload.item.version(),
-                page)) instanceof Message.Here(long here) && here > page.getLast().index())) {
+        } else if (!(link.send(new Message.RemoteLocations(upload.container, upload.item.key(), upload.item.version(),
+                page)) instanceof Message.Ack(long here) && here > page.getLast().index())) {
             throw new IOException("the other site did not accept its location in the target");
         }
     }
@@ -340,7 +340,7 @@ public final class ObjectUploader implements AutoCloseable {
     }
 
     /** Reads a piece of a version that the primary lacks, for its backfill. */
-    Message.Bytes readForBackfill(Message.LendBytes wanted) throws IOException, ObjectStoreException {
+    Message.Bytes readForBackfill(Message.FetchLateBytes wanted) throws IOException, ObjectStoreException {
         Metachunk metachunk = directory.metachunks(wanted.container(), wanted.version().version(), wanted.offset(), 1)
                 .stream().findFirst()
                 .orElseThrow(() -> new IOException("the former primary no longer has the object either"));

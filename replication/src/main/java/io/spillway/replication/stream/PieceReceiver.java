@@ -40,11 +40,11 @@ final class PieceReceiver {
                 .orElseThrow(() -> new ObjectStoreException.Damaged("container " + container + " is not here"));
     }
 
-    Message.Here receive(Message.Bytes message) throws ObjectStoreException {
+    Message.Ack receive(Message.Bytes message) throws ObjectStoreException {
         boolean taken = chunks.receivePiece(entry(message.container()), message.version(), message.piece(),
                 message.bytes(),
                 IN_ORDER);
-        return new Message.Here(taken ? message.piece().at() + message.bytes().remaining() : 0);
+        return new Message.Ack(taken ? message.piece().at() + message.bytes().remaining() : 0);
     }
 
     Message.Received receive(Message.Pieces message) throws ObjectStoreException {

@@ -179,7 +179,7 @@ final class PieceSender implements AutoCloseable {
 
         private List<Message.Reason> deliver(Lane.Slot slot, CompletableFuture<?> earlier)
                 throws IOException, InterruptedException, ExecutionException {
-            Message.Answered answer;
+            Message.Response answer;
             Message.Pieces.Part first = parts.getFirst();
             if (isSerial() && parts.size() == 1) {
                 var _ = earlier.get();
@@ -196,20 +196,20 @@ final class PieceSender implements AutoCloseable {
             }
             List<Message.Reason> failed = switch (answer) {
                 case Message.Received received when !received.early() -> received.failed();
-                case Message.Here(long here) when here == first.piece().at() + first.length() -> List.of();
+                case Message.Ack(long here) when here == first.piece().at() + first.length() -> List.of();
                 case Message.Failed(String reason) -> throw new IOException(reason);
-                case Message.Answered _ -> throw new IOException("the other site has lost the object's earlier pieces");
+                case Message.Response _ -> throw new IOException("the other site has lost the object's earlier pieces");
             };
             slot.succeeded();
             return failed;
         }
 
-        private Message.Answered sendWithRetries(Lane.Slot slot) throws InterruptedException, ExecutionException {
+        private Message.Response sendWithRetries(Lane.Slot slot) throws InterruptedException, ExecutionException {
             Message.Pieces message = new Message.Pieces(container, parts, buffer);
             for (int attempt = 1;; attempt++) {
-                Future<Message.Answered> request = threads.submit(() -> slot.call(() -> link.send(message)));
+                Future<Message.Response> request = threads.submit(() -> slot.call(() -> link.send(message)));
                 try {
-                    Optional<Message.Answered> answer = unlessStraggling(request, slot);
+                    Optional<Message.Response> answer = unlessStraggling(request, slot);
                     if (answer.isPresent()) {
                         return answer.get();
                     }
@@ -238,7 +238,7 @@ final class PieceSender implements AutoCloseable {
         }
     }
 
-    private static Optional<Message.Answered> unlessStraggling(Future<Message.Answered> request, Lane.Slot slot)
+    private static Optional<Message.Response> unlessStraggling(Future<Message.Response> request, Lane.Slot slot)
             throws InterruptedException, ExecutionException {
         while (true) {
             try {

@@ -151,7 +151,7 @@ public final class ReplicatedBuckets {
         }
         Optional<Site> site = sites.find();
         if (site.isPresent() && isReplicated(site.get(), container)) {
-            stream.follow(container.ref(), ChangeSender.FOLLOWER);
+            stream.addFollower(container.ref(), ChangeSender.FOLLOWER);
         }
     }
 

@@ -40,7 +40,7 @@ import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
-import io.spillway.replication.protocol.Message.Answered;
+import io.spillway.replication.protocol.Message.Response;
 import io.spillway.replication.settings.SettingsSync;
 import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.SiteContext;
@@ -287,8 +287,8 @@ public final class Replicator implements AutoCloseable {
         for (ContainerRef container : changedBuckets()) {
             if (!announced.contains(container) && isDeleted(container) && directory.findContainer(container)
                     .filter(entry -> pendingDeletions.contains(entry.name().value())).isEmpty()) {
-                stream.unfollow(container, ChangeSender.FOLLOWER);
-                stream.unfollow(container, Section.SINCE_FAILOVER_FOLLOWER);
+                stream.removeFollower(container, ChangeSender.FOLLOWER);
+                stream.removeFollower(container, Section.SINCE_FAILOVER_FOLLOWER);
                 sender.forget(container);
             }
         }
@@ -436,7 +436,7 @@ public final class Replicator implements AutoCloseable {
 
     private boolean announceLocked(Site site) throws IOException, ObjectStoreException {
         // Read the position first, so that the announced state is at least as new.
-        Message.Age as = new Message.Age(site.epoch(), directory.registryPosition());
+        Message.AccountsVersion as = new Message.AccountsVersion(site.epoch(), directory.registryPosition());
         List<ContainerEntry> sent = new ArrayList<>();
         List<ContainerRef> others = new ArrayList<>();
         List<ContainerEntry> unreadable = new ArrayList<>();
@@ -469,7 +469,7 @@ public final class Replicator implements AutoCloseable {
         boolean bucketsOnly = settings.isActive();
         // Keys, holds and functions are there before the buckets that they guard.
         settings.compare(site);
-        Answered answer = link.send(new Message.Accounts(as, bucketsOnly
+        Response answer = link.send(new Message.Accounts(as, bucketsOnly
                 ? List.of()
                 : siteContext.keys()
                         .exportKeys(shared),
@@ -477,8 +477,7 @@ public final class Replicator implements AutoCloseable {
                 site.buckets(), site.strict(), targets.keysOf(there),
                 bucketsOnly ? Optional.empty() : siteContext.identities().exportDocuments(shared),
                 Optional.of(true).filter(_ -> bucketsOnly)));
-        if (!(answer instanceof Message.Adopted(Map<String, String> troubles, List<String> kept,
-                List<ContainerRef> copied))) {
+        if (!(answer instanceof Message.AccountsApplied(var troubles, var kept, var copied))) {
             throw new IOException(answer instanceof Message.Failed(String reason)
                     ? reason
                     : "the other site answered " + answer);
@@ -566,7 +565,7 @@ public final class Replicator implements AutoCloseable {
 
     private void unfollow(ContainerRef container, String follower) throws ObjectStoreException {
         if (stream.isFollowed(container, follower)) {
-            stream.unfollow(container, follower);
+            stream.removeFollower(container, follower);
         }
     }
 
@@ -616,7 +615,7 @@ public final class Replicator implements AutoCloseable {
         backfill.checkContainer(container);
     }
 
-    public Message.Bytes readForBackfill(Message.LendBytes wanted) throws IOException, ObjectStoreException {
+    public Message.Bytes readForBackfill(Message.FetchLateBytes wanted) throws IOException, ObjectStoreException {
         return uploader.readForBackfill(wanted);
     }
 
@@ -688,9 +687,9 @@ public final class Replicator implements AutoCloseable {
                 if (!stream.isWriting(container.ref())) {
                     stream.startWriting(container.ref(), 0, Optional.empty());
                 }
-                stream.unfollow(container.ref(), ChangeSender.FOLLOWER);
+                stream.removeFollower(container.ref(), ChangeSender.FOLLOWER);
                 stream.endReplicaRetention(container.ref(), ChangeSender.FOLLOWER);
-                stream.unfollow(container.ref(), Section.SINCE_FAILOVER_FOLLOWER);
+                stream.removeFollower(container.ref(), Section.SINCE_FAILOVER_FOLLOWER);
             } catch (ObjectStoreException e) {
                 LOG.warn("bucket {} could not be detached from the other site", container.name(), e);
             }

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
-import io.spillway.replication.protocol.Message.Answered;
-import io.spillway.replication.protocol.Message.Said;
+import io.spillway.replication.protocol.Message.Response;
+import io.spillway.replication.protocol.Message.SiteRequest;
 import io.spillway.replication.protocol.MessageFormat;
 import io.spillway.replication.protocol.MessageFormat.Numbered;
 import org.slf4j.Logger;
@@ -52,7 +52,7 @@ public final class BulkPollers {
     }
 
     private void run(int poller) {
-        Optional<Numbered<Answered>> reply = Optional.empty();
+        Optional<Numbered<Response>> reply = Optional.empty();
         for (int failures = 0; failures < MAX_CONSECUTIVE_FAILURES && !Thread.currentThread().isInterrupted();) {
             try {
                 reply = poll(poller, reply);
@@ -69,11 +69,11 @@ public final class BulkPollers {
         running.remove(poller);
     }
 
-    private Optional<Numbered<Answered>> poll(int poller, Optional<Numbered<Answered>> last) throws IOException {
+    private Optional<Numbered<Response>> poll(int poller, Optional<Numbered<Response>> last) throws IOException {
         ByteBuffer[] call = Stream.concat(Stream.of(ByteBuffer.wrap(new byte[]{(byte) poller})),
                 Stream.of(MessageFormat.encode(last))).toArray(ByteBuffer[]::new);
-        Optional<Numbered<Said>> request = MessageFormat.decodeNumbered(primary.call(path, POLL_TIMEOUT, call),
-                Said.class);
+        Optional<Numbered<SiteRequest>> request = MessageFormat.decodeNumbered(primary.call(path, POLL_TIMEOUT, call),
+                SiteRequest.class);
         return request.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Numbered<>(request.get().number(), receiver.send(request.get().message())));

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
-import io.spillway.replication.protocol.Message.Answered;
-import io.spillway.replication.protocol.Message.Said;
+import io.spillway.replication.protocol.Message.Response;
+import io.spillway.replication.protocol.Message.SiteRequest;
 import io.spillway.replication.protocol.MessageFormat;
 import io.spillway.replication.protocol.MessageFormat.Numbered;
 
@@ -45,7 +45,7 @@ public final class BulkPolls implements Link, AutoCloseable {
     private final Map<Byte, Request> delivered = new HashMap<>();
     private boolean closed;
 
-    private record Request(long number, Said message, CompletableFuture<Answered> handlePoll) {}
+    private record Request(long number, SiteRequest message, CompletableFuture<Response> handlePoll) {}
 
     /** @param first the first request number; random, so that no response from before a restart matches */
     public BulkPolls(Link control, Executor threads, long first) {
@@ -55,7 +55,7 @@ public final class BulkPolls implements Link, AutoCloseable {
     }
 
     @Override
-    public Answered send(Said message) throws IOException {
+    public Response send(SiteRequest message) throws IOException {
         if (!(message instanceof Message.Pieces)) {
             return control.send(message);
         }
@@ -118,7 +118,7 @@ public final class BulkPolls implements Link, AutoCloseable {
     public ByteBuffer[] handlePoll(ByteBuffer call) throws IOException {
         byte poller = call.get();
         CompletableFuture<Optional<Request>> next = register(poller,
-                MessageFormat.decodeNumbered(call, Answered.class));
+                MessageFormat.decodeNumbered(call, Response.class));
         try {
             return MessageFormat.encode(next.get().map(request -> new Numbered<>(request.number, request.message)));
         } catch (InterruptedException | ExecutionException e) {
@@ -128,7 +128,7 @@ public final class BulkPolls implements Link, AutoCloseable {
     }
 
     private synchronized CompletableFuture<Optional<Request>> register(byte poller,
-            Optional<Numbered<Answered>> reply) {
+            Optional<Numbered<Response>> reply) {
         Request last = delivered.remove(poller);
         if (last != null) {
             reply.filter(answer -> answer.number() == last.number).ifPresentOrElse(

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.spillway.replication.protocol.Link;
-import io.spillway.replication.protocol.Message.Answered;
-import io.spillway.replication.protocol.Message.Said;
+import io.spillway.replication.protocol.Message.Response;
+import io.spillway.replication.protocol.Message.SiteRequest;
 import io.spillway.replication.protocol.MessageFormat.Numbered;
 
 /**
@@ -42,8 +42,8 @@ public final class LongPollLink implements Link, AutoCloseable {
     /** For each unanswered request that a poll has taken, the last poll that had arrived by then. */
     private final Map<Long, Long> delivered = new ConcurrentHashMap<>();
     /** The queue is bounded, because each request has a thread waiting for its response. */
-    private final BlockingQueue<Numbered<Said>> queued = new LinkedBlockingQueue<>();
-    private final Map<Long, CompletableFuture<Answered>> unanswered = new ConcurrentHashMap<>();
+    private final BlockingQueue<Numbered<SiteRequest>> queued = new LinkedBlockingQueue<>();
+    private final Map<Long, CompletableFuture<Response>> unanswered = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
 
@@ -53,11 +53,11 @@ public final class LongPollLink implements Link, AutoCloseable {
     }
 
     @Override
-    public Answered send(Said message) throws IOException {
+    public Response send(SiteRequest message) throws IOException {
         long number = numbers.incrementAndGet();
-        CompletableFuture<Answered> answer = new CompletableFuture<>();
+        CompletableFuture<Response> answer = new CompletableFuture<>();
         unanswered.put(number, answer);
-        Numbered<Said> outgoing = new Numbered<>(number, message);
+        Numbered<SiteRequest> outgoing = new Numbered<>(number, message);
         queued.add(outgoing);
         try {
             return answer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -80,9 +80,9 @@ public final class LongPollLink implements Link, AutoCloseable {
      *
      * @param last the peer's response to its previous request
      */
-    public Optional<Numbered<Said>> handlePoll(Optional<Numbered<Answered>> last) throws IOException {
+    public Optional<Numbered<SiteRequest>> handlePoll(Optional<Numbered<Response>> last) throws IOException {
         last.ifPresent(reply -> {
-            CompletableFuture<Answered> waiting = unanswered.get(reply.number());
+            CompletableFuture<Response> waiting = unanswered.get(reply.number());
             if (waiting != null) {
                 waiting.complete(reply.message());
             }
@@ -90,7 +90,7 @@ public final class LongPollLink implements Link, AutoCloseable {
         long poll = register();
         try {
             long end = System.nanoTime() + MAX_POLL_HOLD.toNanos();
-            Optional<Numbered<Said>> next = Optional.empty();
+            Optional<Numbered<SiteRequest>> next = Optional.empty();
             while (next.isEmpty() && !closed && polls.contains(poll) && System.nanoTime() < end) {
                 next = Optional.ofNullable(queued.poll(CLOSE_CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
             }

@@ -16,7 +16,7 @@ class LongPollLinkTest {
     void aRequestTakenByAPollOfARestartedSiteFailsWithoutAwaitingTheTimeout() throws Exception {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
                 LongPollLink link = new LongPollLink(0)) {
-            Future<?> answer = threads.submit(() -> link.send(new Message.Offer(1)));
+            Future<?> answer = threads.submit(() -> link.send(new Message.OfferPrimaryRole(1)));
             assertThat(link.handlePoll(Optional.empty())).isPresent();
             for (int i = 0; i < LongPollLink.POLLERS; i++) {
                 var _ = threads.submit(() -> link.handlePoll(Optional.empty()));

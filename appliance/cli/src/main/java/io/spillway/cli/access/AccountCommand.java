@@ -25,24 +25,29 @@ import picocli.CommandLine.Parameters;
         "%nExamples:", "  spillway account list", "  spillway account quota research --bytes 5TiB"})
 public final class AccountCommand extends ConsoleCommand {
     @Command(name = "list", description = {"Lists accounts, as usage / quota.",
-            "To create an account, create a key for it: see \"spillway key create\"."}, footer = {"%nExamples:",
+            "To create an account, create a key for it: see \"spillway key create\"."},
+            footer = {"%nExamples:",
                     "  spillway account list", "  spillway account list --json"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, AccountCalls.list(), AccountCommand::format);
     }
 
     @Command(name = "quota", description = {"Sets an account's quotas. Existing data is not affected.",
-            "A limit is a number, \"none\", or \"default\" for the configured value."}, footer = {
+            "A limit is a number, \"none\", or \"default\" for the configured value."},
+            footer = {
                     "%nExamples:", "  spillway account quota research --bytes 5TiB --objects 1000000",
                     "  spillway account quota research --buckets none"})
     int quota(@Parameters(paramLabel = "ACCOUNT", description = "The account's name.") String account,
             @Option(names = "--buckets", paramLabel = "N", description = "Buckets.") @Nullable String buckets,
             @Option(names = "--objects", paramLabel = "N",
-            description = "Objects in all its buckets.") @Nullable String objects,
+                    description = "Objects in all its buckets.")
+            @Nullable String objects,
             @Option(names = "--bytes", paramLabel = "SIZE",
-            description = "Bytes in all its buckets, such as 5TiB.") @Nullable String bytes,
+                    description = "Bytes in all its buckets, such as 5TiB.")
+            @Nullable String bytes,
             @Option(names = "--uploads", paramLabel = "N",
-            description = "Open multipart uploads.") @Nullable String uploads,
+                    description = "Open multipart uploads.")
+            @Nullable String uploads,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> limits = QuotaText.parseLimits(spec, objects, bytes);
         if (buckets != null) {
@@ -79,7 +84,8 @@ public final class AccountCommand extends ConsoleCommand {
                     + " its buckets there, become permanently unreadable.",
             "So do its SSE-S3 and SSE-KMS objects, local ones included, unless their keys are in Vault.",
             "Its access keys, object names and other local data remain. Asks for confirmation.",
-            "It is refused while an object of the account is locked (S3 object lock)."}, footer = {
+            "It is refused while an object of the account is locked (S3 object lock)."},
+            footer = {
                     "%nExamples:", "  spillway account shred research"})
     int shred(@Parameters(paramLabel = "ACCOUNT", description = "The account's name.") String account,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)

@@ -20,17 +20,19 @@ import picocli.CommandLine.Parameters;
         "Roles:",
         "  viewer    read-only access",
         "  author    also writes and runs policies, and recalls objects",
-        "  operator  full access"}, footer = {"%nExamples:",
+        "  operator  full access"},
+        footer = {"%nExamples:",
                 "  spillway key admin create alice --role operator", "  spillway key admin list",
                 "  spillway key admin delete alice"})
 public final class AdminKeyCommand extends ConsoleCommand {
     @Command(name = "create", description = {"Creates an admin key. Its token is printed only once.",
-            "Commands take it from the variable SPILLWAY_ADMIN_TOKEN."}, footer = {"%nExample:",
+            "Commands take it from the variable SPILLWAY_ADMIN_TOKEN."},
+            footer = {"%nExample:",
                     "  spillway key admin create alice --role operator"})
     int create(
             @Parameters(paramLabel = "NAME", description = "The key's name: 1 to 64 of a-z 0-9 . _ @ -") String name,
             @Option(names = "--role", required = true, paramLabel = "ROLE",
-            description = "viewer, author or operator") String role,
+                    description = "viewer, author or operator") String role,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, AccessCalls.createAdminKey(name, role), key -> key.token() + "\n");
     }

@@ -14,7 +14,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(name = "audit", description = {"Shows the audit log: the admin and IAM changes of all nodes, newest first.",
-        "The exit code is 4 if a node does not answer, since entries may then be missing."}, footer = {"%nExamples:",
+        "The exit code is 4 if a node does not answer, since entries may then be missing."},
+        footer = {"%nExamples:",
                 "  spillway cluster audit",
                 "  spillway cluster audit --search SPWYABCDEFGHIJKLMNOP --limit 1000"})
 public final class AuditLogCommand extends ClientCommand {

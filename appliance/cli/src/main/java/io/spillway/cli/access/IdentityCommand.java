@@ -11,7 +11,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "identity", description = {"Lists IAM users, groups and roles, and revokes their credentials.",
-        "Accounts create them with the IAM API on the S3 port, for example with aws iam."}, footer = {
+        "Accounts create them with the IAM API on the S3 port, for example with aws iam."},
+        footer = {
                 "%nExamples:", "  spillway account identity list",
                 "  spillway account identity revoke arn:aws:iam::research:user/alice"})
 public final class IdentityCommand extends ConsoleCommand {
@@ -23,7 +24,7 @@ public final class IdentityCommand extends ConsoleCommand {
 
     @Command(name = "revoke", description = "Deletes all access keys of a user, or ends all sessions of a role.",
             footer = {
-            "%nExample:", "  spillway account identity revoke arn:aws:iam::research:role/backup"})
+                    "%nExample:", "  spillway account identity revoke arn:aws:iam::research:role/backup"})
     int revoke(@Parameters(paramLabel = "ARN", description = "As identity list shows it.") String arn,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, AccessCalls.revokeIdentity(arn),

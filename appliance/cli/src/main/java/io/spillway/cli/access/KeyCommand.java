@@ -23,11 +23,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "key", description = {"Manages S3 access keys, and admin, recovery and master keys.",
-        "Changes take effect with the next request."}, footer = {
+        "Changes take effect with the next request."},
+        footer = {
                 "%nExamples:", "  spillway key create --account research", "  spillway key list"})
 public final class KeyCommand extends ConsoleCommand {
     @Command(name = "create", description = {"Creates an access key, and its account if that does not exist.",
-            "The secret is printed only once."}, footer = {"%nExamples:", "  spillway key create --account research",
+            "The secret is printed only once."},
+            footer = {"%nExamples:", "  spillway key create --account research",
                     "  spillway key create --account research >> ~/.aws/credentials",
                     "  spillway key create --account research --read-only --bucket results --prefix 2026/"
                             + " --expires 90d"})
@@ -35,16 +37,18 @@ public final class KeyCommand extends ConsoleCommand {
             @Option(names = "--account", required = true, paramLabel = "NAME",
                     description = "1 to 64 of a-z 0-9 . _ -") String account,
             @Option(names = "--read-only", description = "Allow only reading and listing.") boolean readOnly,
-            @Option(names = "--bypass-governance", description =
-            "Also allow bypassing governance retention and removing legal holds.") boolean bypassGovernance,
+            @Option(names = "--bypass-governance",
+                    description = "Also allow bypassing governance retention and removing"
+                            + " legal holds.") boolean bypassGovernance,
             @Option(names = "--bucket", paramLabel = "NAME", defaultValue = "",
-            description = "Restrict the key to this bucket.") String bucket,
+                    description = "Restrict the key to this bucket.") String bucket,
             @Option(names = "--prefix", paramLabel = "TEXT", defaultValue = "",
-            description = "With --bucket: restrict the key to this prefix.") String prefix,
+                    description = "With --bucket: restrict the key to this prefix.") String prefix,
             @Option(names = "--expires", paramLabel = "DURATION", defaultValue = "",
-            description = "The key stops working after this time, such as 90d.") String expires,
-            @Option(names = "--scanner", description =
-            "Let policies ignore its reads, as for a backup tool or a virus scanner.") boolean scanner,
+                    description = "The key stops working after this time, such as 90d.") String expires,
+            @Option(names = "--scanner",
+                    description = "Let policies ignore its reads, as for a backup tool or a"
+                            + " virus scanner.") boolean scanner,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, Object> request = new HashMap<>(
                 Map.of("account", account, "readOnly", readOnly, "bypassGovernance", bypassGovernance, "bucket", bucket,
@@ -63,7 +67,8 @@ public final class KeyCommand extends ConsoleCommand {
     }
 
     @Command(name = "disable", description = {"Disables a key until it is enabled again.",
-            "What it has created stays; after a leak, use key revoke."}, footer = {"%nExample:",
+            "What it has created stays; after a leak, use key revoke."},
+            footer = {"%nExample:",
                     "  spillway key disable SPWYABCDEFGHIJKLMNOP"})
     int disable(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -72,14 +77,15 @@ public final class KeyCommand extends ConsoleCommand {
 
     @Command(name = "enable", description = "Enables a disabled or rotated key. An expired key stays invalid.",
             footer = {
-            "%nExample:", "  spillway key enable SPWYABCDEFGHIJKLMNOP"})
+                    "%nExample:", "  spillway key enable SPWYABCDEFGHIJKLMNOP"})
     int enable(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return updateKey(AccessCalls.enableKey(id), appliance, answer);
     }
 
     @Command(name = "scanner", description = {"Marks a key as a scanner, whose reads policies ignore.",
-            "They then count neither for object.reads nor for the idle time of objects and folders."}, footer = {
+            "They then count neither for object.reads nor for the idle time of objects and folders."},
+            footer = {
                     "%nExamples:",
                     "  spillway key scanner SPWYABCDEFGHIJKLMNOP", "  spillway key scanner SPWYABCDEFGHIJKLMNOP --off"})
     int scanner(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
@@ -98,18 +104,20 @@ public final class KeyCommand extends ConsoleCommand {
 
     @Command(name = "rotate", description = {
             "Creates a new key with the permissions and expiry of an old one, and prints it once.",
-            "The old key stays valid during the overlap, so that clients can switch."}, footer = {"%nExamples:",
+            "The old key stays valid during the overlap, so that clients can switch."},
+            footer = {"%nExamples:",
                     "  spillway key rotate SPWYABCDEFGHIJKLMNOP",
                     "  spillway key rotate SPWYABCDEFGHIJKLMNOP --overlap 1h"})
     int rotate(@Parameters(paramLabel = "KEY", description = "The old key's id.") String id,
             @Option(names = "--overlap", paramLabel = "DURATION", defaultValue = "7d",
-            description = "How long the old key still works (default: ${DEFAULT-VALUE}).") String overlap,
+                    description = "How long the old key still works (default: ${DEFAULT-VALUE}).") String overlap,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, AccessCalls.rotateKey(id, overlap), KeyCommand::format);
     }
 
     @Command(name = "delete", description = {"Deletes a key permanently. To suspend a key, disable it.",
-            "What it has created stays; after a leak, use key revoke."}, footer = {
+            "What it has created stays; after a leak, use key revoke."},
+            footer = {
                     "%nExample:", "  spillway key delete SPWYABCDEFGHIJKLMNOP"})
     int delete(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -122,7 +130,7 @@ public final class KeyCommand extends ConsoleCommand {
         private String id = "";
         @Option(names = "--since", paramLabel = "TIME", converter = MomentConverter.class,
                 description = "Leave out what the key did before this time, "
-                + MomentConverter.FORMATS_HELP + ".")
+                        + MomentConverter.FORMATS_HELP + ".")
         private Instant since = Instant.EPOCH;
     }
 
@@ -137,7 +145,8 @@ public final class KeyCommand extends ConsoleCommand {
 
     @Command(name = "revoke", description = {
             "Disables a leaked key, and removes the users, keys, roles and grants that come from it.",
-            "The exit code is 4 if something is left for you to review."}, footer = {"%nExample:",
+            "The exit code is 4 if something is left for you to review."},
+            footer = {"%nExample:",
                     "  spillway key revoke SPWYABCDEFGHIJKLMNOP --since 3d"})
     int revoke(@Mixin LeakOptions leak, @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {

@@ -13,13 +13,14 @@ import picocli.CommandLine.Mixin;
 
 @Command(name = "master", description = {
         "Rotates master.key, which encrypts access keys, target credentials and encryption keys on this node."},
-                footer = {
+        footer = {
                 "%nExample:",
                 "  spillway key master rotate"})
 public final class MasterKeyCommand extends ConsoleCommand {
     @Command(description = {
             "Creates a new master key and re-encrypts the stored secrets with it. The old key no longer decrypts them.",
-            "No restart is needed, and no object data is rewritten. A backup to each target follows."}, footer = {
+            "No restart is needed, and no object data is rewritten. A backup to each target follows."},
+            footer = {
                     "%nExamples:", "  spillway key master rotate"})
     int rotate(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {

@@ -23,22 +23,28 @@ import picocli.CommandLine.Parameters;
 @Command(name = "namespace", description = {
         "Creates, lists and deletes namespaces.",
         "Each has its own accounts, buckets, targets, policies and second site.",
-        "Other commands select one with --namespace."}, footer = {
+        "Other commands select one with --namespace."},
+        footer = {
                 "%nExamples:", "  spillway namespace create lab --region eu-lab-1",
                 "  spillway key create --account research --namespace lab"})
 public final class NamespacesCommand extends ConsoleCommand {
-    @Command(name = "create", description =
-            "Creates a namespace. Run it again to change the given settings; an empty value clears one.", footer = {
-            "%nExample:", "  spillway namespace create lab --region eu-lab-1 --domain s3.lab.example.com"})
+    @Command(name = "create",
+            description = "Creates a namespace. Run it again to change the given settings; an empty value clears one.",
+            footer = {
+                    "%nExample:", "  spillway namespace create lab --region eu-lab-1 --domain s3.lab.example.com"})
     int create(@Parameters(paramLabel = "NAME", description = "1 to 32 of a-z, 0-9 and -") String name,
-            @Option(names = "--region", paramLabel = "REGION", description =
-            "The S3 region that its clients sign for (default: s3.region).") @Nullable String region,
+            @Option(names = "--region", paramLabel = "REGION",
+                    description = "The S3 region that its clients sign for (default: s3.region).")
+            @Nullable String region,
             @Option(names = "--domain", paramLabel = "HOST",
-            description = "Its host name, for anonymous requests and websites.") @Nullable String domain,
-            @Option(names = "--storage-policy", paramLabel = "NAME", description =
-            "Its default storage policy (default: the cluster's).") @Nullable String storagePolicy,
-            @Option(names = "--slots", paramLabel = "SLOT", split = ",", description =
-            "Allow only storage policies that are confined to these slots.") @Nullable List<String> slots,
+                    description = "Its host name, for anonymous requests and websites.")
+            @Nullable String domain,
+            @Option(names = "--storage-policy", paramLabel = "NAME",
+                    description = "Its default storage policy (default: the cluster's).")
+            @Nullable String storagePolicy,
+            @Option(names = "--slots", paramLabel = "SLOT", split = ",",
+                    description = "Allow only storage policies that are confined to these slots.")
+            @Nullable List<String> slots,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, @Nullable Object> fields = new HashMap<>();
         fields.put("name", name);
@@ -58,9 +64,10 @@ public final class NamespacesCommand extends ConsoleCommand {
         return answer.show(appliance, NamespaceCalls.list(), NamespacesCommand::formatNamespaces);
     }
 
-    @Command(name = "delete", description =
-            "Deletes a namespace that has no accounts, targets, policies, webhooks or second site.", footer = {
-            "%nExample:", "  spillway namespace delete lab"})
+    @Command(name = "delete",
+            description = "Deletes a namespace that has no accounts, targets, policies, webhooks or second site.",
+            footer = {
+                    "%nExample:", "  spillway namespace delete lab"})
     int delete(@Parameters(paramLabel = "NAME", description = "As namespace list shows it.") String name,
             @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {

@@ -27,15 +27,16 @@ public final class AlertCommand extends ConsoleCommand {
             "  spillway alert add chat https://chat.example.com/hooks/TOKEN"})
     int add(@Parameters(paramLabel = "NAME", description = "The channel's name.") String name,
             @Parameters(paramLabel = "URL",
-            description = "A webhook, smtp://HOST (STARTTLS), smtps://HOST or smtp+plain://HOST.") String url,
+                    description = "A webhook, smtp://HOST (STARTTLS), smtps://HOST or smtp+plain://HOST.") String url,
             @Option(names = "--from", paramLabel = "ADDRESS", defaultValue = "",
-            description = "The sender of e-mail.") String from,
+                    description = "The sender of e-mail.") String from,
             @Option(names = "--to", paramLabel = "ADDRESSES", defaultValue = "",
-            description = "The recipients, separated by commas.") String to,
+                    description = "The recipients, separated by commas.") String to,
             @Option(names = "--user", paramLabel = "NAME", defaultValue = "",
-            description = "The SMTP login.") String user,
+                    description = "The SMTP login.") String user,
             @Option(names = "--password-file", paramLabel = "FILE",
-            description = "A file with the SMTP password, which is stored encrypted.") @Nullable Path password,
+                    description = "A file with the SMTP password, which is stored encrypted.")
+            @Nullable Path password,
             @Option(names = "--allow-private", description = "Allow a private or loopback address.") boolean inside,
             @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {

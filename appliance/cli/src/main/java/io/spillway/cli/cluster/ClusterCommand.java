@@ -31,9 +31,10 @@ import picocli.CommandLine.Parameters;
         "Three nodes tolerate the failure of one; during failover, requests"
                 + " may pause or fail, and clients must retry.",
         "Create an invitation on a running node, then join with its token on the new machine. Clients can"
-                + " keep writing."}, synopsisSubcommandLabel = "COMMAND", footer = {
-                        "%nExamples:", "  spillway node invite", "  spillway serve --join TOKEN",
-                        "  spillway cluster status"})
+                + " keep writing."},
+        synopsisSubcommandLabel = "COMMAND", footer = {
+                "%nExamples:", "  spillway node invite", "  spillway serve --join TOKEN",
+                "  spillway cluster status"})
 public final class ClusterCommand extends ConsoleCommand {
     @Command(name = "status", description = "Shows the nodes, the leader, and which nodes are unreachable.", footer = {
             "%nExample:", "  spillway cluster status"})
@@ -106,12 +107,14 @@ public final class ClusterCommand extends ConsoleCommand {
 
     @Command(name = "groups", description = "Shows the Raft groups that hold the metadata, or the group of one bucket.",
             footer = {
-            "%nExamples:", "  spillway cluster groups", "  spillway cluster groups photos"})
+                    "%nExamples:", "  spillway cluster groups", "  spillway cluster groups photos"})
     int groups(
             @Parameters(paramLabel = "BUCKET", arity = "0..1",
-                    description = "Show only this bucket's group.") @Nullable String bucket,
+                    description = "Show only this bucket's group.")
+            @Nullable String bucket,
             @Option(names = "--buckets-of", paramLabel = "GROUP",
-            description = "List this group's buckets instead.") @Nullable Integer group,
+                    description = "List this group's buckets instead.")
+            @Nullable Integer group,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         if (bucket != null && group != null) {
             throw new ParameterException(spec.commandLine(),
@@ -132,11 +135,12 @@ public final class ClusterCommand extends ConsoleCommand {
 
     @Command(name = "move", description = {
             "Moves a bucket's metadata to another group. Its chunks stay where they are.",
-            "Clients keep writing, with a pause of up to two seconds at the end."}, footer = {"%nExample:",
+            "Clients keep writing, with a pause of up to two seconds at the end."},
+            footer = {"%nExample:",
                     "  spillway cluster move photos --to 3 --wait"})
     int move(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Option(names = "--to", required = true, paramLabel = "GROUP",
-            description = "The destination. The bucket's own group cancels a pending move.") int to,
+                    description = "The destination. The bucket's own group cancels a pending move.") int to,
             @Mixin Waiting waiting, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             client.execute(ClusterCalls.moveBucket(bucket, to));
@@ -146,9 +150,10 @@ public final class ClusterCommand extends ConsoleCommand {
         }
     }
 
-    @Command(name = "rebalance", description =
-            "Moves buckets out of the root group, and balances the other groups by object count.", footer = {
-            "%nExample:", "  spillway cluster rebalance --wait"})
+    @Command(name = "rebalance",
+            description = "Moves buckets out of the root group, and balances the other groups by object count.",
+            footer = {
+                    "%nExample:", "  spillway cluster rebalance --wait"})
     int rebalance(@Mixin Waiting waiting, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {

@@ -33,7 +33,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "left-behind", description = {
         "Resolves divergent writes: objects and metadata changes that only the former primary had at a failover.",
-        "They are kept until you take or drop them."}, footer = {
+        "They are kept until you take or drop them."},
+        footer = {
                 "%nExamples:", "  spillway site left-behind list", "  spillway site left-behind take photos --all",
                 "  spillway site left-behind drop photos a.jpg"})
 public final class LeftBehindCommand extends ConsoleCommand {
@@ -51,13 +52,16 @@ public final class LeftBehindCommand extends ConsoleCommand {
     }
 
     @Command(description = {"Lists the divergent writes.",
-            "The primary lists those of both sites; the secondary lists only its own."}, footer = {
+            "The primary lists those of both sites; the secondary lists only its own."},
+            footer = {
                     "%nExample:", "  spillway site left-behind list photos --prefix 2026/"})
     int list(
             @Parameters(arity = "0..1", paramLabel = "BUCKET",
-                    description = "Only this bucket.") @Nullable String bucket,
+                    description = "Only this bucket.")
+            @Nullable String bucket,
             @Option(names = "--prefix", paramLabel = "TEXT",
-            description = "Only keys with this prefix.") @Nullable String prefix,
+                    description = "Only keys with this prefix.")
+            @Nullable String prefix,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             Map<String, String> query = nonNullParameters("bucket", bucket, "prefix", prefix);
@@ -128,12 +132,14 @@ public final class LeftBehindCommand extends ConsoleCommand {
                     + " exit code 4.",
             "Changes of tags, metadata and bucket settings are applied too. A delete needs its KEY, a permanent one"
                     + " also --version-id.",
-            "Name a KEY to restore a deleted object. Use --as to restore an object beside a newer one."}, footer = {
+            "Name a KEY to restore a deleted object. Use --as to restore an object beside a newer one."},
+            footer = {
                     "%nExamples:", "  spillway site left-behind take photos --all",
                     "  spillway site left-behind take photos a.jpg --as a-from-the-old-site.jpg"})
     int take(@Mixin Chosen chosen,
             @Option(names = "--as", paramLabel = "KEY",
-            description = "Restore a single object under this key.") @Nullable String as,
+                    description = "Restore a single object under this key.")
+            @Nullable String as,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> query = chosen.query();
         if (as != null && chosen.key == null) {

@@ -34,7 +34,8 @@ public final class NodeCommand extends ServiceVerbs {
     }
 
     @Command(description = {"Lists the nodes with their health scores and the reasons for them.",
-            "100 is best. At 0, a node gets no new data, or is read only if there is no other replica."}, footer = {
+            "100 is best. At 0, a node gets no new data, or is read only if there is no other replica."},
+            footer = {
                     "%nExample:", "  spillway node list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -54,15 +55,17 @@ public final class NodeCommand extends ServiceVerbs {
     }
 
     @Command(name = "invite", description = {"Prints a join token for one node, valid for an hour.",
-            "With two nodes, reads and writes stop while either is down. Add a third node soon."}, footer = {
+            "With two nodes, reads and writes stop while either is down. Add a third node soon."},
+            footer = {
                     "%nExamples:",
                     "  spillway node invite", "  spillway node invite --address 10.0.0.1:9322"})
     int invite(
             @Option(names = "--address", paramLabel = "HOST:PORT",
                     description = "The address at which other nodes reach this node; they also use the next port."
-                    + " Only the first"
-                    + " invitation uses it (default: cluster.address,"
- + " or this machine's first address).") @Nullable String address,
+                            + " Only the first"
+                            + " invitation uses it (default: cluster.address,"
+                            + " or this machine's first address).")
+            @Nullable String address,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return printInvitation(address, null, appliance, answer);
     }
@@ -94,7 +97,8 @@ public final class NodeCommand extends ServiceVerbs {
     }
 
     @Command(name = "remove", description = {"Removes a running or lost node from the cluster.",
-            "Data stored only on that node is lost. Asks for confirmation."}, footer = {"%nExample:",
+            "Data stored only on that node is lost. Asks for confirmation."},
+            footer = {"%nExample:",
                     "  spillway node remove 6f1f8c1e-8f0e-4a57-9b58-3a3f1d1f6b11"})
     int remove(@Parameters(paramLabel = "NODE", description = "The node, as \"node list\" names it.") String node,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance) throws Exception {

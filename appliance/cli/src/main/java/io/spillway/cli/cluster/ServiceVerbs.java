@@ -32,11 +32,12 @@ abstract class ServiceVerbs extends ConsoleCommand {
     abstract Stream<String> idsOfOtherKind(ServicesAnswer services);
 
     @Command(description = {"Keeps its score at 0 for maintenance, so that new data goes elsewhere.",
-            "Load balancers avoid a locked node by /health/ready, and an unlocked node becomes the leader."}, footer = {
+            "Load balancers avoid a locked node by /health/ready, and an unlocked node becomes the leader."},
+            footer = {
                     "%nExample:", "  spillway ${PARENT-COMMAND-NAME} lock 0b1c7f0e"})
     int lock(@Parameters(paramLabel = "ID", description = ID_HELP) String id,
             @Option(names = "--score", paramLabel = "0..100", defaultValue = "0",
-            description = "The maximum score. Default: ${DEFAULT-VALUE}") int score,
+                    description = "The maximum score. Default: ${DEFAULT-VALUE}") int score,
             @Mixin ApplianceOptions appliance) throws Exception {
         return changeServiceState(id, ClusterCalls.mark(id, Map.of("mark", "locked", "score", score)), appliance,
                 id + " is locked. Undo this with: spillway " + commandName() + " unlock " + id);
@@ -53,7 +54,7 @@ abstract class ServiceVerbs extends ConsoleCommand {
 
     @Command(description = "Drains it permanently. A node then leaves the cluster, and a volume can be removed.",
             footer = {
-            "%nExample:", "  spillway ${PARENT-COMMAND-NAME} decommission 0b1c7f0e"})
+                    "%nExample:", "  spillway ${PARENT-COMMAND-NAME} decommission 0b1c7f0e"})
     int decommission(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin ApplianceOptions appliance)
             throws Exception {
         return changeServiceState(id, ClusterCalls.mark(id, "decommissioned"), appliance, id

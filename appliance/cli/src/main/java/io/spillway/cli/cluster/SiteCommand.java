@@ -35,10 +35,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "site", description = {"Manages asynchronous replication to a second site.",
         "Clients write to the primary and can read from both sites. Failover is manual: see \"spillway"
-                + " site promote\"."}, footer = {
-                        "%nExamples:", "  spillway site invite                    (on the future secondary)",
-                        "  spillway site add cloud --endpoint https://b.example.com:9320 --invitation ABCDE-...",
-                        "  spillway site replicate --buckets 'raw-*'", "  spillway site status"})
+                + " site promote\"."},
+        footer = {
+                "%nExamples:", "  spillway site invite                    (on the future secondary)",
+                "  spillway site add cloud --endpoint https://b.example.com:9320 --invitation ABCDE-...",
+                "  spillway site replicate --buckets 'raw-*'", "  spillway site status"})
 public final class SiteCommand extends ConsoleCommand {
     private static final int MAX_NAMES_SHOWN = 10;
     private static final String TARGET_TAKEOVER_NOTICE = " This site takes over the other's targets.\n";
@@ -46,13 +47,14 @@ public final class SiteCommand extends ConsoleCommand {
     @Command(name = "invite", description = {
             "Prepares this appliance to become a secondary site. It must have no buckets.",
             "Prints a single-use invitation, valid for an hour. After pairing, this site uses the primary's"
-                    + " access keys."}, footer = {
-                            "%nExample:", "  spillway site invite"})
+                    + " access keys."},
+            footer = {
+                    "%nExample:", "  spillway site invite"})
     int invite(
             @Option(names = "--invitation", paramLabel = "TOKEN",
-                    description =
-                    "Use this token, which the other site knows already;"
- + " at least 20 characters.") @Nullable String token,
+                    description = "Use this token, which the other site knows already;"
+                            + " at least 20 characters.")
+            @Nullable String token,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             URI here = advertisedEndpoint(client.call(ClusterCalls.status()).s3());
@@ -82,21 +84,24 @@ public final class SiteCommand extends ConsoleCommand {
     @Command(name = "add", description = {
             "Pairs with the site that issued an invitation, which becomes the secondary. This site opens the"
                     + " connections.",
-            "Traffic between the sites is encrypted, even with an http:// endpoint."}, footer = {
+            "Traffic between the sites is encrypted, even with an http:// endpoint."},
+            footer = {
                     "%nExample:",
                     "  spillway site add cloud --endpoint https://b.example.com:9320 --invitation"
                             + " ABCDE-FGHJK-LMNPQ-RSTUV-WXYZ2"})
     int add(@Parameters(paramLabel = "NAME",
             description = "The other site's name: 1 to 63 letters, digits, - and _") String name,
             @Option(names = "--endpoint", required = true, paramLabel = "URL",
-            description = "Its S3 endpoint. For a cluster, one per node, separated by commas.") String endpoint,
+                    description = "Its S3 endpoint. For a cluster, one per node, separated by commas.") String endpoint,
             @Option(names = "--invitation", required = true, paramLabel = "TOKEN",
-            description = "The invitation that \"spillway site invite\" printed there.") String token,
+                    description = "The invitation that \"spillway site invite\" printed there.") String token,
             @Option(names = "--as", paramLabel = "NAME", defaultValue = "primary",
-            description = "This site's name at the other site (default: primary).") String self,
+                    description = "This site's name at the other site (default: primary).") String self,
             @Option(names = "--buckets", paramLabel = "PATTERN",
-            description = "Buckets to replicate; * matches any text. May be repeated. Default: none of the default"
-                    + " namespace, all of any other.") @Nullable List<String> patterns,
+                    description = "Buckets to replicate; * matches any text. May be repeated. Default: none of"
+                            + " the default"
+                            + " namespace, all of any other.")
+            @Nullable List<String> patterns,
             @Mixin SiteSettingsCommand.Consent consent, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -113,7 +118,7 @@ public final class SiteCommand extends ConsoleCommand {
 
     @Command(name = "set-endpoint",
             description = "Changes the other site's endpoint, for example after its instance restarted.", footer = {
-            "%nExample:", "  spillway site set-endpoint http://203.0.113.7:9320"})
+                    "%nExample:", "  spillway site set-endpoint http://203.0.113.7:9320"})
     int move(
             @Parameters(paramLabel = "URL",
                     description = "Its S3 endpoint. For a cluster, one per node, separated by commas.") String endpoint,
@@ -128,25 +133,31 @@ public final class SiteCommand extends ConsoleCommand {
                     + " deselected bucket, and later deletes do not reach it.",
             "--end excludes a bucket even if a pattern or policy selects it. Only --again includes it again.",
             "The same applies to buckets in which a policy deleted objects because the secondary keeps them"
-                    + " (requires)."}, footer = {
-                            "%nExamples:", "  spillway site replicate --buckets 'raw-*' --buckets photos",
-                            "  spillway site replicate --buckets '*'", "  spillway site replicate --end archive"})
+                    + " (requires)."},
+            footer = {
+                    "%nExamples:", "  spillway site replicate --buckets 'raw-*' --buckets photos",
+                    "  spillway site replicate --buckets '*'", "  spillway site replicate --end archive"})
     int replicate(
             @Option(names = "--to", paramLabel = "NAME", description = "The other site's name.") @Nullable String name,
             @Option(names = "--buckets", paramLabel = "PATTERN",
-            description = "Bucket names; * matches any text. May be repeated.") @Nullable List<String> patterns,
+                    description = "Bucket names; * matches any text. May be repeated.")
+            @Nullable List<String> patterns,
             @Option(names = "--strict", paramLabel = "PATTERN",
-            description = "Selected buckets to replicate in strict order, such as backup repositories whose index files"
-                    + " refer to data files. An object that cannot be sent blocks all later changes in"
-                    + " its bucket.") @Nullable List<String> strict,
+                    description = "Selected buckets to replicate in strict order, such as backup repositories whose"
+                            + " index files"
+                            + " refer to data files. An object that cannot be sent blocks all later changes in"
+                            + " its bucket.")
+            @Nullable List<String> strict,
             @Option(names = "--again", paramLabel = "BUCKET",
-            description = "Replicates this bucket again, after --end or after a policy relied on its copy."
-                    + " Objects deleted"
-                    + " here since then are permanently deleted there too.") @Nullable List<String> again,
+                    description = "Replicates this bucket again, after --end or after a policy relied on its copy."
+                            + " Objects deleted"
+                            + " here since then are permanently deleted there too.")
+            @Nullable List<String> again,
             @Option(names = "--end", paramLabel = "BUCKET",
-            description = "Stops replicating this bucket, even if a pattern or policy selects it. The"
-                    + " secondary keeps its"
-                    + " copy. May be repeated.") @Nullable List<String> ended,
+                    description = "Stops replicating this bucket, even if a pattern or policy selects it. The"
+                            + " secondary keeps its"
+                            + " copy. May be repeated.")
+            @Nullable List<String> ended,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -207,7 +218,8 @@ public final class SiteCommand extends ConsoleCommand {
     }
 
     @Command(name = "status", aliases = "list", description = {
-            "Shows each site's role, the replication lag, and what the secondary is missing and why."}, footer = {
+            "Shows each site's role, the replication lag, and what the secondary is missing and why."},
+            footer = {
                     "%nExample:", "  spillway site status"})
     int status(
             @Option(names = "--late",
@@ -226,7 +238,8 @@ public final class SiteCommand extends ConsoleCommand {
             "If the primary is unreachable, --lost forces the failover, without the writes that were not yet"
                     + " replicated. When the old primary returns, it becomes the secondary and keeps those writes: see"
                     + " \"spillway site left-behind list\".",
-            "Split brain: an isolated primary keeps accepting writes. Block client access to it first."}, footer = {
+            "Split brain: an isolated primary keeps accepting writes. Block client access to it first."},
+            footer = {
                     "%nExamples:", "  spillway site promote", "  spillway site promote --lost"})
     int promote(@Option(names = "--lost", description = "Fail over without contacting the other site.") boolean lost,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
@@ -270,7 +283,8 @@ public final class SiteCommand extends ConsoleCommand {
     @Command(name = "fail-back", description = {
             "Fails back: compares the sites, then makes this site the primary again. Clients keep writing"
                     + " during the comparison.",
-            "Proceeds only if nothing differs or is missing here, and prints the verification report."}, footer = {
+            "Proceeds only if nothing differs or is missing here, and prints the verification report."},
+            footer = {
                     "%nExample:", "  spillway site fail-back"})
     int failBack(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
@@ -306,8 +320,9 @@ public final class SiteCommand extends ConsoleCommand {
     @Command(name = "verify", description = {
             "Compares the two sites, version by version, and prints a verification report. Writes continue.",
             "Compares metadata and stored checksums, and resends what differs. To read a sample of the data,"
-                    + " use \"spillway site drill\". The exit code is 4 if the sites still differ."}, footer = {
-                            "%nExample:", "  spillway site verify --json > report.json"})
+                    + " use \"spillway site drill\". The exit code is 4 if the sites still differ."},
+            footer = {
+                    "%nExample:", "  spillway site verify --json > report.json"})
     int verify(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             String proof = client.json(SiteCalls.verify());
@@ -335,8 +350,8 @@ public final class SiteCommand extends ConsoleCommand {
             "The secondary writes to copies of its metadata and verifies the checksums of sample objects in"
                     + " each bucket. It checks storage policies and settings, and writes a test object to each target."
                     + " Replication continues. The exit code is 4 if anything would be missing or would not work."},
-                    footer = {
-                            "%nExample:", "  spillway site drill --json > drill.json"})
+            footer = {
+                    "%nExample:", "  spillway site drill --json > drill.json"})
     int drill(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             String drill = client.json(SiteCalls.drill());

@@ -24,14 +24,15 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "settings", description = {"Shows and resolves differences between the settings of the two sites.",
         "The secondary receives accounts, keys, policies, targets, webhooks and alert channels. What you configure"
-                + " there yourself stays and wins."}, footer = {
-                        "%nExamples:", "  spillway site settings list", "  spillway site settings credentials share"})
+                + " there yourself stays and wins."},
+        footer = {
+                "%nExamples:", "  spillway site settings list", "  spillway site settings credentials share"})
 public final class SiteSettingsCommand extends ConsoleCommand {
     /** The option and prompt for sharing target credentials, used by every command that pairs sites. */
     public static final class Consent {
         @Option(names = "--share-credentials", negatable = true,
                 description = "Replicate the credentials of targets, so that a promoted site continues tiering. Asks"
-                + " on a terminal; otherwise the default is no.")
+                        + " on a terminal; otherwise the default is no.")
         private @Nullable Boolean share;
 
         public boolean isGiven(boolean mayAsk) {
@@ -51,13 +52,14 @@ public final class SiteSettingsCommand extends ConsoleCommand {
     }
 
     @Command(description = {"Gives both sites one site's version of a setting. Run it at the primary.",
-            "If that site lacks the setting, it is removed at the other."}, footer = {
+            "If that site lacks the setting, it is removed at the other."},
+            footer = {
                     "%nExample:", "  spillway site settings resolve policies/archive --keep primary"})
     int resolve(
             @Parameters(paramLabel = "SETTING",
                     description = "As \"spillway site settings list\" names it.") String setting,
             @Option(names = "--keep", required = true, paramLabel = "SITE",
-            description = "primary or secondary, by the current roles.") String keep,
+                    description = "primary or secondary, by the current roles.") String keep,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return print(appliance, answer, SiteCalls.resolve(setting, keep));
     }

@@ -13,7 +13,8 @@ import picocli.CommandLine.Option;
 
 @Command(name = "stats",
         description = "Shows requests, throughput, latency, errors and stored data over time, and this month's"
-        + " storage cost.", footer = {
+                + " storage cost.",
+        footer = {
                 "%nExamples:", "  spillway cluster stats", "  spillway cluster stats --range month --json"})
 public final class StatsCommand extends ClientCommand {
     @Option(names = "--range", paramLabel = "RANGE", description = "hour (default), day, month or year.")

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 public final class UpgradeCommand extends ConsoleCommand {
     @Command(name = "status", description = "Shows the active format level, and the level that each node supports.",
             footer = {
-            "%nExample:", "  spillway cluster upgrade status"})
+                    "%nExample:", "  spillway cluster upgrade status"})
     int status(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, ClusterCalls.upgradeStatus(), UpgradeCommand::formatStatus);
     }

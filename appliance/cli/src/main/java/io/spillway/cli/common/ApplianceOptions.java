@@ -25,8 +25,9 @@ import picocli.CommandLine.Spec;
 public final class ApplianceOptions {
     private static final String TOKEN_VARIABLE = "SPILLWAY_ADMIN_TOKEN";
 
-    @Option(names = "--data", paramLabel = "DIR", defaultValue = "${env:SPILLWAY_DATA:-spillway-data}", description =
-            "The appliance's data directory (default: ${DEFAULT-VALUE}); it holds the admin address and token.")
+    @Option(names = "--data", paramLabel = "DIR", defaultValue = "${env:SPILLWAY_DATA:-spillway-data}",
+            description = "The appliance's data directory (default: ${DEFAULT-VALUE}); it holds the admin"
+                    + " address and token.")
     private Path data = Path.of("");
 
     @Option(names = "--admin", paramLabel = "URL",
@@ -41,8 +42,9 @@ public final class ApplianceOptions {
             description = "PEM file with the appliance's TLS certificate, if this machine does not trust it already.")
     private Optional<Path> certificate = Optional.empty();
 
-    @Option(names = "--namespace", paramLabel = "NAME", defaultValue = "${env:SPILLWAY_NAMESPACE:-default}", converter =
-            NamespaceConverter.class, description = "The namespace (default: SPILLWAY_NAMESPACE, or default).")
+    @Option(names = "--namespace", paramLabel = "NAME", defaultValue = "${env:SPILLWAY_NAMESPACE:-default}",
+            converter = NamespaceConverter.class,
+            description = "The namespace (default: SPILLWAY_NAMESPACE, or default).")
     private NamespaceName namespace = NamespaceName.DEFAULT;
 
     @Spec(Spec.Target.MIXEE)

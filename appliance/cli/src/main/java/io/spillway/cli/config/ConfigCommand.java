@@ -23,9 +23,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "config", description = {"Keeps the appliance's settings in a folder, such as in git.",
         "The folder describes namespaces, accounts, targets, prices, webhooks, alerts, buckets, replication and"
-                + " policies. See docs/guides/config.md."}, footer = {
-                        "%nExamples:", "  spillway config export appliance", "  spillway config diff appliance",
-                        "  spillway config apply appliance"})
+                + " policies. See docs/guides/config.md."},
+        footer = {
+                "%nExamples:", "  spillway config export appliance", "  spillway config diff appliance",
+                "  spillway config apply appliance"})
 public final class ConfigCommand extends ConsoleCommand {
     private static final String FOLDER = "The configuration folder.";
     private static final String PRUNE = "Also remove the policies, prices, webhooks, alerts and optional settings"
@@ -35,7 +36,7 @@ public final class ConfigCommand extends ConsoleCommand {
             "%nExample:", "  spillway config export appliance"})
     int export(@Parameters(paramLabel = "DIR", description = FOLDER) Path path,
             @Option(names = "--overwrite",
-            description = "Update an earlier export. Edits that were not applied are lost.") boolean overwrite,
+                    description = "Update an earlier export. Edits that were not applied are lost.") boolean overwrite,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         var folder = new ResourceFolder(path);
         try (AdminClient client = connect(appliance)) {
@@ -56,7 +57,8 @@ public final class ConfigCommand extends ConsoleCommand {
     }
 
     @Command(description = {"Shows how the appliance differs from the folder, and changes nothing.",
-            "Exits with 0 if they match, with 4 if they differ, and with 1 if the folder has errors."}, footer = {
+            "Exits with 0 if they match, with 4 if they differ, and with 1 if the folder has errors."},
+            footer = {
                     "%nExample:", "  spillway config diff appliance"})
     int diff(@Parameters(paramLabel = "DIR", description = FOLDER) Path path,
             @Option(names = "--prune", description = "Show what apply --prune would do.") boolean prune,
@@ -71,7 +73,8 @@ public final class ConfigCommand extends ConsoleCommand {
     }
 
     @Command(description = {"Checks the whole folder, shows the changes, asks for confirmation and applies them.",
-            "It never deletes a bucket, target, account or namespace. After a failure, run it again."}, footer = {
+            "It never deletes a bucket, target, account or namespace. After a failure, run it again."},
+            footer = {
                     "%nExamples:", "  spillway config apply appliance",
                     "  spillway config apply appliance --prune --yes"})
     int apply(@Parameters(paramLabel = "DIR", description = FOLDER) Path path,

@@ -21,16 +21,18 @@ import picocli.CommandLine.Parameters;
         "%nExample:", "  spillway bucket access explain raw-photos"})
 public final class AccessCommand extends ConsoleCommand {
     @Command(name = "explain", description = {"Shows who can reach a bucket or object.",
-            "With --action, names the statement, ACL or key that allows or denies that request."}, footer = {
+            "With --action, names the statement, ACL or key that allows or denies that request."},
+            footer = {
                     "%nExamples:", "  spillway bucket access explain raw-photos",
                     "  spillway bucket access explain raw-photos/beach.jpg --action s3:GetObject"})
     int explain(@Parameters(paramLabel = "BUCKET[/KEY]", description = "For a listing, KEY is the prefix.") String path,
             @Option(names = "--action", paramLabel = "ACTION", defaultValue = "",
-            description = "Such as s3:GetObject.") String action,
+                    description = "Such as s3:GetObject.") String action,
             @Option(names = "--as", paramLabel = "ID", defaultValue = "",
-            description = "The caller's access key ID or ARN (default: anonymous).") String caller,
-            @Option(names = "--context", paramLabel = "KEY=VALUE", description =
-            "A condition key, such as aws:SourceIp=192.0.2.7; may be repeated.") @Nullable List<String> context,
+                    description = "The caller's access key ID or ARN (default: anonymous).") String caller,
+            @Option(names = "--context", paramLabel = "KEY=VALUE",
+                    description = "A condition key, such as aws:SourceIp=192.0.2.7; may be repeated.")
+            @Nullable List<String> context,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         String[] parts = path.replaceFirst("^s3://", "").split("/", 2);
         return answer.show(appliance, ObjectCalls.access(parts[0], parts.length > 1 ? parts[1] : "", action, caller,

@@ -58,13 +58,15 @@ public final class BucketCommand extends ConsoleCommand {
     }
 
     @Command(name = "quota", description = {"Shows a bucket's usage and quota, or sets the quota.",
-            "A limit is a number, or \"none\". Existing data is not affected."}, footer = {"%nExamples:",
+            "A limit is a number, or \"none\". Existing data is not affected."},
+            footer = {"%nExamples:",
                     "  spillway bucket quota results", "  spillway bucket quota results --bytes 500GiB",
                     "  spillway bucket quota results --bytes none"})
     int quota(@Parameters(paramLabel = "BUCKET", description = "The bucket's name.") String bucket,
             @Option(names = "--objects", paramLabel = "N", description = "Objects.") @Nullable String objects,
             @Option(names = "--bytes", paramLabel = "SIZE",
-            description = "Bytes, such as 500GiB.") @Nullable String bytes,
+                    description = "Bytes, such as 500GiB.")
+            @Nullable String bytes,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> limits = QuotaText.parseLimits(spec, objects, bytes);
         try (AdminClient client = appliance.connect()) {

@@ -35,7 +35,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "expired", description = {"Lists and restores objects that policy rules have expired.",
-        "Expired objects can be restored for 7 days, even in unversioned buckets."}, footer = {
+        "Expired objects can be restored for 7 days, even in unversioned buckets."},
+        footer = {
                 "%nExamples:", "  spillway object expired list videos",
                 "  spillway object expired restore videos raw/a.mov",
                 "  spillway object expired allow videos"})
@@ -69,9 +70,10 @@ public final class ExpiredCommand extends ConsoleCommand {
 
     @Command(description = {"Lists the expired objects that can be restored, and until when.",
             "Also shows whether the brake (the limit on mass deletion) blocks a policy in this bucket."
-                    + " Without a bucket, lists the buckets in which deleted objects use space."}, footer = {
-                            "%nExamples:", "  spillway object expired list",
-                            "  spillway object expired list videos --prefix raw/"})
+                    + " Without a bucket, lists the buckets in which deleted objects use space."},
+            footer = {
+                    "%nExamples:", "  spillway object expired list",
+                    "  spillway object expired list videos --prefix raw/"})
     int list(@Parameters(arity = "0..1", paramLabel = "BUCKET", description = "The bucket.") @Nullable String bucket,
             @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.") String prefix,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -104,11 +106,11 @@ public final class ExpiredCommand extends ConsoleCommand {
     int restore(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "One object.") String key,
             @Option(names = "--prefix", paramLabel = "TEXT",
-            description = "All objects with this key prefix.") String prefix,
+                    description = "All objects with this key prefix.") String prefix,
             @Option(names = "--rule", paramLabel = "NAME",
-            description = "Only objects that this rule expired.") String rule,
+                    description = "Only objects that this rule expired.") String rule,
             @Option(names = "--version-id", paramLabel = "ID",
-            description = "Only this noncurrent version of KEY.") String version,
+                    description = "Only this noncurrent version of KEY.") String version,
             @Option(names = "--all", description = "All such objects in the bucket.") boolean all,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> wanted = selectionQuery(key, prefix, rule, version, all);
@@ -159,17 +161,18 @@ public final class ExpiredCommand extends ConsoleCommand {
     @Command(description = {
             "Permanently deletes expired objects before their 7 days are over, to free space.",
             "In a versioned bucket, an object behind a delete marker stays: delete that version by its id, with"
-                    + " any S3 client."}, footer = {
-                            "%nExamples:", "  spillway object expired drop videos raw/a.mov",
-                            "  spillway object expired drop videos --all --rule \"old exports\""})
+                    + " any S3 client."},
+            footer = {
+                    "%nExamples:", "  spillway object expired drop videos raw/a.mov",
+                    "  spillway object expired drop videos --all --rule \"old exports\""})
     int drop(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "One object.") String key,
             @Option(names = "--prefix", paramLabel = "TEXT",
-            description = "All objects with this key prefix.") String prefix,
+                    description = "All objects with this key prefix.") String prefix,
             @Option(names = "--rule", paramLabel = "NAME",
-            description = "Only objects that this rule expired.") String rule,
+                    description = "Only objects that this rule expired.") String rule,
             @Option(names = "--version-id", paramLabel = "ID",
-            description = "Only this noncurrent version of KEY.") String version,
+                    description = "Only this noncurrent version of KEY.") String version,
             @Option(names = "--all", description = "All such objects in the bucket.") boolean all,
             @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -217,12 +220,14 @@ public final class ExpiredCommand extends ConsoleCommand {
 
     @Command(description = {
             "Releases the brake, so that rules may expire more than the policy's share of the bucket within 24 hours.",
-            "Check first: \"spillway object explain BUCKET/KEY\" shows why a rule expires an object."}, footer = {
+            "Check first: \"spillway object explain BUCKET/KEY\" shows why a rule expires an object."},
+            footer = {
                     "%nExamples:",
                     "  spillway object expired allow videos", "  spillway object expired allow videos --for 7d"})
     int allow(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket,
-            @Option(names = "--for", paramLabel = "DURATION", description =
-            "For how long (default: one day, and at least until after the policy's next run).") String duration,
+            @Option(names = "--for", paramLabel = "DURATION",
+                    description = "For how long (default: one day, and at least until after the"
+                            + " policy's next run).") String duration,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> time = duration == null ? Map.of() : Map.of("time", duration);
         return answer.show(appliance, ObjectCalls.allowExpiry(bucket, time), letGo -> letGo.held().isEmpty()

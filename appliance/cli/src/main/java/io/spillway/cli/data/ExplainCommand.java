@@ -38,7 +38,8 @@ import picocli.CommandLine.TypeConversionException;
 @Command(name = "explain", description = {
         "Shows where an object's data is stored, why, and what happens to it next.",
         "It names the storage policy, and the rule and version that moved the object or will move it.",
-        "For a deleted object, shows who deleted it, and how and until when it can be restored."}, footer = {
+        "For a deleted object, shows who deleted it, and how and until when it can be restored."},
+        footer = {
                 "%nExamples:", "  spillway object explain photos/2026/07/beach.jpg",
                 "  spillway object explain photos/a.jpg --json"})
 public final class ExplainCommand extends ClientCommand {

@@ -37,8 +37,9 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "function", description = "Manages WebAssembly functions that run on the storage nodes.",
         synopsisSubcommandLabel = "COMMAND", footer = {
-        "%nExamples:",
-        "  spillway function deploy tagger.wasm --name tagger --on created:photos", "  spillway function logs tagger"})
+                "%nExamples:",
+                "  spillway function deploy tagger.wasm --name tagger --on created:photos",
+                "  spillway function logs tagger"})
 public final class FunctionCommand extends ConsoleCommand {
     private final int maxModuleBytes;
 
@@ -68,36 +69,46 @@ public final class FunctionCommand extends ConsoleCommand {
     }
 
     @Command(name = "deploy", description = {"Checks a module and makes it the current version of a function.",
-            "An omitted option keeps its value from the previous version, and an empty one clears it."}, footer = {
+            "An omitted option keeps its value from the previous version, and an empty one clears it."},
+            footer = {
                     "%nExamples:", "  spillway function deploy tagger.wasm --name tagger --on created:photos",
                     "  spillway function deploy redact.wasm --name redact --on get:logs/public/"})
     int deploy(
             @Parameters(paramLabel = "FILE.wasm",
                     description = "A module built for wasm32-wasip1 or wasm32-unknown-unknown.") Path file,
             @Option(names = "--name", required = true, paramLabel = "NAME",
-            description = "1 to 63 letters, digits, - and _") String name,
+                    description = "1 to 63 letters, digits, - and _") String name,
             @Option(names = "--on", paramLabel = "TRIGGER",
-            description = "EVENT:BUCKET[/PREFIX] with created, removed, expired, tagged, tiered, recalled, get or"
-                    + " put; or schedule:CRON. Repeatable.") @Nullable List<String> on,
+                    description = "EVENT:BUCKET[/PREFIX] with created, removed, expired, tagged, tiered,"
+                            + " recalled, get or"
+                            + " put; or schedule:CRON. Repeatable.")
+            @Nullable List<String> on,
             @Option(names = "--filter", paramLabel = "CEL",
-            description = "Run only for objects that match.") @Nullable String filter,
+                    description = "Run only for objects that match.")
+            @Nullable String filter,
             @Option(names = "--role", paramLabel = "ROLE",
-            description = "The IAM role whose permissions it has. Without one, it reaches only its"
-                    + " triggers' buckets.") @Nullable String role,
+                    description = "The IAM role whose permissions it has. Without one, it reaches only its"
+                            + " triggers' buckets.")
+            @Nullable String role,
             @Option(names = "--env", paramLabel = "KEY[=VALUE]",
-            description = "An environment variable, stored encrypted. KEY alone takes the value from your"
-                    + " environment. Repeatable.") @Nullable List<String> environment,
+                    description = "An environment variable, stored encrypted. KEY alone takes the value from your"
+                            + " environment. Repeatable.")
+            @Nullable List<String> environment,
             @Option(names = "--host", paramLabel = "HOST",
-            description =
-            "A host that it may call, out of functions.allowed-hosts. Repeatable.") @Nullable List<String> hosts,
+                    description = "A host that it may call, out of functions.allowed-hosts. Repeatable.")
+            @Nullable List<String> hosts,
             @Option(names = "--memory", paramLabel = "SIZE",
-            description = "Memory limit (default: 64MiB).") @Nullable String memory,
+                    description = "Memory limit (default: 64MiB).")
+            @Nullable String memory,
             @Option(names = "--timeout", paramLabel = "DURATION",
-            description = "Time limit of a run (default: 10s).") @Nullable String timeout,
+                    description = "Time limit of a run (default: 10s).")
+            @Nullable String timeout,
             @Option(names = "--max-output", paramLabel = "SIZE",
-            description = "What a run may return and write (default: 64MiB).") @Nullable String maxOutput,
-            @Option(names = "--retries", paramLabel = "N", description =
-            "Retries before an event becomes a dead letter (default: 3).") @Nullable Integer retries,
+                    description = "What a run may return and write (default: 64MiB).")
+            @Nullable String maxOutput,
+            @Option(names = "--retries", paramLabel = "N",
+                    description = "Retries before an event becomes a dead letter (default: 3).")
+            @Nullable Integer retries,
             @Mixin Request request) throws Exception {
         byte[] wasm = readModule(file);
         Map<String, String> variables = parseEnvironment(environment == null ? List.of() : environment);
@@ -168,15 +179,19 @@ public final class FunctionCommand extends ConsoleCommand {
 
     @Command(name = "test", description = {
             "Runs a function without effects, and shows its log, its output and what it would change.",
-            "A get or put function receives the object as input. Exits with 1 unless the run succeeds."}, footer = {
+            "A get or put function receives the object as input. Exits with 1 unless the run succeeds."},
+            footer = {
                     "%nExample:", "  spillway function test tagger photos/cat.jpg"})
     int test(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
             @Parameters(index = "1", arity = "0..1", paramLabel = "BUCKET/KEY",
-            description = "Without an object, the function runs as if scheduled.") @Nullable String object,
+                    description = "Without an object, the function runs as if scheduled.")
+            @Nullable String object,
             @Option(names = "--param", paramLabel = "KEY=VALUE",
-            description = "A parameter of the run. Repeatable.") @Nullable Map<String, String> parameters,
+                    description = "A parameter of the run. Repeatable.")
+            @Nullable Map<String, String> parameters,
             @Option(names = "--output", paramLabel = "FILE",
-            description = "Save the output, if it has at most 1 MiB.") @Nullable Path output,
+                    description = "Save the output, if it has at most 1 MiB.")
+            @Nullable Path output,
             @Mixin Request request) throws Exception {
         request.put("object", object);
         request.put("parameters", parameters);
@@ -214,11 +229,13 @@ public final class FunctionCommand extends ConsoleCommand {
     }
 
     @Command(name = "rollback", description = {
-            "Deploys the module and settings of an earlier version as a new version."}, footer = {"%nExample:",
+            "Deploys the module and settings of an earlier version as a new version."},
+            footer = {"%nExample:",
                     "  spillway function rollback tagger --to 3"})
     int rollback(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
             @Option(names = "--to", paramLabel = "VERSION",
-            description = "The version (default: the previous one).") @Nullable Integer to,
+                    description = "The version (default: the previous one).")
+            @Nullable Integer to,
             @Mixin Request request) throws Exception {
         request.put("version", to);
         return print(request, FunctionCalls.rollBack(name, request.fields),
@@ -226,7 +243,8 @@ public final class FunctionCommand extends ConsoleCommand {
     }
 
     @Command(name = "logs", description = {
-            "Shows the recent runs on all nodes with their logs, oldest first."}, footer = {"%nExample:",
+            "Shows the recent runs on all nodes with their logs, oldest first."},
+            footer = {"%nExample:",
                     "  spillway function logs tagger --failed"})
     int logs(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
             @Option(names = "--failed", description = "Show only failed runs.") boolean failed,
@@ -256,12 +274,14 @@ public final class FunctionCommand extends ConsoleCommand {
             "%nExample:", "  spillway function quota --account research --functions 5 --run-time 10s"})
     int quota(
             @Option(names = "--functions", paramLabel = "N",
-                    description = "The number of functions (default: 20).") @Nullable Integer functions,
+                    description = "The number of functions (default: 20).")
+            @Nullable Integer functions,
             @Option(names = "--modules", paramLabel = "SIZE",
-            description = "The modules of all kept versions (default: 64MiB).") @Nullable String modules,
+                    description = "The modules of all kept versions (default: 64MiB).")
+            @Nullable String modules,
             @Option(names = "--run-time", paramLabel = "DURATION",
-            description =
-            "Per minute on each node, or none (the default). 0s suspends the functions.") @Nullable String runTime,
+                    description = "Per minute on each node, or none (the default). 0s suspends the functions.")
+            @Nullable String runTime,
             @Mixin Request request) throws Exception {
         request.put("functions", functions);
         request.put("modules", modules);
@@ -281,12 +301,14 @@ public final class FunctionCommand extends ConsoleCommand {
     }
 
     @Command(name = "batch", description = {"Runs a function on the existing objects of a prefix, in idle time.",
-            "It first counts them, and says what reading the tiered ones would cost."}, footer = {"%nExample:",
+            "It first counts them, and says what reading the tiered ones would cost."},
+            footer = {"%nExample:",
                     "  spillway function batch tagger photos/2026/ --yes --wait"})
     int batch(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
             @Parameters(index = "1", paramLabel = "BUCKET[/PREFIX]", description = "The objects.") String path,
             @Option(names = "--filter", paramLabel = "CEL",
-            description = "Run only for objects that match.") @Nullable String filter,
+                    description = "Run only for objects that match.")
+            @Nullable String filter,
             @Mixin Confirmation confirmation, @Mixin Waiting waiting, @Mixin Request request) throws Exception {
         Map<String, Object> owner = Map.copyOf(request.fields);
         request.put("path", path);
@@ -324,11 +346,12 @@ public final class FunctionCommand extends ConsoleCommand {
 
     @Command(name = "batches", hidden = true, description = "Lists the batches of a function, or cancels one.",
             footer = {
-            "%nExample:",
-            "  spillway function batches tagger --cancel 5f0c21aa"})
+                    "%nExample:",
+                    "  spillway function batches tagger --cancel 5f0c21aa"})
     int batches(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
             @Option(names = "--cancel", paramLabel = "BATCH",
-            description = "Cancel this batch.") @Nullable String cancel,
+                    description = "Cancel this batch.")
+            @Nullable String cancel,
             @Mixin Request request) throws Exception {
         return cancel == null
                 ? print(request, FunctionTriggerCalls.batches(name, request.fields), FunctionTriggerText::batches)
@@ -338,12 +361,14 @@ public final class FunctionCommand extends ConsoleCommand {
 
     @Command(name = "dead-letters",
             description = "Lists the events that a function could not process, and retries or drops them.", footer = {
-            "%nExample:", "  spillway function dead-letters tagger --retry all"})
+                    "%nExample:", "  spillway function dead-letters tagger --retry all"})
     int deadLetters(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
-            @Option(names = "--retry", paramLabel = "ID", description =
-            "Run this dead letter, or all, once more with the current version.") @Nullable String retry,
+            @Option(names = "--retry", paramLabel = "ID",
+                    description = "Run this dead letter, or all, once more with the current version.")
+            @Nullable String retry,
             @Option(names = "--drop", paramLabel = "ID",
-            description = "Delete this dead letter, or all.") @Nullable String drop,
+                    description = "Delete this dead letter, or all.")
+            @Nullable String drop,
             @Mixin Request request) throws Exception {
         if (retry != null && drop != null) {
             throw new ParameterException(spec.commandLine(), "--retry and --drop exclude each other; give one");

@@ -27,10 +27,10 @@ public final class LinkCommand extends ConsoleCommand {
             @Parameters(paramLabel = "BUCKET/KEY", converter = ExplainCommand.ObjectPath.Converter.class,
                     description = "The object's bucket and key.") ExplainCommand.ObjectPath object,
             @Option(names = "--expires", paramLabel = "DURATION", defaultValue = "1h",
-            converter = Waiting.DurationConverter.class,
-            description = "How long it works, up to 7d (default: 1h).") Duration valid,
+                    converter = Waiting.DurationConverter.class,
+                    description = "How long it works, up to 7d (default: 1h).") Duration valid,
             @Option(names = "--host", paramLabel = "NAME",
-            description = "The host name in the URL, if s3.address is a wildcard.") Optional<String> host,
+                    description = "The host name in the URL, if s3.address is a wildcard.") Optional<String> host,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             answer.print(client, S3Calls.share(Map.of("bucket", object.bucket(), "key", object.key(), "seconds",

@@ -37,12 +37,13 @@ import picocli.CommandLine.TypeConversionException;
         "Rules leave them local for 30 days, or as long as --stay says. A running move to a target is"
                 + " cancelled. The copy in the target is deleted after tier.garbage-grace.",
         "A bulk recall is estimated first, and asks for confirmation if it costs money or takes hours. It"
-                + " continues in the background, even after a restart; see \"spillway job list\"."}, footer = {
-                        "%nExamples:",
-                        "  spillway object recall photos/2026/07/beach.jpg",
-                        "  spillway object recall photos --prefix 2026/ --stay 90d --wait",
-                        "  spillway object recall --tag project=apollo --stay forever",
-                        "  spillway object recall --rule archive/old --moved-since 7d --plan"})
+                + " continues in the background, even after a restart; see \"spillway job list\"."},
+        footer = {
+                "%nExamples:",
+                "  spillway object recall photos/2026/07/beach.jpg",
+                "  spillway object recall photos --prefix 2026/ --stay 90d --wait",
+                "  spillway object recall --tag project=apollo --stay forever",
+                "  spillway object recall --rule archive/old --moved-since 7d --plan"})
 public final class RecallCommand extends ClientCommand {
     private static final int NOT_FOUND = 404;
 
@@ -59,7 +60,7 @@ public final class RecallCommand extends ClientCommand {
 
     @Option(names = "--moved-since", paramLabel = "TIME", converter = PastConverter.class,
             description = "Every object moved by a run since this time: a duration ago (7d), or "
-            + PastConverter.FORMS + ".")
+                    + PastConverter.FORMS + ".")
     private Optional<Instant> since = Optional.empty();
 
     @Option(names = "--moved-before", paramLabel = "TIME", converter = PastConverter.class,
@@ -72,12 +73,13 @@ public final class RecallCommand extends ClientCommand {
 
     @Option(names = "--speed", paramLabel = "SPEED", defaultValue = "bulk",
             description = "The retrieval tier for archive classes: bulk, standard or expedited (default:"
-            + " ${DEFAULT-VALUE}, which costs least).")
+                    + " ${DEFAULT-VALUE}, which costs least).")
     private String speed = "";
 
-    @Option(names = "--stay", paramLabel = "DURATION", converter = StayConverter.class, description =
-            "How long rules leave the objects local, such as 12h, 90d, 1y or forever (default: 30d). It replaces an"
-            + " earlier stay, and 0s ends that.")
+    @Option(names = "--stay", paramLabel = "DURATION", converter = StayConverter.class,
+            description = "How long rules leave the objects local, such as 12h, 90d, 1y or forever (default: 30d). It"
+                    + " replaces an"
+                    + " earlier stay, and 0s ends that.")
     private Optional<String> stays = Optional.empty();
 
     @Option(names = "--plan", description = "Only count the objects and estimate the time and cost.")

@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "salvage", description = {"Rebuilds a bucket whose metadata is lost on every node.",
         "It copies what the newest backup, the packs and the chunk files hold into a new bucket. Repeat the"
                 + " command to resume.",
-        "The exit code is 4 if anything is doubtful, missing, pending or skipped."}, footer = {"%nExamples:",
+        "The exit code is 4 if anything is doubtful, missing, pending or skipped."},
+        footer = {"%nExamples:",
                 "  spillway bucket salvage photos --into photos-2", "  spillway bucket salvage photos --discard"})
 public final class SalvageCommand extends ClientCommand {
     private static final Duration TIMEOUT = Duration.ofDays(365);
@@ -41,7 +42,7 @@ public final class SalvageCommand extends ClientCommand {
 
     @Option(names = "--force",
             description = "Salvage without nodes and targets that do not answer; give up a damaged database"
-            + " that still opens; discard what is not salvaged.")
+                    + " that still opens; discard what is not salvaged.")
     private boolean force;
 
     @Mixin

@@ -17,7 +17,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "search", description = {"Finds current objects by key or by tag.",
-        "It scans the bucket's metadata and reads nothing from targets."}, footer = {
+        "It scans the bucket's metadata and reads nothing from targets."},
+        footer = {
                 "%nExamples:", "  spillway object search photos tag:kind=image",
                 "  spillway object search reports/2026/ invoice --json"})
 public final class SearchCommand extends ClientCommand {

@@ -25,9 +25,10 @@ import picocli.CommandLine.Parameters;
 @Command(name = "webhook", description = {
         "Manages the HTTP endpoints that receive bucket events.",
         "A bucket's owner subscribes a webhook in the S3 notification configuration, by its ARN:"
-                + " arn:spillway:sqs:::NAME"}, footer = {
-                        "%nExamples:", "  spillway webhook add photos https://hooks.example.com/photos",
-                        "  spillway webhook test photos", "  spillway webhook failures photos"})
+                + " arn:spillway:sqs:::NAME"},
+        footer = {
+                "%nExamples:", "  spillway webhook add photos https://hooks.example.com/photos",
+                "  spillway webhook test photos", "  spillway webhook failures photos"})
 public final class WebhookCommand extends ConsoleCommand {
     @Command(name = "add", description = {
             "Adds a webhook for the buckets of one account. Run it again to change the URL or token.",
@@ -38,10 +39,12 @@ public final class WebhookCommand extends ConsoleCommand {
     int add(@Parameters(paramLabel = "NAME", description = "1 to 63 letters, digits, - and _") String name,
             @Parameters(paramLabel = "URL", description = "The URL that receives events by POST.") String url,
             @Option(names = "--token-file", paramLabel = "FILE",
-            description = "A file with a token, which each event carries as \"Authorization: Bearer TOKEN\". It is read"
-                    + " once and stored encrypted.") @Nullable Path token,
-            @Option(names = "--account", paramLabel = "NAME", defaultValue = "default", description =
-            "The account whose buckets may use it (default: default). '*' is all accounts.") String account,
+                    description = "A file with a token, which each event carries as \"Authorization: Bearer"
+                            + " TOKEN\". It is read"
+                            + " once and stored encrypted.") @Nullable Path token,
+            @Option(names = "--account", paramLabel = "NAME", defaultValue = "default",
+                    description = "The account whose buckets may use it (default: default). '*' is"
+                            + " all accounts.") String account,
             @Option(names = "--allow-private", description = "Allow a private or loopback address.") boolean inside,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, Object> webhook = new HashMap<>(
@@ -75,7 +78,7 @@ public final class WebhookCommand extends ConsoleCommand {
 
     @Command(name = "test", description = "Sends a test event. If the webhook accepts it, its alarms are cleared.",
             footer = {
-            "%nExample:", "  spillway webhook test photos"})
+                    "%nExample:", "  spillway webhook test photos"})
     int test(@Parameters(paramLabel = "NAME", description = "As webhook list shows it.") String name,
             @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -88,8 +91,9 @@ public final class WebhookCommand extends ConsoleCommand {
 
     @Command(name = "failures", description = {"Lists the last 100 events that were dropped for a webhook, and why.",
             "An event is dropped if the webhook rejects it for 30 minutes while accepting others, or if the"
-                    + " backlog overflows."}, footer = {
-                            "%nExample:", "  spillway webhook failures photos"})
+                    + " backlog overflows."},
+            footer = {
+                    "%nExample:", "  spillway webhook failures photos"})
     int failures(@Parameters(paramLabel = "NAME", description = "As webhook list shows it.") String name,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, WebhookCalls.failures(name), WebhookCommand::format);

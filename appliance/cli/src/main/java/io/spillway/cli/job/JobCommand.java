@@ -26,8 +26,9 @@ import picocli.CommandLine.TypeConversionException;
 @Command(name = "job", description = {"Shows and controls long-running work.",
         "Jobs are imports, exports, recalls, rollbacks, policy runs, evacuations, audits, backups, salvages, function"
                 + " batches, bucket moves,"
-                + " and the upkeep jobs repair, verify, balance and encrypt."}, footer = {"%nExamples:",
-                        "  spillway job list", "  spillway job pause repair", "  spillway job wait evacuation:old"})
+                + " and the upkeep jobs repair, verify, balance and encrypt."},
+        footer = {"%nExamples:",
+                "  spillway job list", "  spillway job pause repair", "  spillway job wait evacuation:old"})
 public final class JobCommand extends ConsoleCommand {
     private static final String JOB_HELP = "The job, as \"spillway job list\" shows it.";
 
@@ -41,7 +42,7 @@ public final class JobCommand extends ConsoleCommand {
     int list(
             @Option(names = "--kind", paramLabel = "KIND",
                     description = "Only audit, backup, batch, cleanup, evacuation, export, import, move, policy,"
-                    + " recall, refetch, rollback, salvage or upkeep.") Optional<String> kind,
+                            + " recall, refetch, rollback, salvage or upkeep.") Optional<String> kind,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, JobCalls.list(kind.map(one -> Map.of("kind", one)).orElse(Map.of())),
                 JobReport::list);
@@ -63,7 +64,8 @@ public final class JobCommand extends ConsoleCommand {
                     "%nExample:", "  spillway job wait evacuation:old --timeout 12h"})
     int await(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
             @Option(names = "--timeout", paramLabel = "DURATION", converter = Waiting.DurationConverter.class,
-            description = "The timeout for waiting, such as 30m (default: no limit).") Optional<Duration> timeout,
+                    description = "The timeout for waiting, such as 30m"
+                            + " (default: no limit).") Optional<Duration> timeout,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (TransferWatch watch = new TransferWatch(appliance, err())) {
             Call<BackgroundJobAnswer> call = JobCalls.show(id);
@@ -99,7 +101,7 @@ public final class JobCommand extends ConsoleCommand {
 
     @Command(description = "Lists what an import or export has skipped or changed, up to 5,000 names of each kind.",
             footer = {
-            "%nExample:", "  spillway job findings " + TransfersCommand.EXAMPLE_ID})
+                    "%nExample:", "  spillway job findings " + TransfersCommand.EXAMPLE_ID})
     int findings(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -126,7 +128,8 @@ public final class JobCommand extends ConsoleCommand {
     }
 
     @Command(description = {"Cancels a job. What it has done stays.",
-            "It also ends the alarm about a failed import or export."}, footer = {"%nExample:",
+            "It also ends the alarm about a failed import or export."},
+            footer = {"%nExample:",
                     "  spillway job cancel evacuation:old"})
     int cancel(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -134,11 +137,12 @@ public final class JobCommand extends ConsoleCommand {
     }
 
     @Command(description = {"Sets the rate limit of an import, export or upkeep job.",
-            "For jobs that use a target, see \"spillway target limit\"."}, footer = {"%nExamples:",
+            "For jobs that use a target, see \"spillway target limit\"."},
+            footer = {"%nExamples:",
                     "  spillway job limit repair 20MiB/s", "  spillway job limit repair default"})
     int limit(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
             @Parameters(index = "1", paramLabel = "RATE", converter = LimitConverter.class,
-            description = "Such as 20MiB/s, or default. Upkeep jobs apply it on each node.") long rate,
+                    description = "Such as 20MiB/s, or default. Upkeep jobs apply it on each node.") long rate,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return print(JobCalls.limit(id, rate), appliance, answer);
     }

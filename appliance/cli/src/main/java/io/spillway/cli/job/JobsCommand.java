@@ -96,7 +96,7 @@ public final class JobsCommand extends ClientCommand {
             "%nExample:", "  spillway jobs pace repair 20MiB"})
     int pace(@Parameters(paramLabel = "JOB", description = "repair, verify, balance or encrypt") String job,
             @Parameters(paramLabel = "BYTES", converter = SizeConverter.class,
-            description = "Such as 20MiB; 0B for the job's default.") DataSize pace,
+                    description = "Such as 20MiB; 0B for the job's default.") DataSize pace,
             @Mixin ApplianceOptions appliance) throws Exception {
         return configureJob(job, Map.of("bytesPerSecond", pace.bytes()), appliance,
                 job + (pace.bytes() == 0

@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "transfers", description = "Shows imports and exports, and pauses, resumes, limits or cancels them.",
         footer = {
-        "%nExamples:", "  spillway transfers list", "  spillway transfers show " + TransfersCommand.EXAMPLE_ID
-                + " --wait"})
+                "%nExamples:", "  spillway transfers list", "  spillway transfers show " + TransfersCommand.EXAMPLE_ID
+                        + " --wait"})
 public final class TransfersCommand extends ConsoleCommand {
     static final String EXAMPLE_ID = "01a29a3997b489705affba78c1d0782d";
     private static final String TRANSFER_HELP = "The transfer, as \"spillway transfers list\" shows it.";
@@ -38,7 +38,7 @@ public final class TransfersCommand extends ConsoleCommand {
             "  spillway transfers show " + EXAMPLE_ID + " --wait"})
     int show(@Parameters(paramLabel = "TRANSFER", description = TRANSFER_HELP) String id,
             @Option(names = "--wait",
-            description = "Wait for its end. The exit code is 4 if the copy is incomplete.") boolean waits,
+                    description = "Wait for its end. The exit code is 4 if the copy is incomplete.") boolean waits,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (TransferWatch watch = new TransferWatch(appliance, err())) {
             TransferAnswer job = watch.find(id);
@@ -53,9 +53,11 @@ public final class TransfersCommand extends ConsoleCommand {
         return ExitCode.DONE;
     }
 
-    @Command(description =
-            "Lists links, empty folders, odd names and all that was not copied, up to 5,000 of each kind.", footer = {
-            "%nExample:", "  spillway transfers findings " + EXAMPLE_ID})
+    @Command(
+            description = "Lists links, empty folders, odd names and all that was not copied, up to 5,000"
+                    + " of each kind.",
+            footer = {
+                    "%nExample:", "  spillway transfers findings " + EXAMPLE_ID})
     int findings(@Parameters(paramLabel = "TRANSFER", description = TRANSFER_HELP) String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return printFindings(out(), id, appliance, answer);
@@ -94,14 +96,14 @@ public final class TransfersCommand extends ConsoleCommand {
             "  spillway transfers rate " + EXAMPLE_ID + " 20MB"})
     int rate(@Parameters(index = "0", paramLabel = "TRANSFER", description = TRANSFER_HELP) String id,
             @Parameters(index = "1", paramLabel = "SIZE", converter = RateConverter.class,
-            description = "The rate limit in bytes per second; 0 for no limit.") long rate,
+                    description = "The rate limit in bytes per second; 0 for no limit.") long rate,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return change(TransferCalls.setRate(id, Map.of("rate", rate)), appliance, answer);
     }
 
     @Command(description = "Cancels a transfer, or ends the alarm about a failed one. What it has copied stays.",
             footer = {
-            "%nExample:", "  spillway transfers cancel " + EXAMPLE_ID})
+                    "%nExample:", "  spillway transfers cancel " + EXAMPLE_ID})
     int cancel(@Parameters(paramLabel = "TRANSFER", description = TRANSFER_HELP) String id,
             @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {

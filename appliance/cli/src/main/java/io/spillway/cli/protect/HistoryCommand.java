@@ -32,9 +32,9 @@ public final class HistoryCommand extends ConsoleCommand {
             "  spillway bucket history activity photos --since 7d --step 6h"})
     int activity(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Option(names = "--since", paramLabel = "TIME", defaultValue = "1d", converter = MomentConverter.class,
-            description = "The start time (default: ${DEFAULT-VALUE} ago).") Instant since,
+                    description = "The start time (default: ${DEFAULT-VALUE} ago).") Instant since,
             @Option(names = "--step", paramLabel = "DURATION", defaultValue = "10m",
-            description = "The length of a period (default: ${DEFAULT-VALUE}).") String step,
+                    description = "The length of a period (default: ${DEFAULT-VALUE}).") String step,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, ProtectionCalls.activity(bucket, Map.of("from", since.toString(), "step", step)),
                 rows -> {
@@ -51,10 +51,10 @@ public final class HistoryCommand extends ConsoleCommand {
             "  spillway bucket history list photos --as-of 2h --prefix 2026/"})
     int list(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Option(names = "--as-of", required = true, paramLabel = "TIME", converter = MomentConverter.class,
-            description = "The moment, "
-                    + MomentConverter.FORMATS_HELP + ".") Instant moment,
+                    description = "The moment, "
+                            + MomentConverter.FORMATS_HELP + ".") Instant moment,
             @Option(names = "--prefix", paramLabel = "TEXT", defaultValue = "",
-            description = "The folder, with its final slash.") String prefix,
+                    description = "The folder, with its final slash.") String prefix,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> query = new HashMap<>(Map.of("asOf", moment.toString(), "prefix", prefix));
         long count = 0;
@@ -83,7 +83,8 @@ public final class HistoryCommand extends ConsoleCommand {
     }
 
     @Command(description = {"Clears the alarm about an intended wave of overwrites or deletes.",
-            "The history stays, so the bucket can still be rolled back."}, footer = {"%nExample:",
+            "The history stays, so the bucket can still be rolled back."},
+            footer = {"%nExample:",
                     "  spillway bucket history dismiss photos"})
     int dismiss(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -100,8 +101,8 @@ public final class HistoryCommand extends ConsoleCommand {
                     "  spillway bucket history purge photos --before 0s"})
     int purge(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Option(names = "--before", required = true, paramLabel = "TIME", converter = MomentConverter.class,
-            description = "The time, "
-                    + MomentConverter.FORMATS_HELP + ".") Instant before,
+                    description = "The time, "
+                            + MomentConverter.FORMATS_HELP + ".") Instant before,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {

@@ -28,15 +28,16 @@ import picocli.CommandLine.Parameters;
 @Command(name = "rollback", description = {"Returns a bucket's contents to an earlier moment, in place.",
         "It needs a history (\"protect\" in a policy) or versioning, and also brings back a deleted bucket. It shows"
                 + " first what changes,"
-                + " and can be undone by another rollback. Exits with 4 if some keys stay as they are."}, footer = {
-                        "%nExamples:", "  spillway bucket rollback photos --to 2h --plan",
-                        "  spillway bucket rollback photos --to 2026-12-24T18:00:00Z --wait"})
+                + " and can be undone by another rollback. Exits with 4 if some keys stay as they are."},
+        footer = {
+                "%nExamples:", "  spillway bucket rollback photos --to 2h --plan",
+                "  spillway bucket rollback photos --to 2026-12-24T18:00:00Z --wait"})
 public final class RollbackCommand extends ConsoleCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
     private String bucket = "";
     @Option(names = "--to", required = true, paramLabel = "TIME", converter = MomentConverter.class,
             description = "The moment, "
-            + MomentConverter.FORMATS_HELP + ".")
+                    + MomentConverter.FORMATS_HELP + ".")
     private Instant to = Instant.EPOCH;
     @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.")
     private Optional<String> prefix = Optional.empty();

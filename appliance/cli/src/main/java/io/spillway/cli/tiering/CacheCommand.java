@@ -14,7 +14,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "cache", description = {"Shows the read cache's size, hits and savings.",
-        "Each node keeps what clients read from cloud targets on its disk, up to tier.cache-size."}, footer = {
+        "Each node keeps what clients read from cloud targets on its disk, up to tier.cache-size."},
+        footer = {
                 "%nExamples:", "  spillway target cache", "  spillway target cache clear"})
 public final class CacheCommand extends ClientCommand {
     @Override
@@ -48,9 +49,10 @@ public final class CacheCommand extends ClientCommand {
                 : Plural.count(cache.silentNodes(), "node") + " did not answer; see: spillway cluster status\n";
     }
 
-    @Command(name = "clear", description =
-            "Empties the read cache on all nodes, for all namespaces. The next reads pay egress again.", footer = {
-            "%nExample:", "  spillway target cache clear"})
+    @Command(name = "clear",
+            description = "Empties the read cache on all nodes, for all namespaces. The next reads pay egress again.",
+            footer = {
+                    "%nExample:", "  spillway target cache clear"})
     int clear(@Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
             CacheAnswer cache = client.call(ClusterCalls.clearCache());

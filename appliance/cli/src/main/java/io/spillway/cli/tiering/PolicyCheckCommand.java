@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "check", description = {
         "Validates a policy's syntax, names, types and targets. Reports each problem with line, column and remedy.",
-        "Nothing is registered and nothing moves."}, footer = {"%nExamples:", "  spillway policy check archive.yaml",
+        "Nothing is registered and nothing moves."},
+        footer = {"%nExamples:", "  spillway policy check archive.yaml",
                 "  spillway policy check archive.yaml --targets cold,archive   (offline)"})
 public final class PolicyCheckCommand extends ClientCommand {
     @Parameters(paramLabel = "FILE", description = "The policy.")

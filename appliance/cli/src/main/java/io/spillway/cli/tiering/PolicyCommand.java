@@ -39,21 +39,23 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "policy", description = {
         "Manages the rules that move and delete objects.",
-        "See docs/reference/policies.md for the policy language."}, footer = {"%nExamples:",
+        "See docs/reference/policies.md for the policy language."},
+        footer = {"%nExamples:",
                 "  spillway policy plan archive.yaml", "  spillway policy apply archive.yaml",
                 "  spillway policy history archive"})
 public final class PolicyCommand extends ConsoleCommand {
     private static final String NAME_HELP = "The policy's name.";
     private static final String LIFECYCLES = "s3-lifecycle";
-    private static final String PAUSE_NAME_HELP =
-            "The policy's name; s3-lifecycle for the lifecycle rules of all buckets,"
+    private static final String PAUSE_NAME_HELP = "The policy's name; s3-lifecycle for the lifecycle rules of"
+            + " all buckets,"
             + " s3-lifecycle:BUCKET for those of one.";
     private static final String ACCOUNT_HELP = "With s3-lifecycle: only the buckets of this account.";
     private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm'Z'")
             .withZone(ZoneOffset.UTC);
 
     @Command(description = {"Activates a policy, after showing the changes and asking for confirmation.",
-            "The policy then runs on its schedule."}, footer = {"%nExamples:",
+            "The policy then runs on its schedule."},
+            footer = {"%nExamples:",
                     "  spillway policy apply archive.yaml", "  spillway policy apply archive.yaml --yes"})
     int apply(@Parameters(paramLabel = "FILE", description = "The policy.") Path file,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
@@ -189,7 +191,8 @@ public final class PolicyCommand extends ConsoleCommand {
 
     @Command(description = {"Pauses a policy's runs until it is resumed.",
             "Its holds remain, and planned moves continue.",
-            "To pause S3 lifecycle rules, use the name s3-lifecycle."}, footer = {
+            "To pause S3 lifecycle rules, use the name s3-lifecycle."},
+            footer = {
                     "%nExamples:", "  spillway policy pause archive", "  spillway policy pause s3-lifecycle",
                     "  spillway policy pause s3-lifecycle:logs",
                     "  spillway policy pause s3-lifecycle --account research"})

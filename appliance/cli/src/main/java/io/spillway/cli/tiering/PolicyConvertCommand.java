@@ -14,7 +14,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "convert", description = {
         "Converts an S3 lifecycle configuration to a policy and prints it, without applying it.",
-        "The output notes any rules that cannot be converted."}, footer = {"%nExamples:",
+        "The output notes any rules that cannot be converted."},
+        footer = {"%nExamples:",
                 "  spillway policy convert lifecycle.xml --buckets logs > logs.yaml",
                 "  spillway policy plan logs.yaml"})
 public final class PolicyConvertCommand extends ClientCommand {

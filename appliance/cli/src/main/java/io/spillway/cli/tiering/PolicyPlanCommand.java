@@ -35,10 +35,11 @@ import picocli.CommandLine.Parameters;
                 + " that move now"
                 + " and within 30 days.",
         "Also shows where the brake will need an operator's approval, and what must first be restored from an"
-                + " archive class."}, footer = {
-                        "%nExamples:", "  spillway policy plan archive.yaml",
-                        "  spillway policy plan archive.yaml --objects",
-                        "  spillway policy plan archive.yaml --at 2027-08-01T00:00:00Z"})
+                + " archive class."},
+        footer = {
+                "%nExamples:", "  spillway policy plan archive.yaml",
+                "  spillway policy plan archive.yaml --objects",
+                "  spillway policy plan archive.yaml --at 2027-08-01T00:00:00Z"})
 public final class PolicyPlanCommand extends ClientCommand {
     /** A plan looks at every object of its buckets. */
     private static final Duration TIMEOUT = Duration.ofHours(24);
@@ -52,7 +53,7 @@ public final class PolicyPlanCommand extends ClientCommand {
 
     @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class,
             description = "Evaluate the rules as of this time: "
-            + InstantConverter.FORMATS_HELP + ".")
+                    + InstantConverter.FORMATS_HELP + ".")
     private Optional<Instant> at = Optional.empty();
 
     @Override

@@ -26,9 +26,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "rollback", description = {"Reactivates an earlier version of a policy.",
         "It first shows the plan, and the price of bringing back what later versions have moved and that version"
-                + " would keep local."}, footer = {
-                        "%nExamples:", "  spillway policy rollback archive --plan",
-                        "  spillway policy rollback archive --to 3 --recall"})
+                + " would keep local."},
+        footer = {
+                "%nExamples:", "  spillway policy rollback archive --plan",
+                "  spillway policy rollback archive --to 3 --recall"})
 public final class PolicyRollbackCommand extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The policy's name.")
     private String name = "";

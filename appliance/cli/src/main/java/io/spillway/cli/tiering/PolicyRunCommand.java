@@ -33,7 +33,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "run", description = {"Runs an active policy now, in addition to its scheduled runs.",
         "Deprecated: given a file instead of a name, it registers the text and runs it once, without a schedule.",
-        "Planned moves continue in the background, even after a restart. Ctrl-C stops only this command."}, footer = {
+        "Planned moves continue in the background, even after a restart. Ctrl-C stops only this command."},
+        footer = {
                 "%nExamples:", "  spillway policy run archive", "  spillway policy run archive --wait"})
 public final class PolicyRunCommand extends ClientCommand {
     private static final int LONG_POLL_SECONDS = 2;
@@ -46,7 +47,7 @@ public final class PolicyRunCommand extends ClientCommand {
 
     @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class,
             description = "Evaluate the rules as of this time: "
-            + InstantConverter.FORMATS_HELP + ". Also releases the local copies that are due by then.")
+                    + InstantConverter.FORMATS_HELP + ". Also releases the local copies that are due by then.")
     private Optional<Instant> at = Optional.empty();
 
     @Option(names = "--dry-run",

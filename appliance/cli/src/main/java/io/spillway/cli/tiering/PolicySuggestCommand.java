@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "suggest", description = {"Writes a policy from a bucket's ages, sizes and reads.",
-        "It shows the bills of three alternatives, and puts nothing in force."}, footer = {"%nExamples:",
+        "It shows the bills of three alternatives, and puts nothing in force."},
+        footer = {"%nExamples:",
                 "  spillway policy suggest photos",
                 "  spillway policy suggest photos --choose cautious --output photos.yaml"})
 public final class PolicySuggestCommand extends ClientCommand {

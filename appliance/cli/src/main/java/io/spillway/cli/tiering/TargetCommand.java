@@ -33,14 +33,16 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "target", description = {
         "Manages the cloud buckets and folders that objects move to.",
-        "A target's location is fixed; its credentials and storage class can change."}, footer = {
+        "A target's location is fixed; its credentials and storage class can change."},
+        footer = {
                 "%nExamples:", "  spillway target add archive --type directory --path /mnt/archive",
                 "  spillway target list"})
 public final class TargetCommand extends ConsoleCommand {
     private static final String NAME_HELP = "The target.";
 
     @Command(description = {"Claims a bucket or folder for this appliance and adds it as a target.",
-            "Run it again with the same location to change the credentials or class, without a restart."}, footer = {
+            "Run it again with the same location to change the credentials or class, without a restart."},
+            footer = {
                     "%nExamples:", "  spillway target add archive --type directory --path /mnt/archive",
                     "  spillway target add cold --type s3 --bucket my-archive --region eu-west-3 \\",
                     "      --credentials ~/.aws/archive-credentials --class STANDARD_IA",
@@ -58,14 +60,16 @@ public final class TargetCommand extends ConsoleCommand {
             description = "The name that rules use: 1 to 63 of a-z 0-9 -.") String name,
             @Mixin TargetOptions target, @Mixin PaceOptions pace,
             @Option(names = "--accounts", paramLabel = "NAMES",
-            description = "Accounts whose S3 lifecycle rules may move objects there, separated by commas (default:"
-                    + " default). '*' is all accounts.") Optional<String> accounts,
+                    description = "Accounts whose S3 lifecycle rules may move objects there, separated by"
+                            + " commas (default:"
+                            + " default). '*' is all accounts.") Optional<String> accounts,
             @Option(names = "--read-only",
-            description = "Add the primary site's target to this secondary, read-only. Objects in it need no"
-                    + " local space.") boolean readOnly,
+                    description = "Add the primary site's target to this secondary, read-only. Objects in it need no"
+                            + " local space.") boolean readOnly,
             @Option(names = "--detect",
-            description = "Detect the capabilities of an existing target's S3-compatible service again, for example"
-                    + " after its upgrade.") boolean detect,
+                    description = "Detect the capabilities of an existing target's S3-compatible service again,"
+                            + " for example"
+                            + " after its upgrade.") boolean detect,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> more = pace.toSettings();
         if (detect) {
@@ -91,7 +95,8 @@ public final class TargetCommand extends ConsoleCommand {
     }
 
     @Command(description = {"Lists the targets with their state and request counts since startup.",
-            "Credentials are never shown."}, footer = {"%nExamples:", "  spillway target list",
+            "Credentials are never shown."},
+            footer = {"%nExamples:", "  spillway target list",
                     "  spillway target list --json"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, TargetCalls.list(), TargetCommand::format);
@@ -153,7 +158,8 @@ public final class TargetCommand extends ConsoleCommand {
 
     @Command(description = {
             "Sets a target's rate limits and its daily or monthly budget for moves, recalls and backups.",
-            "Client reads are never throttled. Omitted options keep their values."}, footer = {
+            "Client reads are never throttled. Omitted options keep their values."},
+            footer = {
                     "%nExamples:",
                     "  spillway target limit cold --bandwidth 20MiB/s --calls 50",
                     "  spillway target limit cold --zone Europe/Paris \\",
@@ -175,23 +181,25 @@ public final class TargetCommand extends ConsoleCommand {
 
     @Command(description = {
             "Shows or changes the accounts whose S3 lifecycle rules may move objects to a target.",
-            "Operator policies can always use it. Initially only the account \"default\" is allowed."}, footer = {
+            "Operator policies can always use it. Initially only the account \"default\" is allowed."},
+            footer = {
                     "%nExamples:", "  spillway target accounts cold --add research,media",
                     "  spillway target accounts cold --remove media",
                     "  spillway target accounts cold --add '*'"})
     int accounts(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Option(names = "--add", paramLabel = "NAMES",
-            description = "Accounts to allow, separated by commas. '*' is all accounts.") Optional<String> add,
+                    description = "Accounts to allow, separated by commas. '*' is all accounts.") Optional<String> add,
             @Option(names = "--remove", paramLabel = "NAMES",
-            description = "Accounts to disallow. Running moves finish.") Optional<String> remove,
+                    description = "Accounts to disallow. Running moves finish.") Optional<String> remove,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, TargetCalls.changeAccounts(name, names(add), names(remove)),
+        return answer.show(appliance,
+                TargetCalls.changeAccounts(name, splitCommaSeparated(add), splitCommaSeparated(remove)),
                 target -> "lifecycle rules of %s may move objects to target %s%n".formatted(formatAllowedAccounts(
                         target),
                         target.name()));
     }
 
-    private static List<String> names(Optional<String> given) {
+    private static List<String> splitCommaSeparated(Optional<String> given) {
         return given.stream().flatMap(names -> Stream.of(names.split(","))).map(String::strip).toList();
     }
 
@@ -206,15 +214,17 @@ public final class TargetCommand extends ConsoleCommand {
     @Command(description = {
             "Moves all objects in a target to another target, without interrupting clients.",
             "Shows the amount first. The target gets no new objects meanwhile. Without --to, shows the progress.",
-            "The target can be removed once it is empty and tier.garbage-grace has passed."}, footer = {"%nExamples:",
+            "The target can be removed once it is empty and tier.garbage-grace has passed."},
+            footer = {"%nExamples:",
                     "  spillway target evacuate old --to archive --wait", "  spillway job pause evacuation:old",
                     "  spillway target evacuate old"})
     int evacuate(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Option(names = "--to", paramLabel = "TARGET", description = "The destination target.") Optional<String> to,
             @Option(names = "--pause", hidden = true, description = "Pause until --to is given again.") boolean pause,
             @Option(names = "--stop", hidden = true,
-            description = "Cancel the evacuation. Moved objects stay at the destination, unless a rule still names"
-                    + " this target.") boolean stop,
+                    description = "Cancel the evacuation. Moved objects stay at the destination, unless a rule"
+                            + " still names"
+                            + " this target.") boolean stop,
             @Mixin Confirmation confirmation, @Mixin Waiting waiting, @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
         if ((to.isPresent() ? 1 : 0) + (pause ? 1 : 0) + (stop ? 1 : 0) > 1) {
@@ -307,8 +317,9 @@ public final class TargetCommand extends ConsoleCommand {
             "Makes this appliance the target's only writer, and fences the previous owner.",
             "Use it after a site failover, a mistaken restore, or a revert to a snapshot. A full backup follows.",
             "Backups that this appliance does not know are kept as a branch. Other diverged targets are"
-                    + " taken over too."}, footer = {
-                            "%nExamples:", "  spillway target take-over archive"})
+                    + " taken over too."},
+            footer = {
+                    "%nExamples:", "  spillway target take-over archive"})
     int takeOver(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -329,11 +340,12 @@ public final class TargetCommand extends ConsoleCommand {
     @Command(description = {
             "Removes a target that no rule, object, move or pending deletion uses.",
             "If it is in use, shows why and what to do. Backups stay in the target, but its copies of the"
-                    + " encryption keys are deleted, so encrypted backups become unreadable."}, footer = {
-                            "%nExamples:", "  spillway target remove archive", "  spillway target remove burnt --lost"})
+                    + " encryption keys are deleted, so encrypted backups become unreadable."},
+            footer = {
+                    "%nExamples:", "  spillway target remove archive", "  spillway target remove burnt --lost"})
     int remove(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Option(names = "--lost",
-            description = "The target is permanently lost: do not wait for pending deletions.") boolean lost,
+                    description = "The target is permanently lost: do not wait for pending deletions.") boolean lost,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -359,7 +371,7 @@ public final class TargetCommand extends ConsoleCommand {
     static final class PaceOptions {
         @Option(names = "--bandwidth", paramLabel = "RATE",
                 description = "The limit for uploads and downloads combined, such as 20MiB/s, or none. Limits for"
-                + " time windows follow after commas.")
+                        + " time windows follow after commas.")
         private Optional<String> bandwidth = Optional.empty();
 
         @Option(names = "--zone", paramLabel = "ZONE",
@@ -371,8 +383,8 @@ public final class TargetCommand extends ConsoleCommand {
 
         @Option(names = "--budget", paramLabel = "LIMITS",
                 description = "Daily or monthly budgets, such as 500GiB/day or 2000000 calls/month, separated by"
-                + " commas, or none."
-                + " When one is used up, no move starts until the next period.")
+                        + " commas, or none."
+                        + " When one is used up, no move starts until the next period.")
         private Optional<String> budget = Optional.empty();
 
         private Map<String, String> toSettings() {

@@ -40,32 +40,32 @@ public final class TargetOptions {
 
     @Option(names = "--endpoint", paramLabel = "URL",
             description = "The address of the service, if the type and the credentials do not imply it, such as"
-            + " http://127.0.0.1:4566.")
+                    + " http://127.0.0.1:4566.")
     private Optional<String> endpoint = Optional.empty();
 
     @Option(names = "--region", paramLabel = "REGION",
             description = "The region of an s3 bucket (default: the one that the service names, else us-east-1). For"
-            + " other types it selects the list prices.")
+                    + " other types it selects the list prices.")
     private Optional<String> region = Optional.empty();
 
     @Option(names = "--credentials", paramLabel = "FILE",
             description = "A file with the credentials of a cloud target: INI, CSV, JSON or a connection string."
-            + " FILE#NAME selects a profile. It is read once and stored encrypted.")
+                    + " FILE#NAME selects a profile. It is read once and stored encrypted.")
     private Optional<Path> credentials = Optional.empty();
 
     @Option(names = "--aws-profile", paramLabel = "NAME",
             description = "Take credentials from this profile in the AWS files of the appliance's user, and renew"
-            + " them: a role, SSO, aws login or a credential process.")
+                    + " them: a role, SSO, aws login or a credential process.")
     private Optional<String> awsProfile = Optional.empty();
 
     @Option(names = "--aws-chain",
             description = "Take credentials where the AWS SDK finds them in the appliance's process, and renew them:"
-            + " environment, web identity, default profile, container, instance profile.")
+                    + " environment, web identity, default profile, container, instance profile.")
     private boolean awsChain;
 
     @Option(names = "--proxy", paramLabel = "URL|none|environment",
             description = "The HTTP proxy for a cloud target (default: environment, which is HTTPS_PROXY and NO_PROXY"
-            + " of the appliance).")
+                    + " of the appliance).")
     private Optional<String> proxy = Optional.empty();
 
     @Option(names = "--ca", paramLabel = "FILE|none",
@@ -74,8 +74,8 @@ public final class TargetOptions {
 
     @Option(names = "--class", paramLabel = "NAME",
             description = "The storage class that clients see for objects stored only there (default: the"
-            + " target's name)."
-            + " A class of the cloud, such as GLACIER or Cool, is also used for the uploads.")
+                    + " target's name)."
+                    + " A class of the cloud, such as GLACIER or Cool, is also used for the uploads.")
     private Optional<String> shownClass = Optional.empty();
 
     @Option(names = "--encryption", paramLabel = "on|off",
@@ -96,8 +96,8 @@ public final class TargetOptions {
 
     @Option(names = "--layout", paramLabel = "packs|native",
             description = "The layout of new objects (default: packs). native stores each object unchanged under"
-            + " its own name,"
-            + " readable by any S3 client; it needs a versioned bucket and is never encrypted.")
+                    + " its own name,"
+                    + " readable by any S3 client; it needs a versioned bucket and is never encrypted.")
     private Optional<String> layout = Optional.empty();
 
     /**

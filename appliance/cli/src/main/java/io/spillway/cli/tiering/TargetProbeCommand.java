@@ -42,13 +42,13 @@ public final class TargetProbeCommand extends ClientCommand {
 
     @Option(names = "--full",
             description = "Test every kind of request that Spillway uses, and write a report: multipart uploads,"
-            + " conditions,"
-            + " restores and object lock too. It sends and fetches about 32 MiB, for a few cents at most.")
+                    + " conditions,"
+                    + " restores and object lock too. It sends and fetches about 32 MiB, for a few cents at most.")
     private boolean full;
 
     @Option(names = "--line",
             description = "Measure the round trip and the upload and download rates, which plans then use. "
-            + LineAnswer.COST)
+                    + LineAnswer.COST)
     private boolean line;
 
     @Option(names = "--report", paramLabel = "FILE",

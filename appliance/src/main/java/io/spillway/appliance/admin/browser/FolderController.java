@@ -104,7 +104,7 @@ public class FolderController {
             @QueryValue(defaultValue = "100") int limit)
             throws ObjectStoreException {
         boolean versions = view.equals("versions");
-        boolean tenant = TenantFilter.tenant(caller).isPresent();
+        boolean tenant = TenantFilter.tenantKey(caller).isPresent();
         var request = new ListRequest(requireNonNullElse(prefix, ""), versions || view.equals("folder") ? "/" : "",
                 requireNonNullElse(cursor, ""), Math.max(1, limit));
         BucketIndex index = authorisedIndex(caller, bucket, request, versions);
@@ -124,7 +124,7 @@ public class FolderController {
                     row.stat().map(ObjectStat::storageClass).orElse(""), row.stat().map(ObjectStat::etag).orElse(null),
                     tenant || versions || limit > PAGE
                             ? null
-                            : history.locate(index, row.key()).map(BucketController::answer).orElse(null)));
+                            : history.locate(index, row.key()).map(BucketController::toAnswer).orElse(null)));
         }
         return new FolderAnswer(index.bucket().account().value(),
                 index.bucket().storagePolicy().map(Object::toString).orElse(null), page.folders(), objects,
@@ -134,12 +134,13 @@ public class FolderController {
                                 "list-type=2&encoding-type=url&max-keys=1&prefix="
                                         + AdminClient.encode(request.prefix()))
                                                 ? null
-                                                : sizes(caller, index, page.folders(), sizes));
+                                                : computeFolderSizes(caller, index, page.folders(), sizes));
     }
 
-    private Map<String, FolderAnswer.FolderSize> sizes(HttpRequest<?> caller, BucketIndex index, List<String> folders,
+    private Map<String, FolderAnswer.FolderSize> computeFolderSizes(HttpRequest<?> caller, BucketIndex index,
+            List<String> folders,
             String depth) throws ObjectStoreException {
-        Optional<AccountName> tenant = TenantFilter.tenant(caller).map(AccessKey::account);
+        Optional<AccountName> tenant = TenantFilter.tenantKey(caller).map(AccessKey::account);
         boolean full = depth.equals("full");
         if (full) {
             scans.acquire(tenant);
@@ -182,12 +183,12 @@ public class FolderController {
     @Needs(Role.OPERATOR)
     HttpResponse<InputStream> archive(HttpRequest<?> caller, @Body ArchiveRequest wanted)
             throws ObjectStoreException, IOException {
-        ContainerName bucket = RequestNamespace.bucket(wanted.bucket());
+        ContainerName bucket = RequestNamespace.qualifyBucket(wanted.bucket());
         String prefix = requireNonNullElse(wanted.prefix(), "");
         AccountName owner = history.index(bucket).bucket().account();
-        AccessKey signer = TenantFilter.tenant(caller).orElseGet(
+        AccessKey signer = TenantFilter.tenantKey(caller).orElseGet(
                 () -> relay.keyOf(owner, Action.READ_OBJECT, new Resource.PrefixResource(owner, bucket, prefix)));
-        Optional<AccountName> tenant = TenantFilter.tenant(caller).map(AccessKey::account);
+        Optional<AccountName> tenant = TenantFilter.tenantKey(caller).map(AccessKey::account);
         downloads.acquire(tenant);
         ZipDownload zip;
         try {
@@ -230,7 +231,7 @@ public class FolderController {
 
     private BucketIndex.Page scan(HttpRequest<?> caller, BucketIndex index, ListRequest request, String text,
             String order) throws ObjectStoreException {
-        Optional<AccountName> tenant = TenantFilter.tenant(caller).map(AccessKey::account);
+        Optional<AccountName> tenant = TenantFilter.tenantKey(caller).map(AccessKey::account);
         // Key order without a filter reads only its own page, so an export never waits for a slot.
         boolean needsSlot = !text.isEmpty() || !order.equals("name");
         if (needsSlot) {
@@ -251,7 +252,7 @@ public class FolderController {
     /** The permission to list one level reveals neither tags nor the levels below. */
     private boolean mayGet(HttpRequest<?> caller, String path, String query) {
         try {
-            TenantFilter.tenant(caller)
+            TenantFilter.tenantKey(caller)
                     .ifPresent(key -> relay.send(caller, key, new Request("GET", path, query, Map.of()), ""));
             return true;
         } catch (HttpStatusException e) {
@@ -278,7 +279,7 @@ public class FolderController {
         var request = new ListRequest(wanted.prefix(), "", requireNonNullElse(wanted.cursor(), ""), DELETE_BATCH);
         BucketIndex index = authorisedIndex(caller, bucket, request, versions);
         AccountName owner = index.bucket().account();
-        AccessKey key = TenantFilter.tenant(caller).orElseGet(() -> relay.keyOf(owner, Action.WRITE_OBJECT,
+        AccessKey key = TenantFilter.tenantKey(caller).orElseGet(() -> relay.keyOf(owner, Action.WRITE_OBJECT,
                 new Resource.PrefixResource(owner, index.bucket().name(), request.prefix())));
         BucketIndex.Page page = versions ? index.versions(request) : index.objects(request);
         StringBuilder batch = new StringBuilder();
@@ -315,10 +316,10 @@ public class FolderController {
     /** A tenant reads the index only if the gateway allows it the same listing. */
     private BucketIndex authorisedIndex(HttpRequest<?> caller, String bucket, ListRequest request, boolean versions)
             throws ObjectStoreException {
-        BucketIndex index = history.index(RequestNamespace.bucket(bucket));
+        BucketIndex index = history.index(RequestNamespace.qualifyBucket(bucket));
         String query = (versions ? "versions" : "list-type=2") + "&encoding-type=url&max-keys=1&prefix="
                 + AdminClient.encode(request.prefix()) + (request.delimiter().isEmpty() ? "" : "&delimiter=%2F");
-        TenantFilter.tenant(caller)
+        TenantFilter.tenantKey(caller)
                 .ifPresent(key -> relay.send(caller, key, new Request("GET", bucket, query, Map.of()), ""));
         return index;
     }

@@ -75,9 +75,9 @@ public class S3Controller {
     @Needs(Role.VIEWER)
     S3Answer.S3Endpoint endpoint(HttpRequest<?> caller, @Nullable @QueryValue String host) {
         return new S3Answer.S3Endpoint(facts.s3At(host).toString(),
-                TenantFilter.tenant(caller).map(key -> key.rights().prefix()).orElse(""),
+                TenantFilter.tenantKey(caller).map(key -> key.rights().prefix()).orElse(""),
                 facts.configuration().store().storagePolicies().namesIn(RequestNamespace.settings()).stream().toList(),
-                TenantFilter.tenant(caller).map(key -> key.account().value()).orElse(""));
+                TenantFilter.tenantKey(caller).map(key -> key.account().value()).orElse(""));
     }
 
     /** Presigns a GET of one object for up to 7 days, or a PUT for up to 15 minutes. */
@@ -89,12 +89,13 @@ public class S3Controller {
         if (!method.equals("GET") && !(method.equals("PUT") && valid.compareTo(MAX_UPLOAD_URL) <= 0)) {
             throw new IllegalArgumentException("only GET, and PUT for up to 15 minutes, can be presigned here");
         }
-        var bucket = RequestNamespace.bucket(requireNonNullElse(wanted.bucket(), ""));
+        var bucket = RequestNamespace.qualifyBucket(requireNonNullElse(wanted.bucket(), ""));
         String name = new ObjectKey(requireNonNullElse(wanted.key(), "")).value();
-        AccessKey key = signer(caller, method, "", bucket, name);
+        AccessKey key = findSigningKey(caller, method, "", bucket, name);
         URI url = relay.presign(wanted.host(), key,
                 new Request(method, bucket + "/" + name, requireNonNullElse(wanted.query(), ""), Map.of()), valid);
-        return new S3Answer.PresignedUrl(url.toString(), relay.limit(key, clock.instant().plus(valid)), key.id());
+        return new S3Answer.PresignedUrl(url.toString(), relay.capAtKeyExpiry(key, clock.instant().plus(valid)),
+                key.id());
     }
 
     /** Reads a bucket's subresource, such as {@code cors}. Without a bucket, lists a tenant's buckets. */
@@ -104,11 +105,11 @@ public class S3Controller {
             throws ObjectStoreException {
         String name = requireNonNullElse(bucket, "");
         String subresource = requireNonNullElse(query, "");
-        Optional<AccessKey> tenant = TenantFilter.tenant(caller);
+        Optional<AccessKey> tenant = TenantFilter.tenantKey(caller);
         if (name.isEmpty() && tenant.isPresent()) {
             return relay.send(caller, tenant.get(), new Request("GET", "", "", Map.of()), "");
         }
-        return relay.send(caller, signer(caller, "GET", "", RequestNamespace.bucket(name), ""),
+        return relay.send(caller, findSigningKey(caller, "GET", "", RequestNamespace.qualifyBucket(name), ""),
                 new Request("GET", name, subresource, Map.of()), "");
     }
 
@@ -122,22 +123,23 @@ public class S3Controller {
             throw new IllegalArgumentException(
                     "the method must be PUT, POST or DELETE, with no headers but " + new TreeSet<>(HEADERS));
         }
-        var bucket = RequestNamespace.bucket(requireNonNullElse(wanted.bucket(), ""));
+        var bucket = RequestNamespace.qualifyBucket(requireNonNullElse(wanted.bucket(), ""));
         String key = requireNonNullElse(wanted.key(), "");
-        return relay.send(caller, signer(caller, method, requireNonNullElse(wanted.account(), ""), bucket, key),
+        return relay.send(caller, findSigningKey(caller, method, requireNonNullElse(wanted.account(), ""), bucket, key),
                 new Request(method, bucket + "/" + key, requireNonNullElse(wanted.query(), ""), headers),
                 requireNonNullElse(wanted.body(), ""));
     }
 
-    private AccessKey signer(HttpRequest<?> caller, String method, String account, ContainerName bucket, String key)
+    private AccessKey findSigningKey(HttpRequest<?> caller, String method, String account, ContainerName bucket,
+            String key)
             throws ObjectStoreException {
-        Optional<AccessKey> tenant = TenantFilter.tenant(caller);
+        Optional<AccessKey> tenant = TenantFilter.tenantKey(caller);
         if (tenant.isPresent()) {
             return tenant.get();
         }
         AccountName owner = account.isEmpty()
                 ? history.index(bucket).bucket().account()
-                : RequestNamespace.account(account);
+                : RequestNamespace.qualifyAccount(account);
         return relay.keyOf(owner, method.equals("GET") ? Action.READ_OBJECT : Action.WRITE_OBJECT,
                 key.isEmpty()
                         ? new Resource.ContainerResource(owner, bucket)

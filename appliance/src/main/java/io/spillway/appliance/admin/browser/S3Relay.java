@@ -80,7 +80,7 @@ final class S3Relay implements AutoCloseable {
     }
 
     /** The earlier of a time and the expiry of the key. */
-    Instant limit(AccessKey key, Instant wanted) {
+    Instant capAtKeyExpiry(AccessKey key, Instant wanted) {
         return keys.list().stream().filter(entry -> entry.id().equals(key.id())).flatMap(entry -> entry.validUntil()
                 .stream())
                 .filter(wanted::isAfter).findFirst().orElse(wanted);
@@ -89,12 +89,12 @@ final class S3Relay implements AutoCloseable {
     URI presign(@Nullable String host, AccessKey key, Request request, Duration valid) {
         return new UrlPresigner(facts.s3At(host),
                 RequestNamespace.settings().map(Namespace::region).orElse(facts.configuration().s3().region()))
-                .sign(key, local(request),
+                .sign(key, stripNamespacePrefix(request),
                         clock.instant(), valid);
     }
 
     /** The S3 port knows buckets without the prefix of their namespace. */
-    private static Request local(Request request) {
+    private static Request stripNamespacePrefix(Request request) {
         String prefix = "^" + RequestNamespace.current().prefix();
         Map<String, String> headers = new HashMap<>(request.headers());
         headers.computeIfPresent("x-amz-copy-source", (_, source) -> source.replaceFirst(prefix, ""));
@@ -123,8 +123,8 @@ final class S3Relay implements AutoCloseable {
 
     /** Sends a request once, and leaves errors in the body of a successful response to the caller. */
     S3Answer exchange(HttpRequest<?> caller, AccessKey key, Request request, String body) {
-        var outgoing = outgoing(caller, key, request, body);
-        boolean tenant = TenantFilter.tenant(caller).isPresent();
+        var outgoing = buildOutgoingRequest(caller, key, request, body);
+        boolean tenant = TenantFilter.tenantKey(caller).isPresent();
         if (tenant && !tenantRequests.tryAcquire()) {
             throw new HttpStatusException(HttpStatus.TOO_MANY_REQUESTS,
                     "too many requests are running; try again, or use the S3 port");
@@ -153,7 +153,8 @@ final class S3Relay implements AutoCloseable {
 
     /** Begins to read an object, from any thread. The caller closes the body. */
     java.net.http.HttpResponse<InputStream> open(HttpRequest<?> caller, AccessKey key, String path) {
-        Supplier<java.net.http.HttpRequest> get = () -> outgoing(caller, key, new Request("GET", path, "", Map.of()),
+        Supplier<java.net.http.HttpRequest> get = () -> buildOutgoingRequest(caller, key,
+                new Request("GET", path, "", Map.of()),
                 "");
         try {
             var response = http().send(ServerRequestContext.with(caller, get), BodyHandlers.ofInputStream());
@@ -175,13 +176,14 @@ final class S3Relay implements AutoCloseable {
         }
     }
 
-    private java.net.http.HttpRequest outgoing(HttpRequest<?> caller, AccessKey key, Request request, String body) {
+    private java.net.http.HttpRequest buildOutgoingRequest(HttpRequest<?> caller, AccessKey key, Request request,
+            String body) {
         var client = new RelayedClient(InetAddress.ofLiteral(api.clientAddress(caller).replaceFirst("%.*", "")),
                 "https".equals(api.address().getScheme()));
         var outgoing = java.net.http.HttpRequest.newBuilder(presign("127.0.0.1", key, request, TIMEOUT))
                 .timeout(TIMEOUT)
                 .method(request.method(), BodyPublishers.ofString(body)).header(RelayedClient.HEADER, client.header());
-        local(request).headers().forEach(outgoing::header);
+        stripNamespacePrefix(request).headers().forEach(outgoing::header);
         if (!body.isEmpty()) {
             outgoing.header("Content-MD5", md5(body));
         }

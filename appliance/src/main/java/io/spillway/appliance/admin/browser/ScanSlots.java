@@ -12,7 +12,7 @@ import io.spillway.cluster.api.name.AccountName;
 final class ScanSlots {
     private static final int SLOTS = 2;
 
-    private final List<Optional<AccountName>> running = new ArrayList<>();
+    private final List<Optional<AccountName>> runningScans = new ArrayList<>();
     private final String kind;
     private final int tenants;
 
@@ -23,19 +23,19 @@ final class ScanSlots {
 
     /** @param tenant empty for an administrator */
     synchronized void acquire(Optional<AccountName> tenant) {
-        if (tenant.isPresent() && running.contains(tenant)) {
+        if (tenant.isPresent() && runningScans.contains(tenant)) {
             throw new HttpStatusException(HttpStatus.TOO_MANY_REQUESTS,
                     "another " + kind + " of this account is running; try again shortly");
         }
-        if (running.stream().filter(other -> other.isPresent() == tenant.isPresent())
+        if (runningScans.stream().filter(other -> other.isPresent() == tenant.isPresent())
                 .count() >= (tenant.isPresent() ? tenants : SLOTS)) {
             throw new HttpStatusException(HttpStatus.TOO_MANY_REQUESTS,
                     "this " + kind + " must wait for others; try again shortly");
         }
-        running.add(tenant);
+        runningScans.add(tenant);
     }
 
     synchronized void release(Optional<AccountName> tenant) {
-        running.remove(tenant);
+        runningScans.remove(tenant);
     }
 }

@@ -79,10 +79,10 @@ public class ShareLinkController {
     @Needs(Role.OPERATOR)
     ShareLinkAnswer createLink(HttpRequest<?> caller, @Body NewShareLink wanted)
             throws ObjectStoreException, IamException {
-        ContainerName bucket = RequestNamespace.bucket(wanted.bucket());
+        ContainerName bucket = RequestNamespace.qualifyBucket(wanted.bucket());
         var key = new ObjectKey(Objects.requireNonNullElse(wanted.key(), ""));
         AccountName owner = history.index(bucket).bucket().account();
-        AccessKey signer = TenantFilter.tenant(caller).orElseGet(
+        AccessKey signer = TenantFilter.tenantKey(caller).orElseGet(
                 () -> relay.keyOf(owner, Action.READ_OBJECT, new Resource.ObjectResource(owner, bucket, key)));
         Duration valid = Duration.ofSeconds(Objects.requireNonNullElse(wanted.seconds(), 3600));
         if (!valid.isPositive() || valid.compareTo(Duration.ofDays(7)) > 0) {
@@ -96,9 +96,9 @@ public class ShareLinkController {
         URI url = relay.presign(wanted.host(), alias,
                 new UrlPresigner.Request("GET", bucket + "/" + key.value(), query, Map.of()), valid);
         var link = new Link(alias.id(), bucket.value(), key.value(), signer.account().value(), signer.id(),
-                relay.limit(signer, clock.instant().plus(valid).truncatedTo(ChronoUnit.SECONDS)));
+                relay.capAtKeyExpiry(signer, clock.instant().plus(valid).truncatedTo(ChronoUnit.SECONDS)));
         links.add(link);
-        return answer(link, url.toString());
+        return toAnswer(link, url.toString());
     }
 
     /** An outage is no reason to refuse a link. */
@@ -119,9 +119,9 @@ public class ShareLinkController {
     @Get
     @Needs(Role.VIEWER)
     List<ShareLinkAnswer> listLinks(HttpRequest<?> caller, @Nullable @QueryValue String bucket) throws IamException {
-        return visible(caller)
-                .filter(link -> bucket == null || link.bucket().equals(RequestNamespace.bucket(bucket).value()))
-                .map(link -> answer(link, null)).toList();
+        return listVisibleLinks(caller)
+                .filter(link -> bucket == null || link.bucket().equals(RequestNamespace.qualifyBucket(bucket).value()))
+                .map(link -> toAnswer(link, null)).toList();
     }
 
     /** Revokes a link on all nodes, from the next request on. */
@@ -129,21 +129,21 @@ public class ShareLinkController {
     @Needs(Role.OPERATOR)
     ShareLinkAnswer revokeLink(HttpRequest<?> caller, @PathVariable String id)
             throws ObjectStoreException, IamException {
-        Link link = visible(caller).filter(one -> one.id().equals(id)).findAny()
+        Link link = listVisibleLinks(caller).filter(one -> one.id().equals(id)).findAny()
                 .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                         "there is no share link " + id
                                 + " here; it has ended, or belongs to another namespace or site"));
         links.revoke(link);
-        return answer(link, null);
+        return toAnswer(link, null);
     }
 
-    private Stream<Link> visible(HttpRequest<?> caller) throws IamException {
-        Optional<AccessKey> tenant = TenantFilter.tenant(caller);
+    private Stream<Link> listVisibleLinks(HttpRequest<?> caller) throws IamException {
+        Optional<AccessKey> tenant = TenantFilter.tenantKey(caller);
         return links.list().stream().filter(link -> RequestNamespace.contains(link.bucket())
                 && tenant.map(key -> key.id().equals(link.accessKeyId())).orElse(true));
     }
 
-    private static ShareLinkAnswer answer(Link link, @Nullable String url) {
+    private static ShareLinkAnswer toAnswer(Link link, @Nullable String url) {
         return new ShareLinkAnswer(link.id(), link.bucket(), link.key(), link.accessKeyId(), link.expires(), url);
     }
 

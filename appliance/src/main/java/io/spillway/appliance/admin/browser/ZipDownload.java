@@ -31,18 +31,18 @@ final class ZipDownload extends BulkInput {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final String prefix;
     private final Iterator<String> keys;
-    private final Function<String, HttpResponse<InputStream>> objects;
+    private final Function<String, HttpResponse<InputStream>> objectFetcher;
     private final Runnable onClose;
     private volatile InputStream content = InputStream.nullInputStream();
     private InputStream ready = InputStream.nullInputStream();
     private boolean finished;
 
     /** Opens the first object, so that its refusal can still be the response. */
-    ZipDownload(String prefix, Iterator<String> keys, Function<String, HttpResponse<InputStream>> objects,
+    ZipDownload(String prefix, Iterator<String> keys, Function<String, HttpResponse<InputStream>> objectFetcher,
             Runnable onClose) throws IOException {
         this.prefix = prefix;
         this.keys = keys;
-        this.objects = objects;
+        this.objectFetcher = objectFetcher;
         this.onClose = onClose;
         zip.setLevel(Deflater.NO_COMPRESSION);
         openNext();
@@ -81,21 +81,22 @@ final class ZipDownload extends BulkInput {
     private void openNext() throws IOException {
         content.close();
         String key = keys.next();
-        HttpResponse<InputStream> object = objects.apply(key);
+        HttpResponse<InputStream> object = objectFetcher.apply(key);
         content = object.body();
         if (closed.get()) {
             content.close();
         }
         String name = key.substring(prefix.length());
         boolean isFolder = name.endsWith("/") && object.headers().firstValueAsLong("content-length").orElse(-1) == 0;
-        var entry = new ZipEntry(isFolder ? safe(name.substring(0, name.length() - 1)) + "/" : safe(name));
+        var entry = new ZipEntry(
+                isFolder ? escapeEntryName(name.substring(0, name.length() - 1)) + "/" : escapeEntryName(name));
         object.headers().firstValue("last-modified").ifPresent(time -> entry
                 .setLastModifiedTime(FileTime.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(time, Instant::from))));
         zip.putNextEntry(entry);
     }
 
     /** Keys are not paths: unpacking must stay inside its folder. */
-    private static String safe(String name) {
+    private static String escapeEntryName(String name) {
         return Stream.of(name.split("/", -1))
                 .map(part -> part.matches("[. ]*") ? "%2F" + part.replace(".", "%2E") : part)
                 .collect(Collectors.joining("/")).replace("\\", "%5C").replace("\0", "%00")

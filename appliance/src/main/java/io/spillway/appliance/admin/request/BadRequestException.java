@@ -10,15 +10,15 @@ final class BadRequestException extends Exception {
     }
 
     BadRequestException(String field, String problem) {
-        this("\"" + printable(field) + "\" " + problem);
+        this("\"" + sanitizeFieldName(field) + "\" " + problem);
     }
 
-    static BadRequestException repeated(String field) {
+    static BadRequestException forDuplicateField(String field) {
         return new BadRequestException(field, "is given twice; give it once");
     }
 
     /** A name from a request, made safe for a header. */
-    static String printable(String field) {
+    static String sanitizeFieldName(String field) {
         return field.substring(0, Math.min(field.length(), LONGEST_NAME)).replaceAll("[^\\w .-]", "?");
     }
 }

@@ -32,7 +32,7 @@ final class FieldTypes {
             }
         } else if (type == Boolean.class && !String.valueOf(value).matches("(?i)true|false|yes|no|1|0|")) {
             throw new BadRequestException(field, "must be true or false");
-        } else if (Number.class.isAssignableFrom(type) && !fits(value, type)) {
+        } else if (Number.class.isAssignableFrom(type) && !fitsNumericType(value, type)) {
             throw new BadRequestException(field, type == Double.class
                     ? "must be a number"
                     : "must be a whole number of at most " + (type == Long.class ? Long.MAX_VALUE : Integer.MAX_VALUE));
@@ -41,7 +41,7 @@ final class FieldTypes {
         }
     }
 
-    private static boolean fits(@Nullable Object value, Class<?> type) {
+    private static boolean fitsNumericType(@Nullable Object value, Class<?> type) {
         try {
             if (type == Double.class) {
                 return Double.isFinite(Double.parseDouble(String.valueOf(value)));

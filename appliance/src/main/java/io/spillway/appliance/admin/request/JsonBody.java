@@ -26,9 +26,9 @@ final class JsonBody {
     private JsonBody() {}
 
     /** An empty body has no fields. Messages never quote a value, which may be a secret. */
-    static Map<?, ?> fields(byte[] body) throws BadRequestException {
+    static Map<?, ?> parseFields(byte[] body) throws BadRequestException {
         try (JsonParser parser = JSON.createParser(body)) {
-            Object value = parser.nextToken() == null ? null : value(parser);
+            Object value = parser.nextToken() == null ? null : parseValue(parser);
             if (parser.nextToken() != null) {
                 throw new BadRequestException("text follows the body's JSON; send one object");
             }
@@ -46,23 +46,23 @@ final class JsonBody {
         }
     }
 
-    private static @Nullable Object value(JsonParser parser) throws IOException, BadRequestException {
+    private static @Nullable Object parseValue(JsonParser parser) throws IOException, BadRequestException {
         return switch (parser.currentToken()) {
             case START_OBJECT -> {
                 Map<String, @Nullable Object> fields = new LinkedHashMap<>();
                 for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
                     if (fields.containsKey(name)) {
-                        throw BadRequestException.repeated(name);
+                        throw BadRequestException.forDuplicateField(name);
                     }
                     parser.nextToken();
-                    fields.put(name, value(parser));
+                    fields.put(name, parseValue(parser));
                 }
                 yield fields;
             }
             case START_ARRAY -> {
                 List<@Nullable Object> elements = new ArrayList<>();
                 while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    elements.add(value(parser));
+                    elements.add(parseValue(parser));
                 }
                 yield elements;
             }

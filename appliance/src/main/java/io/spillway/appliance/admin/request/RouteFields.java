@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The query parameters and body fields of a route, as its controller's method declares them. */
 final class RouteFields {
     private final RouteRules rules;
-    private final Map<String, Argument<?>> query = new TreeMap<>(Map.of("namespace", Argument.STRING));
+    private final Map<String, Argument<?>> queryFieldTypes = new TreeMap<>(Map.of("namespace", Argument.STRING));
     private final Map<String, Argument<?>> body = new TreeMap<>();
     /** The type of a body that is no record. Its controller checks the names. */
     private @Nullable Argument<?> freeBody;
@@ -30,7 +30,8 @@ final class RouteFields {
         rules = RouteRules.of(route.getHttpMethodName(), route.getUriMatchTemplate().toString());
         for (Argument<?> argument : route.getTargetMethod().getArguments()) {
             if (argument.isAnnotationPresent(QueryValue.class)) {
-                query.put(argument.getAnnotationMetadata().stringValue(QueryValue.class).orElse(argument.getName()),
+                queryFieldTypes.put(
+                        argument.getAnnotationMetadata().stringValue(QueryValue.class).orElse(argument.getName()),
                         argument);
             } else if (argument.isAnnotationPresent(Body.class) && argument.getType().isRecord()) {
                 for (RecordComponent field : argument.getType().getRecordComponents()) {
@@ -46,17 +47,17 @@ final class RouteFields {
     List<String> check(HttpParameters parameters, byte[] json) throws BadRequestException {
         List<String> ignored = new ArrayList<>();
         for (String name : parameters.names()) {
-            Argument<?> type = query.get(name);
+            Argument<?> type = queryFieldTypes.get(name);
             if (type == null) {
-                ignored.add(unknown(name, query.keySet(), body.keySet(), "body"));
+                ignored.add(checkUnknownField(name, queryFieldTypes.keySet(), body.keySet(), "body"));
             } else {
                 checkParameter(name, parameters.getAll(name), type);
             }
         }
         if (freeBody != null) {
-            FieldTypes.check("body", JsonBody.fields(json), freeBody);
+            FieldTypes.check("body", JsonBody.parseFields(json), freeBody);
         } else if (!rules.reads()) {
-            checkBody(JsonBody.fields(json), ignored);
+            checkBody(JsonBody.parseFields(json), ignored);
         }
         return ignored;
     }
@@ -67,7 +68,7 @@ final class RouteFields {
             return;
         }
         if (Set.copyOf(values).size() > 1) {
-            throw BadRequestException.repeated(name);
+            throw BadRequestException.forDuplicateField(name);
         }
         for (String value : values) {
             // Micronaut reads a query as a form: empty is absent, and a checkbox is on or off.
@@ -82,7 +83,7 @@ final class RouteFields {
             String name = String.valueOf(field.getKey());
             Argument<?> type = body.get(name);
             if (type == null) {
-                ignored.add(unknown(name, body.keySet(), query.keySet(), "query"));
+                ignored.add(checkUnknownField(name, body.keySet(), queryFieldTypes.keySet(), "query"));
             } else if (field.getValue() != null) {
                 requireNotEmpty(name, field.getValue(), fields.keySet());
                 FieldTypes.check(name, field.getValue(), type);
@@ -101,9 +102,9 @@ final class RouteFields {
         }
     }
 
-    private String unknown(String name, Set<String> known, Set<String> elsewhere, String place)
+    private String checkUnknownField(String name, Set<String> known, Set<String> elsewhere, String place)
             throws BadRequestException {
-        String problem = "unknown field \"" + BadRequestException.printable(name) + "\"; ";
+        String problem = "unknown field \"" + BadRequestException.sanitizeFieldName(name) + "\"; ";
         Optional<String> meant = elsewhere.contains(name) ? Optional.empty() : nearMiss(name, known);
         if (meant.isPresent()) {
             throw new BadRequestException(problem + "did you mean \"" + meant.get() + "\"?");
@@ -116,7 +117,7 @@ final class RouteFields {
             throw new BadRequestException(
                     problem + (known.isEmpty() ? "this route takes none" : "known here: " + String.join(", ", known)));
         }
-        return BadRequestException.printable(name);
+        return BadRequestException.sanitizeFieldName(name);
     }
 
     /**
@@ -124,7 +125,7 @@ final class RouteFields {
      * is not.
      */
     private static Optional<String> nearMiss(String name, Set<String> known) {
-        String plain = BadRequestException.printable(name).toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
+        String plain = BadRequestException.sanitizeFieldName(name).toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
         return Suggestion.nearest(plain, known).filter(near -> near.toLowerCase(Locale.ROOT).chars()
                 .filter(letter -> plain.indexOf(letter) < 0).count() <= near.length() / 3);
     }

@@ -44,7 +44,7 @@ final class BoundedHttp implements HttpClientFactory {
     private static final long IDLE_SECONDS = 3;
 
     private final CloseableHttpClient client;
-    private final TimeLimitedClient bounds;
+    private final TimeLimitedClient timeLimitedClient;
 
     /** Plain HTTP only where a target asks for it by its address. */
     enum Scheme {
@@ -66,7 +66,7 @@ final class BoundedHttp implements HttpClientFactory {
                 .setKeepAliveStrategy((_, _) -> TimeUnit.SECONDS.toMillis(IDLE_SECONDS))
                 .disableRedirectHandling().disableCookieManagement().disableAuthCaching().evictExpiredConnections()
                 .evictIdleConnections(IDLE_SECONDS, TimeUnit.SECONDS).build();
-        this.bounds = new TimeLimitedClient(client, limits, scheme);
+        this.timeLimitedClient = new TimeLimitedClient(client, limits, scheme);
     }
 
     private static SSLConnectionSocketFactory tls(Network network) {
@@ -89,7 +89,7 @@ final class BoundedHttp implements HttpClientFactory {
     /** Returns the shared client. The SDK calls this for every request. */
     @Override
     public CloseableHttpClient create() {
-        return bounds;
+        return timeLimitedClient;
     }
 
     @Override

@@ -154,7 +154,8 @@ public final class DirectoryCloudStore implements CloudStore {
     }
 
     private Optional<Listing.Item> item(FolderListing.ListedFile found) throws IOException {
-        Optional<CloudKey> key = KeyPath.key(found.key().substring(KeyPath.bytes(target.prefix()).length()));
+        Optional<CloudKey> key = KeyPath
+                .key(found.key().substring(KeyPath.utf8BytesAsLatin1(target.prefix()).length()));
         if (key.isEmpty()) {
             return Optional.empty();
         }

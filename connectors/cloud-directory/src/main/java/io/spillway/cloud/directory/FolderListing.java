@@ -30,7 +30,7 @@ final class FolderListing {
     private final PriorityQueue<ListedFile> page;
 
     FolderListing(String prefix, String after, int limit) {
-        this.prefix = KeyPath.bytes(prefix);
+        this.prefix = KeyPath.utf8BytesAsLatin1(prefix);
         this.after = after;
         this.limit = limit;
         this.page = new PriorityQueue<>(Comparator.comparing(ListedFile::key).reversed());
@@ -40,8 +40,8 @@ final class FolderListing {
     static String startAfter(String targetPrefix, ListCursor cursor) {
         return switch (cursor) {
             case ListCursor.Start _ -> "";
-            case ListCursor.AfterKey key -> KeyPath.bytes(targetPrefix + key.key());
-            case ListCursor.AfterItem item -> KeyPath.bytes(targetPrefix + item.key());
+            case ListCursor.AfterKey key -> KeyPath.utf8BytesAsLatin1(targetPrefix + key.key());
+            case ListCursor.AfterItem item -> KeyPath.utf8BytesAsLatin1(targetPrefix + item.key());
         };
     }
 

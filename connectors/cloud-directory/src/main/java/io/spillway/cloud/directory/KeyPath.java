@@ -112,7 +112,7 @@ final class KeyPath {
         return bytes.isEmpty() ? Optional.empty() : Optional.of(bytes.toString());
     }
 
-    static String bytes(String text) {
+    static String utf8BytesAsLatin1(String text) {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 

@@ -321,11 +321,13 @@ final class Ec2Machines implements RentedMachines {
     }
 
     private TagSpecification tags(ResourceType type, String site) {
-        return TagSpecification.builder().resourceType(type).tags(tag("Name", "spillway " + site), tag(SITE_TAG, site),
-                tag(OWNER_TAG, owner)).build();
+        return TagSpecification.builder().resourceType(type)
+                .tags(buildTag("Name", "spillway " + site), buildTag(SITE_TAG, site),
+                        buildTag(OWNER_TAG, owner))
+                .build();
     }
 
-    private static Tag tag(String key, String value) {
+    private static Tag buildTag(String key, String value) {
         return Tag.builder().key(key).value(value).build();
     }
 

@@ -20,7 +20,7 @@ final class CompletionAwaitingClient implements SdkHttpClient {
     private final Function<Duration, SdkHttpClient> withReadTimeout;
     private final Duration readTimeout;
     private final SdkHttpClient defaultClient;
-    private @Nullable SdkHttpClient completions;
+    private @Nullable SdkHttpClient completionClient;
     private boolean closed;
 
     CompletionAwaitingClient(Function<Duration, SdkHttpClient> withReadTimeout, Duration readTimeout) {
@@ -33,17 +33,17 @@ final class CompletionAwaitingClient implements SdkHttpClient {
     public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
         boolean completes = request.httpRequest().method() == SdkHttpMethod.POST
                 && request.httpRequest().firstMatchingRawQueryParameter("uploadId").isPresent();
-        return (completes ? completions() : defaultClient).prepareRequest(request);
+        return (completes ? clientForCompletions() : defaultClient).prepareRequest(request);
     }
 
-    private synchronized SdkHttpClient completions() {
+    private synchronized SdkHttpClient clientForCompletions() {
         if (closed) {
             return defaultClient;
         }
-        if (completions == null) {
-            completions = withReadTimeout.apply(readTimeout.multipliedBy(TIMEOUT_FACTOR));
+        if (completionClient == null) {
+            completionClient = withReadTimeout.apply(readTimeout.multipliedBy(TIMEOUT_FACTOR));
         }
-        return completions;
+        return completionClient;
     }
 
     @Override
@@ -55,8 +55,8 @@ final class CompletionAwaitingClient implements SdkHttpClient {
     public synchronized void close() {
         closed = true;
         defaultClient.close();
-        if (completions != null) {
-            completions.close();
+        if (completionClient != null) {
+            completionClient.close();
         }
     }
 }

@@ -101,8 +101,8 @@ public final class Tree {
         }
         long start = System.nanoTime();
         Optional<Inode> found = key.equals(root)
-                ? Optional.of(lookup.folder(marker(root)).map(this::inode).orElse(implicitFolder))
-                : lookup.find(key).map(this::inode);
+                ? Optional.of(lookup.folder(marker(root)).map(this::toInode).orElse(implicitFolder))
+                : lookup.find(key).map(this::toInode);
         cacheLookup(key, found, start);
         if (found.isPresent() && !found.get().isFolder()) {
             lookAhead(key, lookups.recordLookup(key, start));
@@ -119,7 +119,7 @@ public final class Tree {
         try {
             for (StoredObject next : bucket.listAfter(prefix(parent(key)), key, entries)) {
                 if (next.size() > 0 && !next.key().endsWith("/") && !next.key().equals(reserved)) {
-                    cacheLookup(next.key(), Optional.of(inode(next)), start);
+                    cacheLookup(next.key(), Optional.of(toInode(next)), start);
                 }
             }
         } catch (ErrnoException _) {
@@ -139,7 +139,7 @@ public final class Tree {
                         : key;
     }
 
-    private Inode inode(StoredObject object) {
+    private Inode toInode(StoredObject object) {
         return object.etag().equals(Bucket.ABSENT) ? implicitFolder : Inode.of(object, owner);
     }
 
@@ -150,7 +150,7 @@ public final class Tree {
     public Head revalidate(String key) throws IOException {
         long start = System.nanoTime();
         Optional<Head> head = bucket.head(key)
-                .map(object -> new Head(cache.withLocalTimes(key, inode(object)), object.headers()));
+                .map(object -> new Head(cache.withLocalTimes(key, toInode(object)), object.headers()));
         cacheLookup(key, head.map(Head::inode), start);
         return head.filter(found -> found.inode.status().type() == FileStatus.FILE)
                 .orElseThrow(() -> new ErrnoException(Errno.ESTALE));
@@ -192,7 +192,7 @@ public final class Tree {
             }
             if (key.length() > prefix(folder).length() && isValid(name(key)) && !key.equals(reserved)
                     && keys.add(key)) {
-                cache.put(key, Optional.of(inode(item)), start, lifetime);
+                cache.put(key, Optional.of(toInode(item)), start, lifetime);
                 negatives.exists(key);
             }
         }
@@ -275,7 +275,7 @@ public final class Tree {
     /** The attributes that the store has now; empty if the object was replaced or cannot be read. */
     public Optional<Inode> stored(String key, String etag) throws IOException {
         try {
-            return bucket.head(key).filter(found -> found.etag().equals(etag)).map(this::inode);
+            return bucket.head(key).filter(found -> found.etag().equals(etag)).map(this::toInode);
         } catch (ErrnoException _) {
             return Optional.empty();
         }

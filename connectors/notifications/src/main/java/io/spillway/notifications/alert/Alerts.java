@@ -66,11 +66,11 @@ public final class Alerts {
     public record ChannelStatus(String name, String type, String destination, String problem,
             List<Delivery> deliveries) {}
 
-    public Alerts(ChannelStore channels, StateStore texts, Source source, InstantSource clock) {
+    public Alerts(ChannelStore channels, StateStore stateStore, Source source, InstantSource clock) {
         this.channels = channels;
         this.source = source;
         this.clock = clock;
-        this.alarms = new Feed(texts);
+        this.alarms = new Feed(stateStore);
     }
 
     public List<ChannelStatus> list() {
@@ -139,8 +139,8 @@ public final class Alerts {
         private final Causes causes = new Causes();
         private final DeliveryLog log;
 
-        Feed(StateStore texts) {
-            log = new DeliveryLog(texts);
+        Feed(StateStore stateStore) {
+            log = new DeliveryLog(stateStore);
         }
 
         void update(List<AlertChannel> open, List<AlarmNotice> current) {
@@ -162,7 +162,7 @@ public final class Alerts {
                 return;
             }
             String error = deliver(channel, AlertMessage.of(source.origin(), source.dashboard(), raised, resolved),
-                    raised.stream().map(Causes::of).toList(), resolved);
+                    raised.stream().map(Causes::causeNameOf).toList(), resolved);
             if (!error.isEmpty()) {
                 LOG.warn("Delivery to {} failed: {}", channel, error);
             }

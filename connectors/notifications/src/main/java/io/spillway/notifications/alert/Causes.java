@@ -21,27 +21,28 @@ final class Causes {
 
     private final Map<String, ObservedAlarm> seen = new LinkedHashMap<>();
     private final Set<String> ended = new HashSet<>();
-    private Instant started = Instant.MAX;
+    private Instant firstCheckTime = Instant.MAX;
     private Instant now = Instant.EPOCH;
 
     private record ObservedAlarm(AlarmNotice alarm, Instant first, Instant last) {}
 
     /** Damage hits objects by the thousand, and their alarms change subject as they are grouped. */
-    static String of(AlarmNotice notice) {
+    static String causeNameOf(AlarmNotice notice) {
         String subject = notice.alarm().subject();
         return subject.startsWith("object ") ? "objects" : AlertMessage.line(subject, 150);
     }
 
     void observe(List<AlarmNotice> alarms, Set<String> reported, Instant time) {
         now = time;
-        started = started.isAfter(now) ? now : started;
+        firstCheckTime = firstCheckTime.isAfter(now) ? now : firstCheckTime;
         for (AlarmNotice alarm : alarms) {
-            seen.merge(of(alarm), new ObservedAlarm(alarm, now, now), (old, _) -> new ObservedAlarm(alarm, old.first(),
-                    now));
+            seen.merge(causeNameOf(alarm), new ObservedAlarm(alarm, now, now),
+                    (old, _) -> new ObservedAlarm(alarm, old.first(),
+                            now));
         }
         ended.addAll(seen.keySet());
         seen.values().removeIf(cause -> !now.isBefore(cause.last().plus(RESOLVE_AFTER)));
-        if (!now.isBefore(started.plus(REDISCOVERY))) {
+        if (!now.isBefore(firstCheckTime.plus(REDISCOVERY))) {
             ended.addAll(reported);
         }
         ended.retainAll(reported);
@@ -50,7 +51,8 @@ final class Causes {
 
     /** Once one cause is due, younger ones join its message: they are usually its consequences. */
     List<AlarmNotice> raised(Set<String> reported) {
-        List<ObservedAlarm> fresh = seen.values().stream().filter(cause -> !reported.contains(of(cause.alarm())))
+        List<ObservedAlarm> fresh = seen.values().stream()
+                .filter(cause -> !reported.contains(causeNameOf(cause.alarm())))
                 .filter(cause -> isDue(cause) || cause.last().equals(now)).toList();
         return fresh.stream().anyMatch(Causes::isDue)
                 ? fresh.stream().map(ObservedAlarm::alarm).sorted(Comparator.comparing(AlarmNotice::severity)).toList()
@@ -68,6 +70,6 @@ final class Causes {
     void reset() {
         seen.clear();
         ended.clear();
-        started = Instant.MAX;
+        firstCheckTime = Instant.MAX;
     }
 }

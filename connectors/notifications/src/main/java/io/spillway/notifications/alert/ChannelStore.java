@@ -12,31 +12,31 @@ public final class ChannelStore {
     private static final String PREFIX = StateKind.ALERT_CHANNELS.prefix();
     private static final int MAX_CHANNELS = 20;
 
-    private final SealedStateStore texts;
+    private final SealedStateStore stateStore;
 
-    public ChannelStore(SealedStateStore texts) {
-        this.texts = texts;
+    public ChannelStore(SealedStateStore stateStore) {
+        this.stateStore = stateStore;
     }
 
     public List<String> names() {
-        return texts.names(PREFIX).stream().map(key -> key.substring(PREFIX.length())).sorted().toList();
+        return stateStore.names(PREFIX).stream().map(key -> key.substring(PREFIX.length())).sorted().toList();
     }
 
     /**
      * Returns the channel, or empty if it is missing or cannot be decrypted, as after a restore without the master key.
      */
     public Optional<AlertChannel> find(String name) {
-        return texts.find(PREFIX + name).map(text -> AlertJson.read(text, AlertChannel.class));
+        return stateStore.find(PREFIX + name).map(text -> AlertJson.read(text, AlertChannel.class));
     }
 
     synchronized void put(AlertChannel channel) throws ObjectStoreException {
         if (names().size() >= MAX_CHANNELS && !names().contains(channel.name())) {
             throw new IllegalArgumentException("the limit is " + MAX_CHANNELS + " alert channels; remove one first");
         }
-        texts.save(PREFIX + channel.name(), AlertJson.write(channel));
+        stateStore.save(PREFIX + channel.name(), AlertJson.write(channel));
     }
 
     synchronized void remove(String name) throws ObjectStoreException {
-        texts.delete(PREFIX + name);
+        stateStore.delete(PREFIX + name);
     }
 }

@@ -19,7 +19,7 @@ public final class DeliveryLog {
             AlertJson::write);
     private static final int MAX_DELIVERIES = 20;
 
-    private final StateStore texts;
+    private final StateStore stateStore;
     private final Map<String, Entry> unsaved = new ConcurrentHashMap<>();
 
     /** One attempt. The error is empty after a success. */
@@ -28,13 +28,13 @@ public final class DeliveryLog {
     /** The causes that were reported and not yet resolved, and the attempts, newest first. */
     record Entry(Set<String> reported, List<Delivery> deliveries) {}
 
-    DeliveryLog(StateStore texts) {
-        this.texts = texts;
+    DeliveryLog(StateStore stateStore) {
+        this.stateStore = stateStore;
     }
 
     Entry of(String channel) {
         return Optional.ofNullable(unsaved.get(channel))
-                .or(() -> ROWS.in(texts).find(channel))
+                .or(() -> ROWS.in(stateStore).find(channel))
                 .orElseGet(() -> new Entry(Set.of(), List.of()));
     }
 
@@ -50,7 +50,7 @@ public final class DeliveryLog {
     synchronized void flush() {
         try {
             for (var entry : Map.copyOf(unsaved).entrySet()) {
-                ROWS.in(texts).put(entry.getKey(), entry.getValue());
+                ROWS.in(stateStore).put(entry.getKey(), entry.getValue());
                 unsaved.remove(entry.getKey());
             }
         } catch (ObjectStoreException _) {
@@ -65,6 +65,6 @@ public final class DeliveryLog {
 
     synchronized void remove(String channel) throws ObjectStoreException {
         unsaved.remove(channel);
-        ROWS.in(texts).delete(channel);
+        ROWS.in(stateStore).delete(channel);
     }
 }

@@ -83,7 +83,7 @@ final class S3Service implements GatewayServer.Operations {
     private final AccessSettings access;
     private final Acls acls;
     private final Buckets buckets;
-    private final ListObjects lists;
+    private final ListObjects objectListings;
     private final ReadObject reads;
     private final DescribeObject descriptions;
     private final WriteObject writes;
@@ -120,7 +120,7 @@ final class S3Service implements GatewayServer.Operations {
         this.access = new AccessSettings(store, iam, configuration.ownership());
         this.acls = new Acls(store);
         this.buckets = new Buckets(store, access, verifier.endpoints());
-        this.lists = new ListObjects(store);
+        this.objectListings = new ListObjects(store);
         this.reads = new ReadObject(store);
         this.descriptions = new DescribeObject(store);
         RequestedClass requested = new RequestedClass(classes);
@@ -168,8 +168,9 @@ final class S3Service implements GatewayServer.Operations {
 
     @Override
     public Optional<PostForm> form(RequestHead head, BodyReader body) throws S3Exception, IOException {
-        return head.method().equals(S3Operation.POST_OBJECT.method()) && WebsiteEndpoint.path(head).isEmpty()
-                && path(head) instanceof ResourcePath.Bucket bucket
+        return head.method().equals(S3Operation.POST_OBJECT.method())
+                && WebsiteEndpoint.parseWebsitePath(head).isEmpty()
+                && parseResourcePath(head) instanceof ResourcePath.Bucket bucket
                 && S3Operation.of(head, bucket) == S3Operation.POST_OBJECT
                         ? Optional.of(new PostForm(head, bucket.bucket(), body, verifier, clock))
                         : Optional.empty();
@@ -181,7 +182,8 @@ final class S3Service implements GatewayServer.Operations {
             return Map.of();
         }
         try {
-            Optional<ContainerName> bucket = path(head).in(verifier.claimedNamespace(head)).bucketName();
+            Optional<ContainerName> bucket = parseResourcePath(head).inNamespace(verifier.claimedNamespace(head))
+                    .bucketName();
             return bucket.isPresent() ? cors.responseHeaders(bucket.get(), head) : Map.of();
         } catch (S3Exception | ObjectStoreException _) {
             // The request itself meets the same error, after its signature is checked.
@@ -189,8 +191,8 @@ final class S3Service implements GatewayServer.Operations {
         }
     }
 
-    private ResourcePath path(RequestHead head) throws S3Exception {
-        Optional<ResourcePath> website = WebsiteEndpoint.path(head);
+    private ResourcePath parseResourcePath(RequestHead head) throws S3Exception {
+        Optional<ResourcePath> website = WebsiteEndpoint.parseWebsitePath(head);
         return website.isPresent() ? website.get() : ResourcePath.of(head, verifier.endpoints().domainOf(head));
     }
 
@@ -201,9 +203,10 @@ final class S3Service implements GatewayServer.Operations {
         NamespaceName namespace = head.method().equals(S3Operation.PREFLIGHT.method())
                 ? verifier.claimedNamespace(head)
                 : verifier.endpoints().namespaceOf(request.principal(), head);
-        ResourcePath path = (body instanceof PostForm form ? form.path() : path(head)).in(namespace);
+        ResourcePath path = (body instanceof PostForm form ? form.path() : parseResourcePath(head))
+                .inNamespace(namespace);
         boolean website = !head.method().equals(S3Operation.PREFLIGHT.method())
-                && WebsiteEndpoint.path(head).isPresent();
+                && WebsiteEndpoint.parseWebsitePath(head).isPresent();
         S3Operation operation = body instanceof PostForm
                 ? S3Operation.POST_OBJECT
                 : website ? S3Operation.WEBSITE : S3Operation.of(head, path);
@@ -226,17 +229,19 @@ final class S3Service implements GatewayServer.Operations {
     @Override
     public S3Response execute(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         if (call.operation() != S3Operation.PREFLIGHT && call.operation() != S3Operation.WEBSITE) {
-            check(call);
+            checkBeforeDispatch(call);
         }
         if (configuration.tls().isEmpty() && !configuration.customerKeysOverHttp()) {
             EncryptionHeaders.refuseCustomerKeys(call.headers());
         }
         try {
             return RequestPayment.isCharged(call)
-                    ? dispatch(call).with("x-amz-request-charged", "requester")
+                    ? dispatch(call).withHeader("x-amz-request-charged", "requester")
                     : dispatch(call);
         } catch (ObjectStoreException.NoSuchVersion e) {
-            throw call.query().has("versionId") || CopySource.namesVersion(call) ? e : StoreErrors.replaced(e);
+            throw call.query().has("versionId") || CopySource.namesVersion(call)
+                    ? e
+                    : StoreErrors.concurrentOverwriteError(e);
         }
     }
 
@@ -248,7 +253,7 @@ final class S3Service implements GatewayServer.Operations {
         }
     }
 
-    private void check(S3Call call) throws S3Exception, ObjectStoreException {
+    private void checkBeforeDispatch(S3Call call) throws S3Exception, ObjectStoreException {
         call.operation().actsAs().requireSupportedParameters(call.request().head(), call.request().principal()
                 .isAnonymous());
         EarlyChecks.require(call, store);
@@ -275,45 +280,46 @@ final class S3Service implements GatewayServer.Operations {
             case PUT_BUCKET_ACL -> acls.putBucketAcl(call);
             case GET_OBJECT_ACL -> acls.getObjectAcl(call);
             case PUT_OBJECT_ACL -> acls.putObjectAcl(call);
-            case GET_BUCKET_LOCATION -> buckets.location(call);
-            case GET_BUCKET_VERSIONING -> buckets.versioning(call);
+            case GET_BUCKET_LOCATION -> buckets.getLocation(call);
+            case GET_BUCKET_VERSIONING -> buckets.getVersioning(call);
             case PUT_BUCKET_VERSIONING -> buckets.setVersioning(call);
             case GET_BUCKET_LIFECYCLE_CONFIGURATION -> lifecycles.get(call);
             case PUT_BUCKET_LIFECYCLE_CONFIGURATION -> lifecycles.put(call);
             case DELETE_BUCKET_LIFECYCLE -> lifecycles.delete(call);
-            case GET_BUCKET_CAPACITY -> buckets.capacity(call);
+            case GET_BUCKET_CAPACITY -> buckets.getCapacity(call);
             case HEAD_BUCKET -> buckets.head(call);
             case CREATE_BUCKET -> buckets.create(call);
             case DELETE_BUCKET -> buckets.delete(call);
-            case LIST_OBJECT_VERSIONS -> lists.listVersions(call);
-            case LIST_OBJECTS -> lists.listV1(call);
-            case LIST_OBJECTS_V2 -> lists.listV2(call);
+            case LIST_OBJECT_VERSIONS -> objectListings.listVersions(call);
+            case LIST_OBJECTS -> objectListings.listV1(call);
+            case LIST_OBJECTS_V2 -> objectListings.listV2(call);
             case DELETE_OBJECTS -> deletes.handle(call);
             case GET_BUCKET_NOTIFICATION_CONFIGURATION -> notifications.get(call);
             case PUT_BUCKET_NOTIFICATION_CONFIGURATION -> notifications.put(call);
             case GET_BUCKET_CORS -> cors.get(call);
             case GET_BUCKET_WEBSITE -> websites.get(call);
-            case GET_BUCKET_REPLICATION -> absent.replication(call);
+            case GET_BUCKET_REPLICATION -> absent.handleReplicationRequest(call);
             case GET_BUCKET_INVENTORY_CONFIGURATION -> inventories.get(call);
             case GET_BUCKET_LOGGING -> logging.get(call);
             case GET_BUCKET_REQUEST_PAYMENT -> payment.get(call);
             case PUT_BUCKET_CORS -> cors.put(call);
             case PUT_BUCKET_WEBSITE -> websites.put(call);
-            case PUT_BUCKET_REPLICATION -> absent.replication(call);
+            case PUT_BUCKET_REPLICATION -> absent.handleReplicationRequest(call);
             case PUT_BUCKET_INVENTORY_CONFIGURATION -> inventories.put(call);
             case PUT_BUCKET_LOGGING -> logging.put(call);
             case PUT_BUCKET_REQUEST_PAYMENT -> payment.put(call);
             case DELETE_BUCKET_CORS -> cors.delete(call);
             case DELETE_BUCKET_WEBSITE -> websites.delete(call);
-            case DELETE_BUCKET_REPLICATION -> absent.replication(call);
+            case DELETE_BUCKET_REPLICATION -> absent.handleReplicationRequest(call);
             case DELETE_BUCKET_INVENTORY_CONFIGURATION -> inventories.delete(call);
             case LIST_BUCKET_INVENTORY_CONFIGURATIONS -> inventories.list(call);
-            case GET_BUCKET_ACCELERATE_CONFIGURATION -> absent.acceleration(call);
+            case GET_BUCKET_ACCELERATE_CONFIGURATION -> absent.getAcceleration(call);
             case GET_BUCKET_ANALYTICS_CONFIGURATION ->
-                absent.configurations(call, "ListBucketAnalyticsConfigurationResult");
-            case GET_BUCKET_METRICS_CONFIGURATION -> absent.configurations(call, "ListMetricsConfigurationsResult");
+                absent.listEmptyConfigurations(call, "ListBucketAnalyticsConfigurationResult");
+            case GET_BUCKET_METRICS_CONFIGURATION ->
+                absent.listEmptyConfigurations(call, "ListMetricsConfigurationsResult");
             case GET_BUCKET_INTELLIGENT_TIERING_CONFIGURATION ->
-                absent.configurations(call, "ListBucketIntelligentTieringConfigurationsOutput");
+                absent.listEmptyConfigurations(call, "ListBucketIntelligentTieringConfigurationsOutput");
             case PREFLIGHT -> cors.preflight(call);
             case WEBSITE -> pages.serve(call);
             case POST_OBJECT -> ((PostForm) call.raw()).respond(writes.put(call), configuration.scheme());
@@ -325,7 +331,7 @@ final class S3Service implements GatewayServer.Operations {
             case DELETE_BUCKET_TAGGING -> tagging.deleteBucketTags(call);
             case GET_OBJECT_LOCK_CONFIGURATION -> locks.getConfiguration(call);
             case PUT_OBJECT_LOCK_CONFIGURATION -> locks.putConfiguration(call);
-            case GET_OBJECT_RETENTION -> locks.retention(call);
+            case GET_OBJECT_RETENTION -> locks.getRetention(call);
             case PUT_OBJECT_RETENTION -> locks.putRetention(call);
             case GET_OBJECT_LEGAL_HOLD -> locks.legalHold(call);
             case PUT_OBJECT_LEGAL_HOLD -> locks.putLegalHold(call);

@@ -64,7 +64,7 @@ class BucketReportsTest {
     private final DeliveryAlarms alarms = new DeliveryAlarms(catalog, standing::put, standing::remove);
 
     private Map<String, String> alarms() {
-        alarms.publish(alarms::receive);
+        alarms.broadcastResults(alarms::applyResults);
         return standing;
     }
 

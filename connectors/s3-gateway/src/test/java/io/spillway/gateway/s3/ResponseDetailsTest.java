@@ -89,7 +89,7 @@ class ResponseDetailsTest extends OnTieredNode {
     void aSignatureMayUseTheDateHeaderAndNeedNotListThePayloadHash() throws IOException {
         Instant now = Instant.now();
         TestSigner signer = new RawRequest("GET", "/").at(now).signer();
-        String headers = "date:" + HttpDates.header(now) + "\nhost:127.0.0.1\n";
+        String headers = "date:" + HttpDates.formatForHeader(now) + "\nhost:127.0.0.1\n";
         String request = ("GET / HTTP/1.1\n" + headers
                 + "x-amz-content-sha256:UNSIGNED-PAYLOAD\nauthorization:AWS4-HMAC-SHA256 Credential="
                 + signer.key().id() + "/" + signer.scope() + ",SignedHeaders=date;host,Signature="

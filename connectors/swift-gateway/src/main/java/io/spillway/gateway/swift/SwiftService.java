@@ -98,10 +98,10 @@ public final class SwiftService implements Frontend {
     }
 
     @Override
-    public S3Response error(S3Exception error) {
+    public S3Response errorResponse(S3Exception error) {
         S3Response response = SwiftException.of(error).response();
         String retry = error.headers().get("retry-after");
-        return retry == null ? response : response.with("retry-after", retry);
+        return retry == null ? response : response.withHeader("retry-after", retry);
     }
 
     @Override
@@ -114,17 +114,18 @@ public final class SwiftService implements Frontend {
                 AccessKeys.AccessKey key = tokens.login(head.headers());
                 boolean secure = settings.secure()
                         || head.headers().get("x-forwarded-proto").orElse("").equals("https");
-                return Routed.answered(key.principal(), tokens.issue(key, (secure ? "https://" : "http://")
+                return Routed.withFixedResponse(key.principal(), tokens.issue(key, (secure ? "https://" : "http://")
                         + head.headers().get("host").orElse(local.getHostString() + ":" + local.getPort())));
             }
             return switch (path) {
-                case "/info", "/info/" -> Routed.answered(AccountPrincipal.ANONYMOUS, Capabilities.info());
+                case "/info", "/info/" -> Routed.withFixedResponse(AccountPrincipal.ANONYMOUS, Capabilities.info());
                 case "/healthcheck" ->
-                    Routed.answered(AccountPrincipal.ANONYMOUS, Format.TEXT.response(200, Map.of(), "OK"));
+                    Routed.withFixedResponse(AccountPrincipal.ANONYMOUS, Format.TEXT.response(200, Map.of(), "OK"));
                 default -> routeStorageRequest(head, SwiftPath.parse(path), requestId, client);
             };
         } catch (SwiftException e) {
-            return Routed.answered(AccountPrincipal.ANONYMOUS, refusal(head, e, !head.headers().has("x-auth-token")));
+            return Routed.withFixedResponse(AccountPrincipal.ANONYMOUS,
+                    refusal(head, e, !head.headers().has("x-auth-token")));
         }
     }
 
@@ -179,7 +180,7 @@ public final class SwiftService implements Frontend {
             return refusal(call.head(), e, tokenless);
         } catch (ObjectStoreException e) {
             if (e instanceof ObjectStoreException.NoSuchVersion gone && !call.head().query().has("version-id")) {
-                throw StoreErrors.replaced(gone);
+                throw StoreErrors.concurrentOverwriteError(gone);
             }
             SwiftException error = SwiftException.of(e);
             if (error.status() >= 500) {
@@ -193,10 +194,10 @@ public final class SwiftService implements Frontend {
         S3Response response = error.response();
         if (error.status() == 401 || error.status() == 403 && tokenless) {
             String[] parts = head.canonicalPath().split("/");
-            return new S3Response(401, response.headers(), response.body()).with("www-authenticate",
+            return new S3Response(401, response.headers(), response.body()).withHeader("www-authenticate",
                     "Swift realm=\"" + (parts.length > 2 ? parts[2] : "unknown") + '"');
         }
-        return error.status() == 405 ? response.with("allow", ContainerCors.METHODS) : response;
+        return error.status() == 405 ? response.withHeader("allow", ContainerCors.METHODS) : response;
     }
 
     private Route select(RequestHead head, SwiftPath path) throws SwiftException {

@@ -28,27 +28,29 @@ public final class CachedPages {
     private static final Optional<CachedPages> SYSTEM = System.getProperty("os.name").equals("Linux")
             && ADDRESS.byteSize() == Long.BYTES ? Optional.of(new CachedPages()) : Optional.empty();
 
-    private final MethodHandle open = function("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
+    private final MethodHandle nativeOpen = lookUpNativeFunction("open",
+            FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
             Linker.Option.firstVariadicArg(2));
-    private final MethodHandle advise = function("posix_fadvise",
+    private final MethodHandle nativeFadvise = lookUpNativeFunction("posix_fadvise",
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
-    private final MethodHandle syncRange = function("sync_file_range",
+    private final MethodHandle syncRange = lookUpNativeFunction("sync_file_range",
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
     private final MethodHandle syncAll = MethodHandles.dropArguments(
-            function("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT)), 1, long.class, long.class, int.class);
-    private final MethodHandle close = function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+            lookUpNativeFunction("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT)), 1, long.class, long.class,
+            int.class);
+    private final MethodHandle close = lookUpNativeFunction("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
 
     private CachedPages() {}
 
     @SuppressWarnings("restricted") // The launcher enables native access.
-    private static MethodHandle function(String name, FunctionDescriptor type, Linker.Option... options) {
+    private static MethodHandle lookUpNativeFunction(String name, FunctionDescriptor type, Linker.Option... options) {
         Linker linker = Linker.nativeLinker();
         return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
     }
 
     /** Advises the kernel to evict the file's clean pages. Failures are ignored. */
     public static void drop(Path file) {
-        SYSTEM.ifPresent(system -> system.onWholeFile(file, system.advise, DONT_NEED));
+        SYSTEM.ifPresent(system -> system.onWholeFile(file, system.nativeFadvise, DONT_NEED));
     }
 
     /** Lets the disk work while more bytes arrive, which shortens the final fsync. It makes nothing durable. */
@@ -63,15 +65,15 @@ public final class CachedPages {
 
     static boolean syncFileSystem(Path folder) throws IOException {
         CachedPages system = SYSTEM.orElseThrow();
-        return isDone(system.onWholeFile(folder, system.syncAll, 0), folder);
+        return checkNativeResult(system.onWholeFile(folder, system.syncAll, 0), folder);
     }
 
     static boolean confirmWritten(Path file) throws IOException {
         CachedPages system = SYSTEM.orElseThrow();
-        return isDone(system.onWholeFile(file, system.syncRange, AWAIT_WRITEBACK), file);
+        return checkNativeResult(system.onWholeFile(file, system.syncRange, AWAIT_WRITEBACK), file);
     }
 
-    private static boolean isDone(OptionalInt result, Path file) throws IOException {
+    private static boolean checkNativeResult(OptionalInt result, Path file) throws IOException {
         if (result.orElse(0) != 0) {
             throw new IOException(file + " was not written to its disk; see the kernel's log");
         }
@@ -81,7 +83,7 @@ public final class CachedPages {
     /** Returns the call's result, or none if the file cannot be opened. */
     private OptionalInt onWholeFile(Path file, MethodHandle call, int flags) {
         try (Arena memory = Arena.ofConfined()) {
-            int descriptor = (int) open.invokeExact(memory.allocateFrom(file.toString()), OPEN_FLAGS);
+            int descriptor = (int) nativeOpen.invokeExact(memory.allocateFrom(file.toString()), OPEN_FLAGS);
             if (descriptor < 0) {
                 return OptionalInt.empty();
             }

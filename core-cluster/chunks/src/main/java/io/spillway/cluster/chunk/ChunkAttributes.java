@@ -64,24 +64,28 @@ final class ChunkAttributes {
         if (key < 0) {
             throw new IllegalArgumentException("its description has no object key");
         }
-        Map<String, String> fields = fields(text.substring(0, key));
-        if (!field(fields, "format").equals(FORMAT)) {
-            throw new IllegalArgumentException("its description has format " + field(fields, "format")
+        Map<String, String> fields = parseFields(text.substring(0, key));
+        if (!requireField(fields, "format").equals(FORMAT)) {
+            throw new IllegalArgumentException("its description has format " + requireField(fields, "format")
                     + "; this release reads format " + FORMAT);
         }
-        ChunkOwner owner = new ChunkOwner(new AccountName(field(fields, "account")),
-                new ContainerName(field(fields, "container")), new ContainerRef(field(fields, "reference")),
-                new ObjectKey(text.substring(key + 1 + KEY.length())), new WriteId(field(fields, "write")));
+        ChunkOwner owner = new ChunkOwner(new AccountName(requireField(fields, "account")),
+                new ContainerName(requireField(fields, "container")),
+                new ContainerRef(requireField(fields, "reference")),
+                new ObjectKey(text.substring(key + 1 + KEY.length())), new WriteId(requireField(fields, "write")));
         SortedMap<String, String> provenance = new TreeMap<>(fields);
         provenance.keySet().removeAll(CORE_FIELDS);
-        return new ChunkDescription(owner, new ChunkPosition(number(fields, "part"), number(fields, "metachunk"),
-                fields.containsKey(FRAGMENT) ? OptionalInt.of(number(fields, FRAGMENT)) : OptionalInt.empty()),
-                new StoragePolicyName(field(fields, "policy")),
-                new ChunkDigest(number(fields, "length"), BlockChecksums.fromBytes(blocks)),
+        return new ChunkDescription(
+                owner, new ChunkPosition(requireIntField(fields, "part"), requireIntField(fields, "metachunk"),
+                        fields.containsKey(FRAGMENT)
+                                ? OptionalInt.of(requireIntField(fields, FRAGMENT))
+                                : OptionalInt.empty()),
+                new StoragePolicyName(requireField(fields, "policy")),
+                new ChunkDigest(requireIntField(fields, "length"), BlockChecksums.fromBytes(blocks)),
                 new ChunkDescription.Provenance(provenance));
     }
 
-    private static Map<String, String> fields(String lines) {
+    private static Map<String, String> parseFields(String lines) {
         Map<String, String> fields = new HashMap<>();
         lines.lines().forEach(line -> {
             int equals = line.indexOf('=');
@@ -93,12 +97,12 @@ final class ChunkAttributes {
         return fields;
     }
 
-    private static String field(Map<String, String> fields, String name) {
+    private static String requireField(Map<String, String> fields, String name) {
         return Optional.ofNullable(fields.get(name))
                 .orElseThrow(() -> new IllegalArgumentException("its description lacks " + name));
     }
 
-    private static int number(Map<String, String> fields, String name) {
-        return Integer.parseInt(field(fields, name));
+    private static int requireIntField(Map<String, String> fields, String name) {
+        return Integer.parseInt(requireField(fields, name));
     }
 }

@@ -54,23 +54,23 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
         }
 
         public static Provenance of(VersionId version) {
-            return NONE.with("version", version.value());
+            return NONE.withField("version", version.value());
         }
 
         public static Provenance of(UploadId upload) {
-            return NONE.with("upload", upload.value());
+            return NONE.withField("upload", upload.value());
         }
 
         /** @param bytes the size of the whole object or part */
         public Provenance withSize(long bytes) {
-            return with("size", Long.toString(bytes));
+            return withField("size", Long.toString(bytes));
         }
 
         /** @param envelope the encryption envelope, with only this part's nonce */
-        public Provenance encrypted(ObjectKey key, Envelope envelope) {
+        public Provenance withEncryption(ObjectKey key, Envelope envelope) {
             String text = envelope.text();
             boolean fits = key.utf8().length + text.getBytes(StandardCharsets.UTF_8).length <= KEY_AND_ENVELOPE_BYTES;
-            return with(ENCRYPTION, fits && text.lines().count() == 1 ? text : KEY_OMITTED);
+            return withField(ENCRYPTION, fits && text.lines().count() == 1 ? text : KEY_OMITTED);
         }
 
         /**
@@ -80,16 +80,16 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
         public Provenance ofStored(ObjectKey key, ObjectAttributes attributes) {
             return Envelope.of(attributes)
                     .map(envelope -> envelope.nonces().isEmpty()
-                            ? encrypted(key, envelope)
-                            : with(ENCRYPTION, KEY_OMITTED))
+                            ? withEncryption(key, envelope)
+                            : withField(ENCRYPTION, KEY_OMITTED))
                     .orElse(this);
         }
 
         public Provenance withUnknownEncryption() {
-            return with(ENCRYPTION, UNKNOWN);
+            return withField(ENCRYPTION, UNKNOWN);
         }
 
-        private Provenance with(String name, String value) {
+        private Provenance withField(String name, String value) {
             SortedMap<String, String> more = new TreeMap<>(lines);
             more.put(name, value);
             return new Provenance(more);

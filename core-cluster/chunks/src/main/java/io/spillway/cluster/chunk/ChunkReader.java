@@ -25,7 +25,7 @@ public interface ChunkReader extends AutoCloseable {
      *
      * @throws ChunkException.CorruptChunk if the block fails its checksum
      */
-    Optional<VerifiedRegion> stretch(long offset, int wanted) throws ChunkException;
+    Optional<VerifiedRegion> zeroCopyRegion(long offset, int wanted) throws ChunkException;
 
     @Override
     void close();

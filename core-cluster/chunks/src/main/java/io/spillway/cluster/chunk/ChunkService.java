@@ -53,7 +53,7 @@ public final class ChunkService implements NodeCall.Service {
     public void serve(NodeCall call) throws IOException {
         String[] names = call.path().substring(PATH.length()).split("/", -1);
         try {
-            ChunkVolume volume = volume(names[0]);
+            ChunkVolume volume = requireVolume(names[0]);
             if (names.length == 1) {
                 serveVolume(call, volume);
             } else {
@@ -74,7 +74,7 @@ public final class ChunkService implements NodeCall.Service {
         }
     }
 
-    private ChunkVolume volume(String name) throws RefusedCall {
+    private ChunkVolume requireVolume(String name) throws RefusedCall {
         VolumeId id = new VolumeId(UUID.fromString(name));
         return volumes.stream().filter(volume -> volume.id().equals(id)).findFirst()
                 .orElseThrow(() -> new RefusedCall(RefusedCall.INTERNAL_ERROR, "this node has no volume " + id));

@@ -30,7 +30,7 @@ final class DirectWrites {
     private final Disk disk;
     private final DiskThreads threads;
     private final Path path;
-    private final List<ByteBuffer> queued = new ArrayList<>();
+    private final List<ByteBuffer> queuedBlocks = new ArrayList<>();
     private long queuedOffset;
     private CompletableFuture<?> running = CompletableFuture.completedFuture(0);
 
@@ -46,18 +46,18 @@ final class DirectWrites {
      *
      * @throws IOException if an earlier block could not be written
      */
-    boolean offer(long offset, ByteBuffer bytes) throws IOException {
+    boolean tryQueueBlock(long offset, ByteBuffer bytes) throws IOException {
         Optional<ByteBuffer> buffer = offset % BLOCK == 0 && bytes.remaining() == BLOCK
                 ? BUFFERS.tryBorrow()
                 : Optional.empty();
         if (buffer.isEmpty()) {
             return false;
         }
-        if (queued.isEmpty()) {
+        if (queuedBlocks.isEmpty()) {
             queuedOffset = offset;
         }
-        queued.add(buffer.get().put(bytes).flip());
-        if (queued.size() >= (running.isDone() ? MIN_BLOCKS_PER_WRITE : MAX_BLOCKS_PER_WRITE)) {
+        queuedBlocks.add(buffer.get().put(bytes).flip());
+        if (queuedBlocks.size() >= (running.isDone() ? MIN_BLOCKS_PER_WRITE : MAX_BLOCKS_PER_WRITE)) {
             var _ = DiskThreads.await(running);
             running = threads.start(takeQueued());
         }
@@ -67,7 +67,7 @@ final class DirectWrites {
     /** Waits until every block is written, without making any durable. After one failure, every later call fails. */
     void flush() throws IOException {
         var _ = DiskThreads.await(running);
-        if (!queued.isEmpty()) {
+        if (!queuedBlocks.isEmpty()) {
             DiskThreads.Call<?> write = takeQueued();
             running = Thread.currentThread().isVirtual()
                     ? threads.start(write)
@@ -77,9 +77,9 @@ final class DirectWrites {
     }
 
     private DiskThreads.Call<?> takeQueued() {
-        ByteBuffer[] blocks = queued.toArray(ByteBuffer[]::new);
+        ByteBuffer[] blocks = queuedBlocks.toArray(ByteBuffer[]::new);
         long offset = queuedOffset;
-        queued.clear();
+        queuedBlocks.clear();
         return () -> {
             try {
                 disk.writeDirectly(path, offset, blocks);
@@ -96,7 +96,7 @@ final class DirectWrites {
 
     /** Drops the blocks that wait. A running write returns its own buffers. */
     void discard() {
-        queued.forEach(BUFFERS::release);
-        queued.clear();
+        queuedBlocks.forEach(BUFFERS::release);
+        queuedBlocks.clear();
     }
 }

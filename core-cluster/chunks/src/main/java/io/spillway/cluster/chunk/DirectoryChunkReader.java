@@ -20,7 +20,7 @@ final class DirectoryChunkReader implements ChunkReader {
     private static final int BLOCK = BlockChecksums.BLOCK_BYTES;
 
     private static final Set<OpenOption> BUFFERED_READ = Set.of(StandardOpenOption.READ);
-    private static final Set<OpenOption> DIRECT_READ = SystemDisk.direct(StandardOpenOption.READ);
+    private static final Set<OpenOption> DIRECT_READ = SystemDisk.directIoOptions(StandardOpenOption.READ);
 
     private final DirectoryChunkVolume volume;
     private final ChunkId chunk;
@@ -89,7 +89,7 @@ final class DirectoryChunkReader implements ChunkReader {
     }
 
     @Override
-    public Optional<VerifiedRegion> stretch(long offset, int wanted) throws ChunkException {
+    public Optional<VerifiedRegion> zeroCopyRegion(long offset, int wanted) throws ChunkException {
         if (offset < 0 || wanted < 1 || offset + wanted > expected.length()) {
             throw new IllegalArgumentException(
                     wanted + " bytes at " + offset + " of a chunk of " + expected.length());
@@ -100,7 +100,7 @@ final class DirectoryChunkReader implements ChunkReader {
         if (open.isEmpty() || !checkInPlace(block)) {
             return Optional.empty();
         }
-        return Optional.of(open.get().stretch(offset, Math.min(wanted, lengthOf(block) - from)));
+        return Optional.of(open.get().retainRegion(offset, Math.min(wanted, lengthOf(block) - from)));
     }
 
     /**
@@ -126,7 +126,7 @@ final class DirectoryChunkReader implements ChunkReader {
         }
         try {
             ByteBuffer bytes = buffer.get().limit(lengthOf(block));
-            fill(bytes, (long) block * BLOCK);
+            readFully(bytes, (long) block * BLOCK);
             verifyBlock(block, bytes.flip());
             return true;
         } finally {
@@ -141,7 +141,7 @@ final class DirectoryChunkReader implements ChunkReader {
             bytes += lengthOf(end++);
         }
         ByteBuffer blocks = target.slice(target.position(), bytes);
-        fill(blocks, (long) first * BLOCK);
+        readFully(blocks, (long) first * BLOCK);
         for (int block = first; block < end; block++) {
             verifyBlock(block, blocks.slice((block - first) * BLOCK, lengthOf(block)));
         }
@@ -164,7 +164,7 @@ final class DirectoryChunkReader implements ChunkReader {
         if (cachedBlock != block) {
             cachedBlock = -1;
             switch (cache) {
-                case USED -> fill(cachedBytes.clear().limit(lengthOf(block)), (long) block * BLOCK);
+                case USED -> readFully(cachedBytes.clear().limit(lengthOf(block)), (long) block * BLOCK);
                 case PASSED -> fillPages(cachedBytes, block);
             }
             verifyBlock(block, cachedBytes.flip());
@@ -191,7 +191,7 @@ final class DirectoryChunkReader implements ChunkReader {
         }
     }
 
-    private void fill(ByteBuffer bytes, long offset) throws ChunkException {
+    private void readFully(ByteBuffer bytes, long offset) throws ChunkException {
         int start = bytes.position();
         try {
             while (bytes.hasRemaining()) {
@@ -211,11 +211,11 @@ final class DirectoryChunkReader implements ChunkReader {
 
     private void verifyBlock(int block, ByteBuffer bytes) throws ChunkException {
         if (!expected.blocks().matches(block, bytes)) {
-            throw corrupt(block);
+            throw corruptBlockError(block);
         }
     }
 
-    private ChunkException corrupt(int block) {
+    private ChunkException corruptBlockError(int block) {
         return new ChunkException.CorruptChunk(volume.id(), chunk, "block " + block + " fails its CRC32C");
     }
 

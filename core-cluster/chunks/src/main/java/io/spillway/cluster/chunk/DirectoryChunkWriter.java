@@ -55,7 +55,7 @@ final class DirectoryChunkWriter implements ChunkWriter {
             volume.requireFreeSpace();
         }
         try {
-            if (volume.hasDirectIo() && direct.offer(before, bytes)) {
+            if (volume.hasDirectIo() && direct.tryQueueBlock(before, bytes)) {
                 return;
             }
             direct.flush();
@@ -135,7 +135,7 @@ final class DirectoryChunkWriter implements ChunkWriter {
         try {
             Optional<SharedSync> shared = volume.sharedSync();
             if (shared.isPresent() && length < WRITEBACK_BYTES) {
-                shared.get().await(file, volume.folders().sealedPath(chunk), urgency);
+                shared.get().awaitDurable(file, volume.folders().sealedPath(chunk), urgency);
             } else {
                 volume.disk().sync(file);
             }

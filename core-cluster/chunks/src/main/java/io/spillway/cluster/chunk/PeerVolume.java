@@ -60,7 +60,7 @@ public final class PeerVolume implements ChunkVolume {
         return status.get();
     }
 
-    private String path(ChunkId chunk) {
+    private String chunkUrlPath(ChunkId chunk) {
         return ChunkService.PATH + id + "/" + chunk;
     }
 
@@ -72,7 +72,8 @@ public final class PeerVolume implements ChunkVolume {
     @Override
     public ChunkWriter create(ChunkId chunk, Urgency urgency) throws ChunkException {
         try {
-            return new Writer(chunk, client.upload(path(chunk) + (urgency == Urgency.BULK ? COLD_QUERY : ""), TIMEOUT));
+            return new Writer(chunk,
+                    client.upload(chunkUrlPath(chunk) + (urgency == Urgency.BULK ? COLD_QUERY : ""), TIMEOUT));
         } catch (IOException e) {
             throw translateError(chunk, e);
         }
@@ -81,7 +82,7 @@ public final class PeerVolume implements ChunkVolume {
     @Override
     public ChunkWriter createCold(ChunkId chunk) throws ChunkException {
         try {
-            return new Writer(chunk, client.uploadNext(path(chunk) + COLD_QUERY, TIMEOUT));
+            return new Writer(chunk, client.uploadNext(chunkUrlPath(chunk) + COLD_QUERY, TIMEOUT));
         } catch (IOException e) {
             throw translateError(chunk, e);
         }
@@ -96,7 +97,7 @@ public final class PeerVolume implements ChunkVolume {
     public ChunkDescription describe(ChunkId chunk) throws ChunkException {
         try {
             return ChunkService.decode(new String(
-                    client.call(ChunkService.DESCRIBE_METHOD, path(chunk), new byte[0], TIMEOUT),
+                    client.call(ChunkService.DESCRIBE_METHOD, chunkUrlPath(chunk), new byte[0], TIMEOUT),
                     StandardCharsets.US_ASCII));
         } catch (IOException e) {
             throw translateError(chunk, e);
@@ -226,7 +227,7 @@ public final class PeerVolume implements ChunkVolume {
         private void load(int block, long end, ByteBuffer buffer) throws ChunkException {
             try {
                 if (!tryReadFromStream(block, buffer)) {
-                    receive(request(block, end), buffer.clear());
+                    receiveBlock(requestBlocks(block, end), buffer.clear());
                 }
             } catch (IOException e) {
                 closeStream();
@@ -243,7 +244,7 @@ public final class PeerVolume implements ChunkVolume {
                 return false;
             }
             try {
-                receive(response, buffer);
+                receiveBlock(response, buffer);
                 return true;
             } catch (InterruptedIOException e) {
                 throw e;
@@ -253,19 +254,19 @@ public final class PeerVolume implements ChunkVolume {
             }
         }
 
-        private NodeClient.StreamedResponse request(int block, long end) throws IOException {
+        private NodeClient.StreamedResponse requestBlocks(int block, long end) throws IOException {
             closeStream();
             nextBlock = block;
             endBlock = BlockChecksums.blocksOf(Math.min(end, expected.length()));
             int from = block * BLOCK;
             int length = Math.min(endBlock * BLOCK, expected.length()) - from;
             response = client.open("GET",
-                    path(chunk) + "?from=" + from + "&length=" + length + "&size=" + expected.length(),
+                    chunkUrlPath(chunk) + "?from=" + from + "&length=" + length + "&size=" + expected.length(),
                     expected.blocks().toBytes(), TIMEOUT);
             return response;
         }
 
-        private void receive(NodeClient.StreamedResponse answer, ByteBuffer buffer) throws IOException {
+        private void receiveBlock(NodeClient.StreamedResponse answer, ByteBuffer buffer) throws IOException {
             if (answer.body().fill(buffer) < buffer.limit()) {
                 throw new IOException("the chunk is truncated");
             }
@@ -285,7 +286,7 @@ public final class PeerVolume implements ChunkVolume {
 
         /** Returns empty, because a remote file cannot be sent with zero copy. */
         @Override
-        public Optional<VerifiedRegion> stretch(long offset, int wanted) {
+        public Optional<VerifiedRegion> zeroCopyRegion(long offset, int wanted) {
             return Optional.empty();
         }
 

@@ -45,7 +45,7 @@ final class SharedSync {
     }
 
     /** Returns when the file and its name are durable. Not for a thread that may be interrupted. */
-    void await(FileChannel file, Path name, ChunkVolume.Urgency urgency) throws IOException {
+    void awaitDurable(FileChannel file, Path name, ChunkVolume.Urgency urgency) throws IOException {
         if (urgency == ChunkVolume.Urgency.CLIENT && !batchLock.isLocked() && singleSyncPermits.tryAcquire()) {
             try {
                 disk.sync(file);
@@ -74,7 +74,7 @@ final class SharedSync {
     private void syncBatch(Batch batch, FileChannel file) {
         batchLock.lock();
         try {
-            gather(batch);
+            waitForBatchToFill(batch);
             boolean together = batch.size.get() >= MIN_BATCH_SIZE && disk.syncFileSystem(root);
             if (together) {
                 // Older kernels report success for a failed journal, and ext4 without one flushes before its last
@@ -90,7 +90,7 @@ final class SharedSync {
     }
 
     /** Each round needs a new member, so this takes at most {@link #FULL_BATCH_SIZE} pauses. */
-    private void gather(Batch batch) {
+    private void waitForBatchToFill(Batch batch) {
         try {
             int before;
             do {

@@ -21,7 +21,7 @@ import io.spillway.cluster.api.file.FileTrees;
 
 /** Implements {@link Disk} on the real file system. */
 final class SystemDisk implements Disk {
-    private static final Set<OpenOption> DIRECT_WRITE = direct(StandardOpenOption.WRITE);
+    private static final Set<OpenOption> DIRECT_WRITE = directIoOptions(StandardOpenOption.WRITE);
     private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
 
     /** Caches each volume's file store, because a lookup reads the whole mount table. */
@@ -50,7 +50,7 @@ final class SystemDisk implements Disk {
     }
 
     /** Adds O_DIRECT. It is asked for by name because the JDK does not promise to keep it. */
-    static Set<OpenOption> direct(OpenOption access) {
+    static Set<OpenOption> directIoOptions(OpenOption access) {
         try {
             return Set.of(access,
                     (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null));
@@ -61,7 +61,7 @@ final class SystemDisk implements Disk {
 
     @Override
     public void writeAttribute(Path file, String name, byte[] value) throws IOException {
-        attributes(file).write(name, ByteBuffer.wrap(value));
+        extendedAttributeView(file).write(name, ByteBuffer.wrap(value));
     }
 
     @Override
@@ -124,10 +124,10 @@ final class SystemDisk implements Disk {
     static byte[] readAttribute(Path file, String name) throws IOException {
         // Asking for its size first would open the file twice.
         ByteBuffer value = ByteBuffer.allocate(ChunkAttributes.MAX_BYTES);
-        return Arrays.copyOf(value.array(), attributes(file).read(name, value));
+        return Arrays.copyOf(value.array(), extendedAttributeView(file).read(name, value));
     }
 
-    private static UserDefinedFileAttributeView attributes(Path file) throws IOException {
+    private static UserDefinedFileAttributeView extendedAttributeView(Path file) throws IOException {
         UserDefinedFileAttributeView view = Files.getFileAttributeView(file, UserDefinedFileAttributeView.class);
         if (view == null) {
             throw new IOException("the file system of " + file + " has no extended attributes");

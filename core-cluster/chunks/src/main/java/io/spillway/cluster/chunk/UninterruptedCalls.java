@@ -25,7 +25,7 @@ final class UninterruptedCalls implements AutoCloseable {
 
     void run(Call call) throws ChunkException {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        threads.execute(() -> complete(call, result));
+        threads.execute(() -> runIntoFuture(call, result));
         try {
             result.join(); // join, unlike get, waits on when the caller is interrupted
         } catch (CompletionException e) {
@@ -36,7 +36,7 @@ final class UninterruptedCalls implements AutoCloseable {
         }
     }
 
-    private static void complete(Call call, CompletableFuture<Void> result) {
+    private static void runIntoFuture(Call call, CompletableFuture<Void> result) {
         try {
             call.run();
             result.complete(null);

@@ -42,14 +42,14 @@ final class VolumeIdentityFile {
         try {
             Properties fields = new Properties();
             fields.load(new StringReader(Files.readString(file)));
-            String format = field(file, fields, "format");
+            String format = requireField(file, fields, "format");
             if (!format.equals(FORMAT)) {
                 throw new ChunkException.VolumeRefused("volume " + root + " has format " + format
                         + "; this release knows format " + FORMAT + ", use the release that wrote it");
             }
-            return new VolumeIdentity(new ClusterId(UUID.fromString(field(file, fields, "cluster"))),
-                    new NodeId(UUID.fromString(field(file, fields, "node"))),
-                    new VolumeId(UUID.fromString(field(file, fields, "volume"))));
+            return new VolumeIdentity(new ClusterId(UUID.fromString(requireField(file, fields, "cluster"))),
+                    new NodeId(UUID.fromString(requireField(file, fields, "node"))),
+                    new VolumeId(UUID.fromString(requireField(file, fields, "volume"))));
         } catch (NoSuchFileException e) {
             throw new ChunkException.VolumeAbsent("no volume is at " + root + ": the file " + NAME
                     + " is missing; mount the volume's disk there. If it is lost, take it out of \"volumes\" in the"
@@ -61,7 +61,7 @@ final class VolumeIdentityFile {
         }
     }
 
-    private static String field(Path file, Properties fields, String name) {
+    private static String requireField(Path file, Properties fields, String name) {
         return Optional.ofNullable(fields.getProperty(name))
                 .orElseThrow(() -> new IllegalArgumentException(file + " lacks " + name));
     }

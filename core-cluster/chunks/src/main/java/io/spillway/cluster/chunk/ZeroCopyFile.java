@@ -23,9 +23,9 @@ final class ZeroCopyFile implements AutoCloseable {
         file = FileChannel.open(path, StandardOpenOption.READ);
     }
 
-    VerifiedRegion stretch(long offset, int length) {
+    VerifiedRegion retainRegion(long offset, int length) {
         references.incrementAndGet();
-        return new Stretch(offset, length);
+        return new RetainedRegion(offset, length);
     }
 
     /** Releases the reader's reference. */
@@ -47,12 +47,12 @@ final class ZeroCopyFile implements AutoCloseable {
         }
     }
 
-    private final class Stretch implements VerifiedRegion {
+    private final class RetainedRegion implements VerifiedRegion {
         private final long offset;
         private final int length;
         private final AtomicBoolean closed = new AtomicBoolean();
 
-        Stretch(long offset, int length) {
+        RetainedRegion(long offset, int length) {
             this.offset = offset;
             this.length = length;
         }

@@ -48,7 +48,7 @@ public final class Conscience {
     private final List<ChunkVolume> localVolumes;
     private final NodeFacts self;
     private final Scoring scoring;
-    private volatile Set<VolumeId> lost;
+    private volatile Set<VolumeId> lostVolumes;
     private volatile boolean recovered;
     private volatile Map<VolumeId, VolumeRecord> volumes;
     /** All nodes, including this one; empty on a standalone node. */
@@ -56,7 +56,7 @@ public final class Conscience {
     private volatile Map<String, Mark> marks = Map.of();
     /** Volumes that have been out of service for a while, though their node answers. */
     private volatile Set<VolumeId> failedVolumes = Set.of();
-    private final Set<SuspectMetachunk> suspects = ConcurrentHashMap.newKeySet();
+    private final Set<SuspectMetachunk> suspectMetachunks = ConcurrentHashMap.newKeySet();
     private Instant refreshedAt = Instant.MIN;
     private List<VolumeScore> scores = List.of();
     private Map<VolumeId, VolumeScore> scoresById = Map.of();
@@ -64,14 +64,15 @@ public final class Conscience {
 
     /**
      * @param self this node's configured properties
-     * @param lost the volumes declared lost; one that reappears no longer counts as lost
+     * @param lostVolumes the volumes declared lost; one that reappears no longer counts as lost
      */
-    public Conscience(Collection<? extends ChunkVolume> volumes, NodeFacts self, Scoring scoring, Set<VolumeId> lost,
+    public Conscience(Collection<? extends ChunkVolume> volumes, NodeFacts self, Scoring scoring,
+            Set<VolumeId> lostVolumes,
             InstantSource clock) {
         this.clock = clock;
         this.self = self;
         this.scoring = scoring;
-        this.lost = Set.copyOf(lost);
+        this.lostVolumes = Set.copyOf(lostVolumes);
         this.localVolumes = List.copyOf(volumes);
         Map<VolumeId, VolumeRecord> records = new LinkedHashMap<>();
         for (ChunkVolume volume : volumes) {
@@ -107,7 +108,7 @@ public final class Conscience {
         }
         volumes = records;
         nodes = Map.copyOf(all);
-        refresh(clock.instant());
+        refreshScores(clock.instant());
     }
 
     /** Returns the status that this node reports to its peers. */
@@ -125,12 +126,12 @@ public final class Conscience {
     public synchronized void setMarks(Map<String, Mark> now) {
         if (!marks.equals(now)) {
             marks = Map.copyOf(now);
-            refresh(clock.instant());
+            refreshScores(clock.instant());
         }
     }
 
     /** Returns the operator's lock, drain or loss mark on a volume or node. */
-    public Optional<Mark> mark(Object id) {
+    public Optional<Mark> findMark(Object id) {
         return Optional.ofNullable(marks.get(id.toString()));
     }
 
@@ -193,7 +194,7 @@ public final class Conscience {
         ChunkReplica replica = withCurrentNode(stored);
         NodeHealth node = nodes.get(replica.node());
         return replica.isMade() && !isRemoved(replica.node()) && (node == null || !node.isOffline)
-                && !(mark(replica.volume()).orElse(null) instanceof Mark.Lost)
+                && !(findMark(replica.volume()).orElse(null) instanceof Mark.Lost)
                 && !failedVolumes.contains(replica.volume())
                 && (volumes.containsKey(replica.volume()) || hasNotReported(replica.node(), node));
     }
@@ -224,7 +225,8 @@ public final class Conscience {
 
     /** Returns whether a replica's volume or node is draining. */
     public boolean isDraining(ChunkReplica replica) {
-        return Stream.of(mark(replica.volume()), mark(withCurrentNode(replica).node())).flatMap(Optional::stream)
+        return Stream.of(findMark(replica.volume()), findMark(withCurrentNode(replica).node()))
+                .flatMap(Optional::stream)
                 .anyMatch(Mark.Draining.class::isInstance);
     }
 
@@ -286,17 +288,17 @@ public final class Conscience {
      * Whether nothing will ever be read from this volume again: it was given up, or its node was restored without it.
      */
     public boolean isLost(VolumeId id) {
-        return wasLostInRestore(id) || mark(id).orElse(null) instanceof Mark.Lost;
+        return wasLostInRestore(id) || findMark(id).orElse(null) instanceof Mark.Lost;
     }
 
     /** Sets the volumes that the last restore did not find. */
     public void setLostInRestore(Set<VolumeId> missing) {
-        lost = Set.copyOf(missing);
+        lostVolumes = Set.copyOf(missing);
         recovered = true;
     }
 
     private boolean wasLostInRestore(VolumeId id) {
-        return lost.contains(id) && !volumes.containsKey(id);
+        return lostVolumes.contains(id) && !volumes.containsKey(id);
     }
 
     /**
@@ -325,7 +327,7 @@ public final class Conscience {
     public synchronized List<VolumeScore> scores() {
         Instant now = clock.instant();
         if (Duration.between(refreshedAt, now).compareTo(SCORE_TTL) >= 0) {
-            refresh(now);
+            refreshScores(now);
         }
         return scores;
     }
@@ -350,7 +352,7 @@ public final class Conscience {
     public synchronized void reportFault(VolumeId id, VolumeFault fault) {
         Instant now = clock.instant();
         Optional.ofNullable(volumes.get(id)).ifPresent(volume -> volume.recordFault(fault, now));
-        refresh(now);
+        refreshScores(now);
     }
 
     /** Returns whether every node has reported its volumes or is long offline. */
@@ -373,19 +375,19 @@ public final class Conscience {
 
     /** Queues a metachunk for prompt verification. If the queue is full, the next scrub finds the damage. */
     public void reportSuspect(SuspectMetachunk suspect) {
-        if (suspects.size() < MAX_SUSPECTS) {
-            suspects.add(suspect);
+        if (suspectMetachunks.size() < MAX_SUSPECTS) {
+            suspectMetachunks.add(suspect);
         }
     }
 
     /** Removes and returns the queued suspect metachunks. */
     public List<SuspectMetachunk> drainSuspects() {
-        List<SuspectMetachunk> all = List.copyOf(suspects);
-        suspects.removeAll(all);
+        List<SuspectMetachunk> all = List.copyOf(suspectMetachunks);
+        suspectMetachunks.removeAll(all);
         return all;
     }
 
-    private void refresh(Instant now) {
+    private void refreshScores(Instant now) {
         Map<NodeId, NodeScore> byNode = new LinkedHashMap<>();
         if (nodes.isEmpty()) {
             localVolumes.stream().findFirst().map(ChunkVolume::node).ifPresent(id -> byNode.put(id,
@@ -394,7 +396,7 @@ public final class Conscience {
         nodes.forEach((id, node) -> byNode.put(id, score(id, node)));
         List<VolumeScore> fresh = new ArrayList<>();
         volumes.values().forEach(record -> Optional.ofNullable(byNode.get(record.volume().node()))
-                .ifPresent(node -> fresh.add(record.score(node, mark(record.volume().id()), scoring, now))));
+                .ifPresent(node -> fresh.add(record.score(node, findMark(record.volume().id()), scoring, now))));
         scores = List.copyOf(fresh);
         scoresById = fresh.stream().collect(Collectors.toMap(score -> score.volume().id(), score -> score));
         failedVolumes = volumes.values().stream().filter(VolumeRecord::hasFailed).map(record -> record.volume().id())
@@ -410,7 +412,7 @@ public final class Conscience {
                     node.isOffline ? "unreachable, and its replicas are being rebuilt" : "does not answer");
         }
         Statistics statistics = new Statistics(0, 0, node.behind, facts, Set.of());
-        Optional<Mark> mark = mark(id);
+        Optional<Mark> mark = findMark(id);
         return new NodeScore(id, facts,
                 Math.min(scoring.evaluate(Score.NODE_WRITE, statistics), mark.map(Mark::maxWriteScore)
                         .orElse(MAX_SCORE)),
@@ -449,8 +451,9 @@ public final class Conscience {
     /** The volumes that were abandoned, or did not come with a restore. */
     public Set<VolumeId> lostVolumes() {
         return Stream
-                .concat(lost.stream(), marks.entrySet().stream().filter(mark -> mark.getValue() instanceof Mark.Lost)
-                        .map(mark -> new VolumeId(UUID.fromString(mark.getKey()))))
+                .concat(lostVolumes.stream(),
+                        marks.entrySet().stream().filter(mark -> mark.getValue() instanceof Mark.Lost)
+                                .map(mark -> new VolumeId(UUID.fromString(mark.getKey()))))
                 .filter(this::isLost).collect(Collectors.toSet());
     }
 }

@@ -15,7 +15,7 @@ public final class Scoring {
     private static final String VOLUME_VARIABLES = "free faults cpu slots location tags";
     private static final String NODE_VARIABLES = "cpu behind location tags";
 
-    private final Map<Score, String> texts = new EnumMap<>(Score.class);
+    private final Map<Score, String> formulaTexts = new EnumMap<>(Score.class);
     private final Map<Score, Formula> formulas = new EnumMap<>(Score.class);
 
     /** The kinds of score, each with its default formula and variables. */
@@ -59,25 +59,25 @@ public final class Scoring {
      *
      * @throws IllegalArgumentException if one is wrong; the message says why
      */
-    public Scoring(Map<Score, String> texts) {
-        texts.forEach((score, text) -> {
+    public Scoring(Map<Score, String> formulaTexts) {
+        formulaTexts.forEach((score, text) -> {
             if (!text.equals(score.defaultFormula)) {
                 Map<String, Object> examples = new HashMap<>(Statistics.EXAMPLE.values());
                 examples.keySet().retainAll(score.names);
                 formulas.put(score, Formula.compile(text, examples));
-                this.texts.put(score, text);
+                this.formulaTexts.put(score, text);
             }
         });
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Scoring that && texts.equals(that.texts);
+        return other instanceof Scoring that && formulaTexts.equals(that.formulaTexts);
     }
 
     @Override
     public int hashCode() {
-        return texts.hashCode();
+        return formulaTexts.hashCode();
     }
 
     /** Returns whether all formulas are the defaults, which do not need the CPU load. */

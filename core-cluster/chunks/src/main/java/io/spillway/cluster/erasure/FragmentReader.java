@@ -39,7 +39,7 @@ public final class FragmentReader implements ChunkReader {
     private final ChunkDigest digest;
     private final BlockBuffers pool;
     private final Access access;
-    private final Map<VolumeId, Integer> hanging;
+    private final Map<VolumeId, Integer> hungReadsByVolume;
     private final List<Source> sources = new ArrayList<>();
     /** The fragments whose cell of the current stripe is in memory. */
     private final BitSet loaded = new BitSet();
@@ -76,10 +76,10 @@ public final class FragmentReader implements ChunkReader {
         this.digest = digest;
         this.pool = buffers.reading();
         this.access = access;
-        this.hanging = buffers.hanging();
+        this.hungReadsByVolume = buffers.hanging();
         files.stream().filter(ChunkReplica::isMade)
                 .forEach(file -> sources
-                        .add(new Source(file, access.isOffline(file) || hanging.containsKey(file.volume()))));
+                        .add(new Source(file, access.isOffline(file) || hungReadsByVolume.containsKey(file.volume()))));
     }
 
     @Override
@@ -164,7 +164,7 @@ public final class FragmentReader implements ChunkReader {
         loaded.stream().forEach(index -> StripeEncoder.pad(cells[index], lengthOf(index), lengthOf(0)));
         ReedSolomon.of(code.data(), code.parity()).reconstruct(cells, loaded, fragment, lengthOf(0));
         if (!digest.blocks().matches(stripe * code.data() + fragment, cells[fragment].slice(0, lengthOf(fragment)))) {
-            throw corrupt("stripe " + stripe + " fails its CRC32C after decoding");
+            throw corruptChunkError("stripe " + stripe + " fails its CRC32C after decoding");
         }
         loaded.set(fragment);
     }
@@ -184,11 +184,12 @@ public final class FragmentReader implements ChunkReader {
                 .flatMap(source -> source.failure.stream()).filter(failure -> !failure.isPermanent()).toList();
         return loaded.cardinality() + temporary.size() >= code.data()
                 ? temporary.getFirst()
-                : corrupt("erasure(%s) needs %d fragments, and only %d can be read".formatted(code, code.data(),
-                        loaded.cardinality()));
+                : corruptChunkError(
+                        "erasure(%s) needs %d fragments, and only %d can be read".formatted(code, code.data(),
+                                loaded.cardinality()));
     }
 
-    private ChunkException corrupt(String what) {
+    private ChunkException corruptChunkError(String what) {
         ChunkReplica file = sources.stream().filter(source -> source.failure.isPresent()).findFirst()
                 .orElse(sources.getFirst()).file;
         return new ChunkException.CorruptChunk(file.volume(), file.chunk(), what);
@@ -233,7 +234,7 @@ public final class FragmentReader implements ChunkReader {
                     ? Optional.empty()
                     : access.slowAfter().map(usual -> usual.multipliedBy(factor));
             CompletableFuture<ChunkReader> fetch = CompletableFuture.supplyAsync(
-                    () -> fetch(open, from, length, ahead, cell),
+                    () -> fetchCell(open, from, length, ahead, cell),
                     limit.isPresent() ? Thread::startVirtualThread : Runnable::run);
             try {
                 reader = fetch.get(limit.orElse(Duration.ZERO).toNanos(), TimeUnit.NANOSECONDS);
@@ -241,10 +242,10 @@ public final class FragmentReader implements ChunkReader {
                 return true;
             } catch (TimeoutException _) {
                 timeouts++;
-                abandon(fetch);
+                abandonFetch(fetch);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
-                abandon(fetch);
+                abandonFetch(fetch);
             } catch (ExecutionException e) {
                 if (!(e.getCause() instanceof ChunkException cause)) {
                     throw new IllegalStateException("reading fragment " + file.chunk() + " failed", e);
@@ -258,15 +259,16 @@ public final class FragmentReader implements ChunkReader {
             return false;
         }
 
-        private void abandon(CompletableFuture<ChunkReader> fetch) {
+        private void abandonFetch(CompletableFuture<ChunkReader> fetch) {
             cells[index % cells.length] = pool.replaceAbandoned();
-            hanging.merge(file.volume(), 1, Integer::sum);
+            hungReadsByVolume.merge(file.volume(), 1, Integer::sum);
             var _ = fetch.whenComplete(
-                    (_, _) -> hanging.computeIfPresent(file.volume(), (_, reads) -> reads == 1 ? null : reads - 1))
+                    (_, _) -> hungReadsByVolume.computeIfPresent(file.volume(),
+                            (_, reads) -> reads == 1 ? null : reads - 1))
                     .thenAccept(ChunkReader::close);
         }
 
-        private ChunkReader fetch(@Nullable ChunkReader known, int from, int length, int ahead, ByteBuffer cell) {
+        private ChunkReader fetchCell(@Nullable ChunkReader known, int from, int length, int ahead, ByteBuffer cell) {
             ChunkReader open = known;
             try {
                 open = open == null ? access.open(file, digest.of(file)) : open;
@@ -285,7 +287,7 @@ public final class FragmentReader implements ChunkReader {
 
     /** Always empty: a file that the kernel sends could not be given up when it is slow. */
     @Override
-    public Optional<VerifiedRegion> stretch(long offset, int wanted) {
+    public Optional<VerifiedRegion> zeroCopyRegion(long offset, int wanted) {
         return Optional.empty();
     }
 

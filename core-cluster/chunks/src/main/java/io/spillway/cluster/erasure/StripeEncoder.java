@@ -25,7 +25,7 @@ public final class StripeEncoder<E extends Exception> implements AutoCloseable {
     private final Sink<E> sink;
     private final List<List<Integer>> checksums;
     private ByteBuffer[] cells;
-    private int filled;
+    private int filledBytes;
 
     /** Receives the cells of each fragment in order. It must not keep the buffer. */
     @FunctionalInterface
@@ -44,24 +44,24 @@ public final class StripeEncoder<E extends Exception> implements AutoCloseable {
     /** Appends the remaining bytes, and leaves the buffer unchanged. */
     public void write(ByteBuffer bytes) throws E {
         for (int at = bytes.position(); at < bytes.limit();) {
-            int length = Math.min(bytes.limit() - at, ErasureCode.CELL_BYTES - filled % ErasureCode.CELL_BYTES);
-            cells[filled / ErasureCode.CELL_BYTES].put(filled % ErasureCode.CELL_BYTES, bytes, at, length);
+            int length = Math.min(bytes.limit() - at, ErasureCode.CELL_BYTES - filledBytes % ErasureCode.CELL_BYTES);
+            cells[filledBytes / ErasureCode.CELL_BYTES].put(filledBytes % ErasureCode.CELL_BYTES, bytes, at, length);
             at += length;
-            filled += length;
-            if (filled == code.stripeBytes()) {
+            filledBytes += length;
+            if (filledBytes == code.stripeBytes()) {
                 flush();
             }
         }
     }
 
     private void flush() throws E {
-        int width = code.cellLength(filled, 0, 0);
+        int width = code.cellLength(filledBytes, 0, 0);
         for (int fragment = 1; fragment < code.data(); fragment++) {
-            pad(cells[fragment], code.cellLength(filled, 0, fragment), width);
+            pad(cells[fragment], code.cellLength(filledBytes, 0, fragment), width);
         }
         ReedSolomon.of(code.data(), code.parity()).encode(cells, width);
         for (int fragment = 0; fragment < cells.length; fragment++) {
-            ByteBuffer cell = cells[fragment].slice(0, code.cellLength(filled, 0, fragment));
+            ByteBuffer cell = cells[fragment].slice(0, code.cellLength(filledBytes, 0, fragment));
             if (fragment >= code.data()) {
                 checksums.get(fragment).add(Digests.crc32c(cell.duplicate()));
             }
@@ -69,7 +69,7 @@ public final class StripeEncoder<E extends Exception> implements AutoCloseable {
                 sink.write(fragment, cell);
             }
         }
-        filled = 0;
+        filledBytes = 0;
     }
 
     static void pad(ByteBuffer cell, int length, int width) {
@@ -78,7 +78,7 @@ public final class StripeEncoder<E extends Exception> implements AutoCloseable {
 
     /** Writes the last stripe, frees the buffers, and returns all fragments in order. */
     public List<Fragment> finish() throws E {
-        if (filled > 0) {
+        if (filledBytes > 0) {
             flush();
         }
         close();

@@ -58,7 +58,7 @@ public final class Placement {
         int wanted = policy.security().volumes();
         boolean apart = conscience.nodeCount() > 1;
         int least = apart ? policy.security().writeQuorum() : wanted;
-        if (selection.chosen.size() < least) {
+        if (selection.chosenVolumes.size() < least) {
             if (conscience.hasJustLostNode() || conscience.hasUnresponsiveNode() || hasFailedUnnoticed(avoided)) {
                 throw new ObjectStoreException.Unavailable(
                         policy + " needs " + least + " writable nodes, and one does not answer now",
@@ -67,7 +67,7 @@ public final class Placement {
             long takers = conscience.scores().stream().filter(volume -> volume.score() > 0).count();
             throw new ObjectStoreException.InsufficientStorage(policy + " needs " + least + " writable volumes"
                     + (apart ? ", each on another node" : "") + "; of " + conscience.volumes().size() + " there are "
-                    + takers + ", and " + selection.chosen.size()
+                    + takers + ", and " + selection.chosenVolumes.size()
                     + " of them qualify. " + remedy()
                     + (policy.slots().isEmpty() ? "" : "; the setting slots says which volumes are in a slot")
                     + (policy.spread().isPresent() ? "; cluster.location says where a node is" : ""));
@@ -78,8 +78,8 @@ public final class Placement {
     private String remedy() {
         Optional<Mark> lock = Optional.of(new Mark.Locked(0));
         long locked = conscience.volumes().stream()
-                .filter(volume -> lock.equals(conscience.mark(volume.id()))
-                        || lock.equals(conscience.mark(volume.node())))
+                .filter(volume -> lock.equals(conscience.findMark(volume.id()))
+                        || lock.equals(conscience.findMark(volume.node())))
                 .count();
         return locked == 0
                 ? "Free space on them, repair them, or add volumes"
@@ -97,7 +97,7 @@ public final class Placement {
     }
 
     /** Chooses as many volumes as the policy requires, or fewer if not enough qualify. */
-    public List<ChunkVolume> choose(StoragePolicy policy, Set<VolumeId> avoided) {
+    public List<ChunkVolume> chooseVolumes(StoragePolicy policy, Set<VolumeId> avoided) {
         return forWrite(policy, avoided, false).volumesFrom(0);
     }
 
@@ -107,19 +107,20 @@ public final class Placement {
         if (all.size() > SAMPLE_SIZE) {
             VolumeSelection sampled = new VolumeSelection(policy);
             sampled.prefersLocal = prefersLocal;
-            sampled.choose(avoided, Stream.concat(random.ints(SAMPLE_SIZE, 0, all.size()).mapToObj(all::get),
+            sampled.chooseVolumes(avoided, Stream.concat(random.ints(SAMPLE_SIZE, 0, all.size()).mapToObj(all::get),
                     conscience.localVolumes().stream().filter(_ -> prefersLocal && conscience.nodeCount() > 1)
                             .flatMap(volume -> conscience.scoreOf(volume.id()).stream()))
                     .filter(volume -> policy.slots().isEmpty() || volume.slots().contains(policy.slots().getFirst()))
                     .toList());
             int wanted = policy.security().volumes();
-            if (sampled.chosen.size() == wanted && sampled.byNode.size() == Math.min(wanted, conscience.nodeCount())) {
+            if (sampled.chosenVolumes.size() == wanted
+                    && sampled.byNode.size() == Math.min(wanted, conscience.nodeCount())) {
                 return sampled;
             }
         }
         VolumeSelection selection = new VolumeSelection(policy);
         selection.prefersLocal = prefersLocal;
-        selection.choose(avoided, all);
+        selection.chooseVolumes(avoided, all);
         return selection;
     }
 
@@ -159,19 +160,19 @@ public final class Placement {
         VolumeSelection selection = new VolumeSelection(policy);
         List<ChunkReplica> staying = selection.keepEligible(present.stream().filter(file -> !leaving.contains(file))
                 .toList());
-        selection.choose(excluded);
+        selection.chooseVolumes(excluded);
         List<ChunkVolume> newVolumes = new ArrayList<>(selection.volumesFrom(staying.size()));
 
         VolumeSelection rest = new VolumeSelection(new StoragePolicy(policy.security(), List.of(), Optional.empty()));
         rest.perNode = coded ? Integer.MAX_VALUE : rest.perNode;
-        selection.chosen.forEach(rest::add);
+        selection.chosenVolumes.forEach(rest::add);
         staying.addAll(rest.keepEligible(present.stream().filter(file -> !staying.contains(file)).toList()));
         if (coded) {
             // Repair finds a crowded node again later, but not a wrong slot or rack.
             VolumeSelection crowded = new VolumeSelection(policy);
             crowded.perNode = Integer.MAX_VALUE;
-            rest.chosen.forEach(crowded::add);
-            crowded.choose(excluded);
+            rest.chosenVolumes.forEach(crowded::add);
+            crowded.chooseVolumes(excluded);
             newVolumes.addAll(crowded.volumesFrom(staying.size() + newVolumes.size()));
         }
         return new Arrangement(List.copyOf(staying), List.copyOf(newVolumes));
@@ -186,8 +187,8 @@ public final class Placement {
     /** The volumes selected so far for one metachunk. */
     private final class VolumeSelection {
         private final StoragePolicy policy;
-        private final List<VolumeScore> chosen = new ArrayList<>();
-        private final Set<VolumeId> used = new HashSet<>();
+        private final List<VolumeScore> chosenVolumes = new ArrayList<>();
+        private final Set<VolumeId> usedVolumes = new HashSet<>();
         private final Map<NodeId, Integer> byNode = new HashMap<>();
         private int perNode;
         private boolean prefersLocal;
@@ -198,20 +199,21 @@ public final class Placement {
         }
 
         void add(VolumeScore volume) {
-            chosen.add(volume);
-            used.add(volume.volume().id());
+            chosenVolumes.add(volume);
+            usedVolumes.add(volume.volume().id());
             byNode.merge(volume.volume().node(), 1, Integer::sum);
         }
 
         List<ChunkVolume> volumesFrom(int first) {
-            return chosen.stream().skip(first).map(VolumeScore::volume).toList();
+            return chosenVolumes.stream().skip(first).map(VolumeScore::volume).toList();
         }
 
         /** Selects and returns the existing files that satisfy the policy. */
         List<ChunkReplica> keepEligible(List<ChunkReplica> present) {
             List<ChunkReplica> taken = new ArrayList<>();
             for (ChunkReplica file : present) {
-                conscience.scoreOf(file.volume()).filter(volume -> policy.allows(volume.slots()) && isEligible(volume))
+                conscience.scoreOf(file.volume())
+                        .filter(volume -> policy.allowsVolumeSlots(volume.slots()) && isEligible(volume))
                         .ifPresent(volume -> {
                             add(volume);
                             taken.add(file);
@@ -220,11 +222,11 @@ public final class Placement {
             return taken;
         }
 
-        void choose(Set<VolumeId> avoided) {
-            choose(avoided, conscience.scores());
+        void chooseVolumes(Set<VolumeId> avoided) {
+            chooseVolumes(avoided, conscience.scores());
         }
 
-        void choose(Set<VolumeId> avoided, List<VolumeScore> among) {
+        void chooseVolumes(Set<VolumeId> avoided, List<VolumeScore> among) {
             List<VolumeScore> all = among.stream()
                     .filter(volume -> volume.score() > 0 && !avoided.contains(volume.volume().id())).toList();
             if (policy.slots().isEmpty()) {
@@ -238,13 +240,13 @@ public final class Placement {
             List<VolumeScore> candidates = new ArrayList<>(all);
             candidates.removeIf(volume -> !isEligible(volume));
             while (!candidates.isEmpty()) {
-                add(candidates.size() == 1 ? candidates.getFirst() : pickWeighted(preferred(candidates)));
+                add(candidates.size() == 1 ? candidates.getFirst() : pickWeighted(preferredVolumes(candidates)));
                 candidates.removeIf(volume -> !isEligible(volume));
             }
         }
 
-        private List<VolumeScore> preferred(List<VolumeScore> candidates) {
-            if (prefersLocal && chosen.isEmpty()) {
+        private List<VolumeScore> preferredVolumes(List<VolumeScore> candidates) {
+            if (prefersLocal && chosenVolumes.isEmpty()) {
                 List<VolumeScore> local = candidates.stream()
                         .filter(volume -> conscience.isThisNode(volume.volume().node())).toList();
                 if (!local.isEmpty() && bestScore(local) + LOCAL_MARGIN >= bestScore(candidates)) {
@@ -265,10 +267,11 @@ public final class Placement {
 
         /** Returns whether another file is needed and this volume may hold it. */
         private boolean isEligible(VolumeScore volume) {
-            return chosen.size() < policy.security().volumes() && !used.contains(volume.volume().id())
+            return chosenVolumes.size() < policy.security().volumes() && !usedVolumes.contains(volume.volume().id())
                     && filesOnNodeOf(volume) < perNode
-                    && policy.spread().filter(rule -> chosen.stream().map(one -> one.node().failureDomain(rule.level()))
-                            .filter(volume.node().failureDomain(rule.level())::equals).count() >= rule.most())
+                    && policy.spread()
+                            .filter(rule -> chosenVolumes.stream().map(one -> one.node().failureDomain(rule.level()))
+                                    .filter(volume.node().failureDomain(rule.level())::equals).count() >= rule.most())
                             .isEmpty();
         }
 

@@ -46,7 +46,7 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
 
     /** Returns the built-in policies, {@code single} and {@code double}. */
     public static Map<StoragePolicyName, StoragePolicy> builtIn() {
-        return Map.of(SINGLE, StoragePolicy.copies(1), DOUBLE, StoragePolicy.copies(2));
+        return Map.of(SINGLE, StoragePolicy.ofReplicas(1), DOUBLE, StoragePolicy.ofReplicas(2));
     }
 
     /** Returns the built-in policies, defaulting to one replica, and to two once there are enough nodes. */
@@ -60,7 +60,7 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
             return this;
         }
         Map<StoragePolicyName, StoragePolicy> allowed = new HashMap<>(policies);
-        allowed.values().removeIf(policy -> !namespace.allows(policy.slots()));
+        allowed.values().removeIf(policy -> !namespace.allowsPolicySlots(policy.slots()));
         StoragePolicyName own = namespace.storagePolicy().get();
         if (!allowed.containsKey(own)) {
             throw new ObjectStoreException.UnknownStoragePolicy("the default storage policy " + own
@@ -72,12 +72,12 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
     /** The names that a namespace may use; the default namespace has no settings, and may use all. */
     public Set<String> namesIn(Optional<Namespace> namespace) {
         return policies.entrySet().stream()
-                .filter(policy -> namespace.map(own -> own.allows(policy.getValue().slots())).orElse(true))
+                .filter(policy -> namespace.map(own -> own.allowsPolicySlots(policy.getValue().slots())).orElse(true))
                 .map(policy -> policy.getKey().value()).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns the default policy for a cluster of this size. */
-    public StoragePolicyName standard(int nodes) {
+    public StoragePolicyName defaultForNodeCount(int nodes) {
         return nodes >= MIN_NODES_FOR_DOUBLE ? multiNodeDefault : standard;
     }
 
@@ -87,7 +87,8 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
      */
     public int standardCopies(int nodes) {
         DataSecurity security = Objects
-                .requireNonNull(policies.get(standard(nodes)), "the standard policy is one of them").security();
+                .requireNonNull(policies.get(defaultForNodeCount(nodes)), "the standard policy is one of them")
+                .security();
         if (security.code().isPresent()) {
             return nodes >= MIN_NODES_FOR_DOUBLE ? 2 : 1;
         }
@@ -122,7 +123,7 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
     /** The policy of a new object: the request's, else the container's, else the namespace's. */
     public NamedPolicy choose(Optional<StoragePolicyName> request, Optional<StoragePolicyName> container, int nodes)
             throws ObjectStoreException.UnknownStoragePolicy {
-        return get(request.or(() -> container).orElse(standard(nodes)));
+        return get(request.or(() -> container).orElse(defaultForNodeCount(nodes)));
     }
 
     /**
@@ -136,7 +137,7 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
             throws ObjectStoreException.UnknownStoragePolicy {
         boolean isNamed = container.isPresent() || !sourcePolicy.equals(standard)
                 && !sourcePolicy.equals(multiNodeDefault);
-        return get(isNamed && policies.containsKey(sourcePolicy) ? sourcePolicy : standard(nodes));
+        return get(isNamed && policies.containsKey(sourcePolicy) ? sourcePolicy : defaultForNodeCount(nodes));
     }
 
     private static List<String> names(Map<StoragePolicyName, StoragePolicy> policies) {

@@ -44,12 +44,12 @@ public record StoragePolicy(DataSecurity security, List<String> slots, Optional<
     }
 
     /** Copies on any volumes. */
-    public static StoragePolicy copies(int count) {
+    public static StoragePolicy ofReplicas(int count) {
         return new StoragePolicy(new DataSecurity.Copies(count), List.of(), Optional.empty());
     }
 
     /** These slots and locations with another data security. */
-    public StoragePolicy with(DataSecurity other) {
+    public StoragePolicy withSecurity(DataSecurity other) {
         return new StoragePolicy(other, slots, spread);
     }
 
@@ -67,7 +67,7 @@ public record StoragePolicy(DataSecurity security, List<String> slots, Optional<
         return security.code().filter(code -> length < code.stripeBytes()).isPresent() ? asCopies(nodes) : this;
     }
 
-    public boolean allows(Set<String> volumeSlots) {
+    public boolean allowsVolumeSlots(Set<String> volumeSlots) {
         return slots.isEmpty() || !Collections.disjoint(slots, volumeSlots);
     }
 

@@ -20,7 +20,7 @@ class ChunkAttributesTest {
 
     /** Vault's wrapped key is the longest: a nonce, 64 bytes and a tag, in base64. */
     private static Provenance encrypted(int nameBytes) {
-        return Provenance.NONE.encrypted(OWNER.key(), Envelope.parse("2 KMS,,,false VAULT " + "n".repeat(nameBytes)
+        return Provenance.NONE.withEncryption(OWNER.key(), Envelope.parse("2 KMS,,,false VAULT " + "n".repeat(nameBytes)
                 + ":vault:v1:" + "w".repeat(124) + " " + "p".repeat(12)));
     }
 

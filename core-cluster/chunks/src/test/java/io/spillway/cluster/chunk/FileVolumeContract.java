@@ -38,7 +38,8 @@ interface FileVolumeContract extends ChunkVolumeContract {
                     .isEqualTo(Arrays.copyOfRange(bytes, BLOCK + 10, 2 * BLOCK));
             assertThat(TestChunks.stretch(reader, 2L * BLOCK + 1, 98))
                     .isEqualTo(Arrays.copyOfRange(bytes, 2 * BLOCK + 1, 2 * BLOCK + 99));
-            assertThatThrownBy(() -> reader.stretch(2L * BLOCK, 101)).isInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(() -> reader.zeroCopyRegion(2L * BLOCK, 101))
+                    .isInstanceOf(IllegalArgumentException.class);
         }
     }
 
@@ -50,7 +51,7 @@ interface FileVolumeContract extends ChunkVolumeContract {
         damage(id, 2L * BLOCK - 1);
         try (ChunkReader reader = volume().open(id, TestChunks.digest(bytes))) {
             assertThat(TestChunks.stretch(reader, 0, bytes.length)).hasSize(BLOCK);
-            assertThatThrownBy(() -> reader.stretch(BLOCK, 10)).isInstanceOf(ChunkException.CorruptChunk.class)
+            assertThatThrownBy(() -> reader.zeroCopyRegion(BLOCK, 10)).isInstanceOf(ChunkException.CorruptChunk.class)
                     .hasMessageContaining(id.value());
             assertThat(TestChunks.stretch(reader, 2L * BLOCK, 10)).hasSize(10);
         }
@@ -63,7 +64,7 @@ interface FileVolumeContract extends ChunkVolumeContract {
         TestChunks.store(volume(), id, bytes);
         VerifiedRegion stretch;
         try (ChunkReader reader = volume().open(id, TestChunks.digest(bytes))) {
-            stretch = reader.stretch(0, BLOCK).orElseThrow();
+            stretch = reader.zeroCopyRegion(0, BLOCK).orElseThrow();
         }
         volume().delete(List.of(id));
         assertThat(Stretches.bytes(stretch)).isEqualTo(bytes);
@@ -77,7 +78,7 @@ interface FileVolumeContract extends ChunkVolumeContract {
         ChunkId id = TestChunks.id(new Random(18));
         TestChunks.store(volume(), id, bytes);
         try (ChunkReader reader = volume().open(id, TestChunks.digest(bytes));
-                VerifiedRegion stretch = reader.stretch(0, BLOCK).orElseThrow()) {
+                VerifiedRegion stretch = reader.zeroCopyRegion(0, BLOCK).orElseThrow()) {
             Thread.currentThread().interrupt();
             assertThatThrownBy(() -> reader.read(BLOCK, BLOCK, ByteBuffer.allocateDirect(BLOCK)))
                     .isInstanceOf(ChunkException.class);
@@ -93,7 +94,7 @@ interface FileVolumeContract extends ChunkVolumeContract {
         TestChunks.store(volume(), id, bytes);
         try (ChunkReader reader = volume().open(id, TestChunks.digest(bytes))) {
             volume().delete(List.of(id));
-            assertThat(reader.stretch(0, BLOCK)).isEmpty();
+            assertThat(reader.zeroCopyRegion(0, BLOCK)).isEmpty();
             assertThat(reader.read(0, BLOCK, ByteBuffer.allocateDirect(BLOCK))).isEqualTo(BLOCK);
         }
     }

@@ -112,7 +112,7 @@ class OtherNodeVolumeTest implements ChunkVolumeContract {
         ChunkId id = TestChunks.id(new Random(1));
         TestChunks.store(volume, id, bytes);
         try (ChunkReader reader = volume.open(id, TestChunks.digest(bytes))) {
-            assertThat(reader.stretch(0, 5000)).isEmpty();
+            assertThat(reader.zeroCopyRegion(0, 5000)).isEmpty();
         }
     }
 

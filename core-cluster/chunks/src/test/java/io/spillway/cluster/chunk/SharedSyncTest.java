@@ -33,7 +33,7 @@ class SharedSyncTest {
             return threads.invokeAll(Collections.<Callable<Path>>nCopies(files, () -> {
                 Path name = Files.createTempFile(folder, "", "");
                 try (FileChannel file = FileChannel.open(name, StandardOpenOption.WRITE)) {
-                    sync.await(file, name, urgency);
+                    sync.awaitDurable(file, name, urgency);
                 }
                 return name;
             })).stream().map(Future::state).toList();

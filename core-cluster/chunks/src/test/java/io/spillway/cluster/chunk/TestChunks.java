@@ -85,7 +85,7 @@ final class TestChunks {
 
     /** The bytes of a stretch, which is closed. */
     static byte[] stretch(ChunkReader reader, long offset, int wanted) throws ChunkException, IOException {
-        try (VerifiedRegion stretch = reader.stretch(offset, wanted).orElseThrow()) {
+        try (VerifiedRegion stretch = reader.zeroCopyRegion(offset, wanted).orElseThrow()) {
             return Stretches.bytes(stretch);
         }
     }

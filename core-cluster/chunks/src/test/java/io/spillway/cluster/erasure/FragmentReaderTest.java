@@ -116,7 +116,7 @@ class FragmentReaderTest {
                 }
 
                 @Override
-                public Optional<VerifiedRegion> stretch(long offset, int wanted) {
+                public Optional<VerifiedRegion> zeroCopyRegion(long offset, int wanted) {
                     return Optional.empty();
                 }
 

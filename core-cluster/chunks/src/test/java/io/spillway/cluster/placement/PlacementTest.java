@@ -36,7 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class PlacementTest {
-    private static final StoragePolicy TWO = StoragePolicy.copies(2);
+    private static final StoragePolicy TWO = StoragePolicy.ofReplicas(2);
 
     private final StatusOnlyVolume empty = new StatusOnlyVolume(100, 90);
     private final StatusOnlyVolume fuller = new StatusOnlyVolume(100, 30);
@@ -59,7 +59,7 @@ class PlacementTest {
         Placement placement = over(empty, fuller, full);
         Map<VolumeId, Integer> chosen = new HashMap<>();
         for (int i = 0; i < 1200; i++) {
-            for (ChunkVolume volume : placement.place(StoragePolicy.copies(1), Set.of())) {
+            for (ChunkVolume volume : placement.place(StoragePolicy.ofReplicas(1), Set.of())) {
                 chosen.merge(volume.id(), 1, Integer::sum);
             }
         }
@@ -202,7 +202,7 @@ class PlacementTest {
     @Test
     void aFencedVolumeIsNotChosen() {
         empty.become(new VolumeStatus.State.Fenced("test"));
-        assertThatThrownBy(() -> over(empty).place(StoragePolicy.copies(1), Set.of()))
+        assertThatThrownBy(() -> over(empty).place(StoragePolicy.ofReplicas(1), Set.of()))
                 .isInstanceOf(ObjectStoreException.InsufficientStorage.class);
     }
 
@@ -210,7 +210,7 @@ class PlacementTest {
     void thePolicyIsTheRequestsElseTheContainersElseTheNamespaces() throws Exception {
         StoragePolicyName single = new StoragePolicyName("single");
         StoragePolicyName two = new StoragePolicyName("two-copies");
-        StoragePolicies policies = new StoragePolicies(Map.of(single, StoragePolicy.copies(1), two, TWO), single);
+        StoragePolicies policies = new StoragePolicies(Map.of(single, StoragePolicy.ofReplicas(1), two, TWO), single);
         assertThat(policies.choose(Optional.of(two), Optional.of(single), 1).name()).isEqualTo(two);
         assertThat(policies.choose(Optional.empty(), Optional.of(two), 1).name()).isEqualTo(two);
         assertThat(policies.choose(Optional.empty(), Optional.empty(), 1).name()).isEqualTo(single);
@@ -223,7 +223,7 @@ class PlacementTest {
     void aNamespacePolicyThatIsNotThereIsRefused() {
         assertThatThrownBy(() -> new StoragePolicies(Map.of(), new StoragePolicyName("single")))
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("single");
-        assertThatThrownBy(() -> StoragePolicy.copies(0)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> StoragePolicy.ofReplicas(0)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
@@ -240,7 +240,7 @@ class PlacementTest {
                                     _ -> new NodeHealth(Optional.of(NodeFacts.UNKNOWN), 0, true, false))));
                     Placement placement = new Placement(conscience, new Random(1));
                     for (int round = 0; round < 50; round++) {
-                        List<ChunkVolume> chosen = placement.choose(policy, Set.of());
+                        List<ChunkVolume> chosen = placement.chooseVolumes(policy, Set.of());
                         assertThat(chosen).doesNotHaveDuplicates();
                         assertThat(Redundancy.of(4, chosen.stream().map(ChunkVolume::node).toList()))
                                 .isEqualTo(expected);

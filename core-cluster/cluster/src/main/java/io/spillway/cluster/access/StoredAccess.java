@@ -71,8 +71,8 @@ public final class StoredAccess implements Authoriser.ResourceState {
     public Optional<ObjectVersion> find() throws ObjectStoreException {
         if (!isLookedUp && ref.isPresent()) {
             found = version().isEmpty()
-                    ? rows.current(container.ref(), ref.get().key())
-                    : rows.exact(container.ref(), ref.get().key(), version().get());
+                    ? rows.findCurrentVersion(container.ref(), ref.get().key())
+                    : rows.findVersionById(container.ref(), ref.get().key(), version().get());
             isLookedUp = true;
         }
         return found;
@@ -101,7 +101,7 @@ public final class StoredAccess implements Authoriser.ResourceState {
     private Optional<ObjectAttributes> uploadAttributes() throws ObjectStoreException {
         return upload.isEmpty()
                 ? Optional.empty()
-                : rows.upload(container.ref(), upload.get().id()).map(entry -> entry.head().attributes());
+                : rows.findUpload(container.ref(), upload.get().id()).map(entry -> entry.head().attributes());
     }
 
     /** Gives a new object its owner and ACL. A copy never inherits them. */

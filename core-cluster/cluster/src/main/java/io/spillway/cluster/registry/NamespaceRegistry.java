@@ -44,8 +44,9 @@ public record NamespaceRegistry(RegistryDirectory directory, StoragePolicies pol
                 .map(name -> policies.find(name).orElseThrow(() -> new IllegalArgumentException(
                         "there is no storage policy " + name + "; define it in the configuration of every node")))
                 .map(StoragePolicy::slots).orElse(List.of());
-        require(namespace.allows(slots), "the default storage policy would use other slots; give --storage-policy one"
-                + " that is defined like: copies(2) on " + String.join(" or ", namespace.slots()));
+        require(namespace.allowsPolicySlots(slots),
+                "the default storage policy would use other slots; give --storage-policy one"
+                        + " that is defined like: copies(2) on " + String.join(" or ", namespace.slots()));
     }
 
     public void remove(NamespaceName name) {

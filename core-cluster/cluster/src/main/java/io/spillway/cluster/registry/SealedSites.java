@@ -141,7 +141,7 @@ public final class SealedSites implements SecretStore {
                 : Optional.of(other.endpoints.stream().map(URI::toString)
                         .collect(Collectors.joining(ENDPOINT_SEPARATOR)));
         propose(term, "stored",
-                NamespaceCommand.pairing(namespace,
+                NamespaceCommand.forSitePairing(namespace,
                         Optional.of(new SealedSite(other.name, other.id, endpoint, master.seal(other.secret,
                                 ASSOCIATED_DATA),
                                 other.role, other.epoch, other.buckets, other.complete, other.strict))));
@@ -162,7 +162,7 @@ public final class SealedSites implements SecretStore {
 
     public void remove() {
         synchronized (lock) {
-            propose(requireLeaderTerm(), "removed", NamespaceCommand.pairing(namespace, Optional.empty()));
+            propose(requireLeaderTerm(), "removed", NamespaceCommand.forSitePairing(namespace, Optional.empty()));
             cache.entries().remove(namespace.value());
         }
     }

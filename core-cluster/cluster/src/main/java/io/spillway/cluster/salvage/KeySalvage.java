@@ -32,10 +32,10 @@ record KeySalvage(VersionAssembler assembler, LocalNode node, ContainerEntry int
     void copy(ObjectKey key) throws ObjectStoreException, IOException {
         Directory directory = node.directory();
         List<SalvageCatalog.Item> history = assembler.history(key);
-        Optional<VersionId> current = directory.current(into.ref(), key).map(ObjectVersion::version);
+        Optional<VersionId> current = directory.findCurrentVersion(into.ref(), key).map(ObjectVersion::version);
         Optional<VersionId> latest = current.isPresent()
                 ? current
-                : directory.marker(into.ref(), key, Optional.empty()).map(marker -> marker.id());
+                : directory.findDeleteMarker(into.ref(), key, Optional.empty()).map(marker -> marker.id());
         // A version can only be added on top. Up to the latest one, and for good if a client wrote that, none is
         // written.
         boolean onTop = latest.isEmpty();
@@ -50,12 +50,12 @@ record KeySalvage(VersionAssembler assembler, LocalNode node, ContainerEntry int
                 } else if (onTop) {
                     current = write(key, item.id(), plan, current);
                     reportCopied(key, item, plan);
-                } else if (plan instanceof Plan.Version version && directory.exact(into.ref(), key, item.id())
+                } else if (plan instanceof Plan.Version version && directory.findVersionById(into.ref(), key, item.id())
                         .filter(copy -> differs(copy.head(), version.head(), item.backedUp())).isPresent()) {
                     report.add(Result.PENDING, key, item.id(),
                             "its copy has another size, metadata or lock; salvage --into another bucket");
-                } else if (directory.marker(into.ref(), key, Optional.of(item.id())).isPresent()
-                        || directory.exact(into.ref(), key, item.id()).isPresent()) {
+                } else if (directory.findDeleteMarker(into.ref(), key, Optional.of(item.id())).isPresent()
+                        || directory.findVersionById(into.ref(), key, item.id()).isPresent()) {
                     reportCopied(key, item, plan);
                 } else {
                     requireReadable(plan);

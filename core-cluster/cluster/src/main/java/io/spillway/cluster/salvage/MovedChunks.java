@@ -50,7 +50,8 @@ public final class MovedChunks implements ChunkRelink.Locator, AutoCloseable {
     }
 
     @Override
-    public List<ChunkReplica> locate(ContainerRef bucket, Copies row, int position, Instant since) throws IOException {
+    public List<ChunkReplica> locateReplicas(ContainerRef bucket, Copies row, int position, Instant since)
+            throws IOException {
         // The local files of a tiered object have most likely been released.
         if (row.isRemote() || (row.replicas().stream().noneMatch(this::isGone) && survives(row.replicas()))) {
             return row.replicas();

@@ -85,7 +85,7 @@ record SalvageRun(RegistryDirectory directory, LocalNode node, ContainerEntry lo
             ContainerEntry into = prepareDestination(name, backup);
             var keys = new KeySalvage(new VersionAssembler(catalog, backup, remote, node), node, into, report, scratch);
             // A default retention is suspended meanwhile, or it would lock versions that had no lock.
-            Optional<ObjectLock.Settings> locking = node.directory().locking(into.ref())
+            Optional<ObjectLock.Settings> locking = node.directory().objectLockSettings(into.ref())
                     .filter(own -> own.retention().isPresent())
                     .or(backup::locking);
             if (locking.isPresent()) {

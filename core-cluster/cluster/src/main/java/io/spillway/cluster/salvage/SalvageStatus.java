@@ -74,8 +74,8 @@ public record SalvageStatus(ContainerRef ref, ContainerName bucket, Optional<Con
     }
 
     /** Returns the salvages whose rows are readable. */
-    public static List<SalvageStatus> list(StateStore texts) {
-        TypedTable<SalvageJob> rows = SalvageJob.ROWS.in(texts);
+    public static List<SalvageStatus> list(StateStore stateStore) {
+        TypedTable<SalvageJob> rows = SalvageJob.ROWS.in(stateStore);
         List<SalvageStatus> readable = new ArrayList<>();
         for (String id : rows.ids()) {
             try {

@@ -41,8 +41,8 @@ import io.spillway.cluster.store.LocalNode;
  * of the bucket's data.
  */
 public final class Salvages extends JobRunner<SalvageJob> {
-    static final String INTERRUPTED =
-            "it was interrupted by a restart or a change of leader; repeat the command to resume";
+    static final String INTERRUPTED = "it was interrupted by a restart or a change of leader; repeat the"
+            + " command to resume";
     /** About ten minutes, in which a salvage that continues by itself waits for nodes and targets to return. */
     private static final int MAX_RETRIES = 15;
 

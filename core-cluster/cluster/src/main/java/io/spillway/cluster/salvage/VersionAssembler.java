@@ -33,8 +33,8 @@ import io.spillway.cluster.store.SalvageWrites;
 
 /** Works out what a version consists of, and where each of its metachunks may be read. */
 record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRemains remote, LocalNode node) {
-    private static final String MAYBE_CIPHERTEXT =
-            "if it was written with server-side encryption, this is its ciphertext";
+    private static final String MAYBE_CIPHERTEXT = "if it was written with server-side encryption, this is"
+            + " its ciphertext";
 
     sealed interface Plan {
         /** @param head with an empty ETag if that has to be computed */
@@ -164,7 +164,7 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
                         envelope),
                 upload.map(begun -> begun.tags()).orElse(Tags.NONE), List.of(),
                 samples.isEmpty()
-                        ? node.settings().policies().standard(node.conscience().nodeCount())
+                        ? node.settings().policies().defaultForNodeCount(node.conscience().nodeCount())
                         : samples.getFirst().policy(),
                 List.copyOf(sizes.tailMap(1).values()));
         return head.storedSize() == pieces.stream().mapToLong(Piece::length).sum()

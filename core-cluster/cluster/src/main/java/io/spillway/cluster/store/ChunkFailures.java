@@ -30,10 +30,12 @@ final class ChunkFailures {
     static ObjectStoreException toWriteError(ChunkException failure) {
         return switch (failure) {
             case ChunkException.VolumeFull full -> new ObjectStoreException.InsufficientStorage(full.getMessage());
-            case ChunkException.VolumeFailed _,ChunkException.VolumeRefused _,ChunkException.VolumeReadOnly _,
-                    ChunkException.VolumeLost _,ChunkException.NoSuchChunk _,ChunkException.CorruptChunk _,
+            // spotless:off
+            case ChunkException.VolumeFailed _, ChunkException.VolumeRefused _, ChunkException.VolumeReadOnly _,
+                    ChunkException.VolumeLost _, ChunkException.NoSuchChunk _, ChunkException.CorruptChunk _,
                     ChunkException.TooManyReads _ ->
                 new ObjectStoreException.Unavailable(failure.getMessage(), RETRY_AFTER, failure);
+            // spotless:on
         };
     }
 
@@ -41,9 +43,11 @@ final class ChunkFailures {
         return switch (failure) {
             case ChunkException.NoSuchChunk _,ChunkException.CorruptChunk _,ChunkException.VolumeLost _ ->
                 new ObjectStoreException.Damaged("no good copy is left: " + failure.getMessage(), failure);
-            case ChunkException.VolumeFailed _,ChunkException.VolumeRefused _,ChunkException.VolumeReadOnly _,
-                    ChunkException.VolumeFull _,ChunkException.TooManyReads _ ->
+            // spotless:off
+            case ChunkException.VolumeFailed _, ChunkException.VolumeRefused _, ChunkException.VolumeReadOnly _,
+                    ChunkException.VolumeFull _, ChunkException.TooManyReads _ ->
                 new ObjectStoreException.Unavailable(failure.getMessage(), RETRY_AFTER, failure);
+            // spotless:on
         };
     }
 }

@@ -101,7 +101,8 @@ abstract class ClusterContainers implements Containers {
         }
         boolean aborted = false;
         for (var upload : directory
-                .uploads(container.ref(), new UploadListRequest("", "", "", Optional.empty(), ListRequest.MAX_LIMIT))
+                .listUploads(container.ref(),
+                        new UploadListRequest("", "", "", Optional.empty(), ListRequest.MAX_LIMIT))
                 .uploads()) {
             aborted |= node.proposals().propose(context, new ObjectCommand.AbortUpload(container.ref(), upload.id(),
                     Optional.empty())) instanceof Outcome.Applied;
@@ -135,7 +136,7 @@ abstract class ClusterContainers implements Containers {
     @Override
     public List<NotificationRule> notifications(RequestContext context, ContainerName name)
             throws ObjectStoreException {
-        return directory.notifications(access.resolveAndAuthorise(context, Action.STAT_CONTAINER, name).ref());
+        return directory.notificationRules(access.resolveAndAuthorise(context, Action.STAT_CONTAINER, name).ref());
     }
 
     @Override
@@ -170,7 +171,7 @@ abstract class ClusterContainers implements Containers {
     @Override
     public Optional<ObjectLock.Settings> objectLock(RequestContext context, ContainerName name)
             throws ObjectStoreException {
-        return directory.locking(access.resolveAndAuthorise(context, Action.STAT_CONTAINER, name).ref());
+        return directory.objectLockSettings(access.resolveAndAuthorise(context, Action.STAT_CONTAINER, name).ref());
     }
 
     @Override
@@ -187,7 +188,7 @@ abstract class ClusterContainers implements Containers {
     @Override
     public Optional<StoredLifecycle> lifecycle(RequestContext context, ContainerName name)
             throws ObjectStoreException {
-        return directory.lifecycle(access.resolveAndAuthorise(context, Action.STAT_CONTAINER, name).ref());
+        return directory.findLifecycle(access.resolveAndAuthorise(context, Action.STAT_CONTAINER, name).ref());
     }
 
     @Override

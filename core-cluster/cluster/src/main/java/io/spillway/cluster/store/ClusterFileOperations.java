@@ -239,7 +239,7 @@ final class ClusterFileOperations implements FileOperations {
     }
 
     private Optional<ObjectStat> current(ContainerEntry container, ObjectKey key) throws ObjectStoreException {
-        return node.directory().current(container.ref(), key).map(version -> version.stat(container.name()));
+        return node.directory().findCurrentVersion(container.ref(), key).map(version -> version.stat(container.name()));
     }
 
     private ObjectStat requireReadable(RequestContext context, ContainerEntry container, ObjectKey key,

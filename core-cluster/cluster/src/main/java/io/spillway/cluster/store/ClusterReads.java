@@ -143,7 +143,7 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
     /** Returns the bucket's lifecycle deadlines. Unreadable rules are logged, and never fail a read or write. */
     static Optional<Deadlines> deadlines(ContainerRows rows, ContainerEntry container) {
         try {
-            return rows.deadlines(container.ref());
+            return rows.lifecycleDeadlines(container.ref());
         } catch (ObjectStoreException | IllegalStateException e) {
             LOG.warn("cannot report expiration dates for objects of bucket {}: {}", container.name(), e.getMessage());
             return Optional.empty();
@@ -228,7 +228,7 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
 
     /** Builds the error for a missing object, naming its delete marker if there is one. */
     ObjectStoreException notFoundError(ContainerEntry container, ObjectRef ref) throws ObjectStoreException {
-        Optional<DeleteMarker> marker = directory.marker(container.ref(), ref.key(), ref.version());
+        Optional<DeleteMarker> marker = directory.findDeleteMarker(container.ref(), ref.key(), ref.version());
         return ref.version().isEmpty()
                 ? new ObjectStoreException.NoSuchKey(ref.container(), ref.key(), marker)
                 : marker.<ObjectStoreException>map(there -> new ObjectStoreException.IsDeleteMarker(ref, there))

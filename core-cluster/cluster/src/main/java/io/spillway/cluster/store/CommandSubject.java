@@ -81,10 +81,12 @@ record CommandSubject(ContainerName container, Optional<ObjectKey> key, Optional
             case Refusal.Busy busy -> new ObjectStoreException.Unavailable(busy.reason(), RETRY_AFTER);
             case Refusal.Damaged damaged -> new ObjectStoreException.Damaged(
                     "the file of bucket " + container + " is damaged: " + damaged.reason());
-            case Refusal.WriteCommitted _,Refusal.WriteMismatch _,Refusal.AccessKeyTaken _,Refusal.NoSuchAccessKey _,
-                    Refusal.NoSuchAccount _,Refusal.AccountNotEmpty _,Refusal.TargetTaken _,Refusal.OwnerSuperseded _,
-                    Refusal.Defect _ ->
+            // spotless:off
+            case Refusal.WriteCommitted _, Refusal.WriteMismatch _, Refusal.AccessKeyTaken _, Refusal.NoSuchAccessKey _,
+                    Refusal.NoSuchAccount _, Refusal.AccountNotEmpty _, Refusal.TargetTaken _,
+                    Refusal.OwnerSuperseded _, Refusal.Defect _ ->
                 throw new IllegalStateException("the directory refused a command on " + this + ": " + refusal);
+            // spotless:on
         };
     }
 }

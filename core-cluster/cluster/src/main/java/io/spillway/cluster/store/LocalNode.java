@@ -58,7 +58,8 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
     StoragePolicies.NamedPolicy storagePolicy(ContainerName bucket, StoragePolicyName name)
             throws ObjectStoreException {
         StoragePolicies policies = policies(bucket);
-        return policies.get(policies.policies().containsKey(name) ? name : policies.standard(conscience.nodeCount()));
+        return policies.get(
+                policies.policies().containsKey(name) ? name : policies.defaultForNodeCount(conscience.nodeCount()));
     }
 
     /** The storage policy of a new object. */

@@ -153,7 +153,7 @@ final class MetachunkReader implements TieredRead.DirectReader {
     Optional<VerifiedRegion> stretch(long offset, int wanted) {
         while (local != null || !untried.isEmpty()) {
             try {
-                return open().stretch(offset, wanted);
+                return open().zeroCopyRegion(offset, wanted);
             } catch (ChunkException e) {
                 handleFailure(e);
             }

@@ -41,7 +41,8 @@ final class MetachunkSequence implements AutoCloseable {
         this.urgency = urgency;
         this.size = size.orElse(Long.MAX_VALUE);
         Provenance sized = size.isPresent() ? options.provenance().withSize(size.getAsLong()) : options.provenance();
-        this.provenance = options.key().map(key -> sized.encrypted(write.key(), key.envelope().withNonces(key.nonce())))
+        this.provenance = options.key()
+                .map(key -> sized.withEncryption(write.key(), key.envelope().withNonces(key.nonce())))
                 .orElse(sized);
         this.node = node;
         metachunkBytes = node.settings().metachunkBytes();

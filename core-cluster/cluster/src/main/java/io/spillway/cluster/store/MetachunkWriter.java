@@ -95,7 +95,7 @@ final class MetachunkWriter implements AutoCloseable {
         boolean mayEncode = code.isPresent();
         // Each round avoids more volumes, until placement has too few.
         while (true) {
-            List<ChunkVolume> volumes = mayEncode ? node.placement().choose(policy, avoided) : List.of();
+            List<ChunkVolume> volumes = mayEncode ? node.placement().chooseVolumes(policy, avoided) : List.of();
             boolean coded = mayEncode && node.placement().hasWriteQuorum(policy.security(), volumes);
             MetachunkWriter metachunk = new MetachunkWriter(node, (coded ? policy : copies).security(), code);
             boolean begun = false;

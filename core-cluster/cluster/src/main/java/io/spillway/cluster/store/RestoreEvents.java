@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RestoreEvents {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreEvents.class);
-    private static final RowCodec<Request> ROW_PREFIX = RowLayout.RESTORE_EVENT.ofFields(
+    private static final RowCodec<Request> ROWS = RowLayout.RESTORE_EVENT.ofFields(
             (_, row) -> new Request(row.time("requested"), new ObjectKey(row.text("key"))),
             request -> List.of(request.time, request.key.value()));
     /** Each pass loads and checks every pending restore. */
@@ -49,9 +49,9 @@ public final class RestoreEvents {
 
     private record Request(Instant time, ObjectKey key) {}
 
-    public RestoreEvents(LocalNode node, StateStore texts) {
+    public RestoreEvents(LocalNode node, StateStore stateStore) {
         this.node = node;
-        this.requests = ROW_PREFIX.in(texts);
+        this.requests = ROWS.in(stateStore);
     }
 
     /**
@@ -93,7 +93,7 @@ public final class RestoreEvents {
     private boolean hasMatchingRule(ContainerEntry bucket, ObjectVersion version, ObjectEvent event)
             throws ObjectStoreException {
         return node.directory().levels().current().isAtLeast(FormatLevel.V25)
-                && node.directory().notifications(bucket.ref()).stream()
+                && node.directory().notificationRules(bucket.ref()).stream()
                         .anyMatch(rule -> rule.matches(event, version.key()));
     }
 

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class ScannerKeys {
     private static final Logger LOG = LoggerFactory.getLogger(ScannerKeys.class);
 
-    private final StateStore texts;
+    private final StateStore stateStore;
     private final FormatLevels levels;
     private final Supplier<Object> stamp;
     private volatile Cached cached = new Cached(new Object(), Set.of());
@@ -27,25 +27,25 @@ public final class ScannerKeys {
     private record Cached(Object stamp, Set<String> ids) {}
 
     /** @param stamp is replaced whenever a setting has changed, on any node */
-    public ScannerKeys(StateStore texts, FormatLevels levels, Supplier<Object> stamp) {
+    public ScannerKeys(StateStore stateStore, FormatLevels levels, Supplier<Object> stamp) {
         this.stamp = stamp;
-        this.texts = texts;
+        this.stateStore = stateStore;
         this.levels = levels;
     }
 
-    public void mark(AccountName account, String id) throws ObjectStoreException {
+    public void markAsScanner(AccountName account, String id) throws ObjectStoreException {
         levels.require(FormatLevel.V25, "marking a key as a scanner");
-        texts.save(row(account, id), id);
+        stateStore.save(row(account, id), id);
     }
 
     public void unmark(AccountName account, String id) throws ObjectStoreException {
         if (isMarked(account, id)) {
-            texts.delete(row(account, id));
+            stateStore.delete(row(account, id));
         }
     }
 
     public boolean isMarked(AccountName account, String id) {
-        return texts.find(row(account, id)).isPresent();
+        return stateStore.find(row(account, id)).isPresent();
     }
 
     /** Checks a key like {@link #isMarked}, but from a cache, since every GET calls it. */
@@ -54,7 +54,7 @@ public final class ScannerKeys {
         Cached known = cached;
         if (!known.stamp().equals(now)) {
             try {
-                known = new Cached(now, Set.copyOf(texts.list(StateKind.SCANNER_KEYS.prefix()).values()));
+                known = new Cached(now, Set.copyOf(stateStore.list(StateKind.SCANNER_KEYS.prefix()).values()));
             } catch (RuntimeException e) {
                 // No GET may fail for its statistics.
                 LOG.warn("The scanner keys could not be read, so the former list stays in use: {}", e.getMessage());

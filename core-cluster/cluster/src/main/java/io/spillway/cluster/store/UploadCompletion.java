@@ -45,7 +45,7 @@ final class UploadCompletion {
 
     ObjectStat complete(RequestContext context, ContainerEntry container, MultipartUploads.UploadRef ref,
             MultipartUploads.Completion asked) throws ObjectStoreException {
-        UploadEntry upload = rows.upload(container.ref(), ref.id())
+        UploadEntry upload = rows.findUpload(container.ref(), ref.id())
                 .filter(entry -> entry.head().key().equals(ref.key()))
                 .orElseThrow(() -> new ObjectStoreException.NoSuchUpload(ref.id()));
         if (context.encryption().key().isPresent()) {
@@ -69,17 +69,17 @@ final class UploadCompletion {
 
     private ObjectStat findCompletedObject(ContainerEntry container, MultipartUploads.UploadRef ref, UploadEntry upload)
             throws ObjectStoreException {
-        return rows.exact(container.ref(), ref.key(), upload.completed().orElseThrow())
+        return rows.findVersionById(container.ref(), ref.key(), upload.completed().orElseThrow())
                 .orElseThrow(() -> new ObjectStoreException.NoSuchUpload(ref.id())).stat(container.name());
     }
 
     private Map<Integer, PartStat> loadParts(ContainerEntry container, MultipartUploads.UploadRef ref)
             throws ObjectStoreException {
         Map<Integer, PartStat> stored = new HashMap<>();
-        List<PartStat> page = rows.parts(container.ref(), ref.id(), 0, PAGE_SIZE);
+        List<PartStat> page = rows.listParts(container.ref(), ref.id(), 0, PAGE_SIZE);
         while (!page.isEmpty()) {
             page.forEach(part -> stored.put(part.number(), part));
-            page = rows.parts(container.ref(), ref.id(), page.getLast().number(), PAGE_SIZE);
+            page = rows.listParts(container.ref(), ref.id(), page.getLast().number(), PAGE_SIZE);
         }
         return stored;
     }

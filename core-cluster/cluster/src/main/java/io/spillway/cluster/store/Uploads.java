@@ -183,7 +183,7 @@ final class Uploads implements MultipartUploads {
             throws ObjectStoreException {
         ContainerEntry container = access.resolveAndAuthorise(context, Action.LIST_UPLOADS, ref);
         UploadHead head = requireOpenUpload(container, ref).head();
-        List<PartStat> parts = rows.parts(container.ref(), ref.id(), after, limit + 1);
+        List<PartStat> parts = rows.listParts(container.ref(), ref.id(), after, limit + 1);
         if (parts.size() <= limit) {
             return new PartListing(parts, OptionalInt.empty(), head.checksum(), head.kind(),
                     Parties.of(head.attributes()));
@@ -212,7 +212,7 @@ final class Uploads implements MultipartUploads {
     public UploadListing listUploads(RequestContext context, ContainerName name, UploadListRequest request)
             throws ObjectStoreException {
         ContainerEntry container = access.resolveAndAuthorise(context, Action.LIST_UPLOADS, name, request.prefix());
-        return rows.uploads(container.ref(), request);
+        return rows.listUploads(container.ref(), request);
     }
 
     @Override
@@ -235,7 +235,7 @@ final class Uploads implements MultipartUploads {
     }
 
     private UploadEntry requireOpenUpload(ContainerEntry container, UploadRef ref) throws ObjectStoreException {
-        return rows.upload(container.ref(), ref.id())
+        return rows.findUpload(container.ref(), ref.id())
                 .filter(upload -> upload.head().key().equals(ref.key()) && upload.completed().isEmpty())
                 .orElseThrow(() -> new ObjectStoreException.NoSuchUpload(ref.id()));
     }

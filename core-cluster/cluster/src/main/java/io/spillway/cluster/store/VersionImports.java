@@ -81,7 +81,7 @@ final class VersionImports implements ObjectImports {
             SourceHistory history, ObjectSource source) throws ObjectStoreException, IOException {
         ContainerEntry container = write.container();
         StoragePolicies.NamedPolicy policy = node.choosePolicy(container, request.storagePolicy());
-        if (!request.changeLock().equals(ObjectLock.NONE) && directory.locking(container.ref()).isEmpty()) {
+        if (!request.changeLock().equals(ObjectLock.NONE) && directory.objectLockSettings(container.ref()).isEmpty()) {
             throw new ObjectStoreException.NotLocking();
         }
         node.requireRetentionWithinLimit(request.changeLock().retention());

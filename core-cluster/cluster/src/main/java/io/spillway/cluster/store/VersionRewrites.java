@@ -105,9 +105,9 @@ public final class VersionRewrites {
                 node.clock().instant().plus(Duration.ofDays(1)));
         ContainerEntry container = node.directory().findContainer(bucket)
                 .orElseThrow(VersionRewrites::objectChangedError);
-        ObjectVersion old = node.directory().exact(bucket, key,
+        ObjectVersion old = node.directory().findVersionById(bucket, key,
                 source).orElseThrow(VersionRewrites::objectChangedError);
-        WriteCondition unchanged = node.directory().current(bucket, key)
+        WriteCondition unchanged = node.directory().findCurrentVersion(bucket, key)
                 .<WriteCondition>map(current -> new WriteCondition.IfVersion(current.version()))
                 .orElse(WriteCondition.IF_ABSENT);
         if (!recheck.stillNeedsCopy()) {

@@ -105,7 +105,7 @@ final class VersionWrites {
         if (!asked && source.hasChecksum()) {
             return;
         }
-        Optional<ObjectLock.Settings> locking = rows.locking(container.ref());
+        Optional<ObjectLock.Settings> locking = rows.objectLockSettings(container.ref());
         if (asked && locking.isEmpty()) {
             throw new ObjectStoreException.NotLocking();
         }

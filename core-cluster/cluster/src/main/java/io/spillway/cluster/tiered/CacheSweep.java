@@ -90,7 +90,7 @@ final class CacheSweep {
 
     private boolean exists(TieredObject object) {
         try {
-            return directory.exact(object.bucket(), object.key(), object.version()).isPresent();
+            return directory.findVersionById(object.bucket(), object.key(), object.version()).isPresent();
         } catch (ObjectStoreException _) {
             checked.put(object.bucket(), UNKNOWN);
             return false;

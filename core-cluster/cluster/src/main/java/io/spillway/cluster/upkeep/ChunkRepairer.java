@@ -244,7 +244,7 @@ final class ChunkRepairer {
             return directory.findContainer(container).flatMap(bucket -> key.map(known -> new ChunkDescription(
                     new ChunkDescription.ChunkOwner(bucket.account(), bucket.name(), container, known, copies.write()),
                     new ChunkDescription.ChunkPosition(0, copies.index()),
-                    planner.namedPolicy(bucket).orElse(planner.policies().standard(conscience.nodeCount())),
+                    planner.namedPolicy(bucket).orElse(planner.policies().defaultForNodeCount(conscience.nodeCount())),
                     RepairGoal.digest(copies))));
         } catch (ObjectStoreException _) {
             return Optional.empty();

@@ -106,7 +106,7 @@ public final class EncryptionJob {
     private void examine(ContainerEntry container, VersionListing.Entry entry)
             throws ObjectStoreException, InterruptedException {
         job.addCount("examined", 1);
-        Optional<ObjectVersion> plain = directory.exact(container.ref(), entry.key(), entry.id())
+        Optional<ObjectVersion> plain = directory.findVersionById(container.ref(), entry.key(), entry.id())
                 .filter(version -> !Envelope.isIn(version.head().attributes()));
         if (plain.isEmpty()) {
             return;

@@ -41,7 +41,7 @@ public final class Marks {
     public static GroupPlanner.Conditions placementConditions(Conscience conscience) {
         List<Conscience.NodeScore> nodes = conscience.nodeScores();
         Function<Mark, Set<String>> marked = mark -> nodes.stream().map(node -> node.node().toString())
-                .filter(node -> conscience.mark(node).filter(mark::equals).isPresent()).collect(Collectors.toSet());
+                .filter(node -> conscience.findMark(node).filter(mark::equals).isPresent()).collect(Collectors.toSet());
         Set<String> avoided = new HashSet<>(marked.apply(new Mark.Locked(0)));
         // A node whose location is not known yet would seem far from all others.
         nodes.stream().filter(node -> node.facts().equals(NodeFacts.UNKNOWN))

@@ -59,7 +59,7 @@ public final class Repair implements AutoCloseable {
     static final String SURVIVE_VOLUMES = "survive-volumes-";
     static final String SURVIVE_NODES = "survive-nodes-";
     /** Buckets whose reverse directory is incomplete. */
-    static final String UNINDEXED = "unindexed-buckets";
+    static final String UNINDEXED_BUCKETS_COUNTER = "unindexed-buckets";
 
     private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
     /** The shortest pauses between runs: while repair advances, while it is stuck, and while all is well. */
@@ -127,7 +127,7 @@ public final class Repair implements AutoCloseable {
                 .filter(volume -> pass.count(volumeCounter(volume.id())) > 0)
                 .map(volume -> ChunkReplica.anyOn(volume.node(), volume.id()))
                 .filter(file -> conscience.isGood(file) && !conscience.isReadable(file)).toList();
-        long quorum = directory.groups().tolerance(conscience::isReachable);
+        long quorum = directory.groups().tolerableNodeFailures(conscience::isReachable);
         long nodes = minFailuresSurvived(pass, SURVIVE_NODES) - offline.stream().map(ChunkReplica::node).distinct()
                 .count();
         return new FaultTolerance(Math.max(0, minFailuresSurvived(pass, SURVIVE_VOLUMES) - offline.size()),
@@ -254,7 +254,8 @@ public final class Repair implements AutoCloseable {
 
     /** Builds the reverse directory of upgraded and restored buckets. Only the leader calls it. */
     public void indexBuckets() {
-        if (lastPass.count(UNINDEXED) == 0 || !directory.levels().current().isAtLeast(FormatLevel.V24)) {
+        if (lastPass.count(UNINDEXED_BUCKETS_COUNTER) == 0
+                || !directory.levels().current().isAtLeast(FormatLevel.V24)) {
             return;
         }
         for (ContainerRef container : Job.containers(directory)) {

@@ -110,11 +110,11 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
             container = ref;
             minReplicas = planner.minReplicas(ref);
             Optional<List<Holding>> holdings = directory.reverse().holdings(ref);
-            job.addCount(Repair.UNINDEXED, holdings.isEmpty() ? 1 : 0);
+            job.addCount(Repair.UNINDEXED_BUCKETS_COUNTER, holdings.isEmpty() ? 1 : 0);
             selected = holdings.filter(_ -> !scope.fullScan).map(this::select);
         }
         return selected.isPresent()
-                ? directory.reverse().page(ref, selected.get(), owner, index, Job.PAGE_SIZE)
+                ? directory.reverse().listMetachunksAfter(ref, selected.get(), owner, index, Job.PAGE_SIZE)
                 : directory.copies(ref, owner, index, Job.PAGE_SIZE);
     }
 

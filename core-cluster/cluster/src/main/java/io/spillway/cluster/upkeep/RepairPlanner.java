@@ -32,7 +32,7 @@ import io.spillway.cluster.store.ChunkIdGenerator;
 record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePolicies policies, InstantSource clock,
         RandomGenerator random) {
     /** A policy with no slot or location constraint. */
-    private static final StoragePolicy ANYWHERE = StoragePolicy.copies(1);
+    private static final StoragePolicy ANYWHERE = StoragePolicy.ofReplicas(1);
 
     private Placement placement() {
         return new Placement(conscience, random);
@@ -60,7 +60,7 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
     /** @param minReplicas the minimum replica count, unless a rule has assigned the object a storage policy */
     RepairGoal goal(Copies copies, int minReplicas) {
         List<ChunkReplica> good = copies.replicas().stream().filter(conscience::isGood).toList();
-        StoragePolicy policy = assignedPolicy(copies.policy(), copies.length()).orElseGet(() -> ANYWHERE.with(
+        StoragePolicy policy = assignedPolicy(copies.policy(), copies.length()).orElseGet(() -> ANYWHERE.withSecurity(
                 copies.replicas().getLast().fragment()
                         .<DataSecurity>map(fragment -> new DataSecurity.Erasure(fragment.code()))
                         .orElseGet(() -> new DataSecurity.Copies(Math.max(minReplicas, copies.replicas().size())))));
@@ -98,7 +98,7 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
             return RequiredAction.RESHAPE;
         }
         if (conscience.isDraining(holding.anyFile()) || conscience.scoreOf(holding.volume())
-                .filter(volume -> !policy.orElse(ANYWHERE).allows(volume.slots())).isPresent()) {
+                .filter(volume -> !policy.orElse(ANYWHERE).allowsVolumeSlots(volume.slots())).isPresent()) {
             return RequiredAction.MOVE;
         }
         return isAdopted(holding) || policy.flatMap(StoragePolicy::spread).isPresent()
@@ -125,13 +125,13 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
      * @param rules the policy whose slots and locations apply
      */
     Optional<Plan> plan(RepairGoal goal, Optional<StoragePolicyName> rules) {
-        StoragePolicy policy = rules.flatMap(policies::find).orElse(ANYWHERE).with(goal.policy().security());
+        StoragePolicy policy = rules.flatMap(policies::find).orElse(ANYWHERE).withSecurity(goal.policy().security());
         if (goal.needsConversion()) {
-            List<ChunkVolume> volumes = placement().choose(policy, goal.avoided());
+            List<ChunkVolume> volumes = placement().chooseVolumes(policy, goal.avoided());
             if (volumes.size() == policy.security().volumes()) {
                 return Optional.of(planConversion(policy.security(), volumes));
             }
-            policy = policy.with(goal.interimScheme());
+            policy = policy.withSecurity(goal.interimScheme());
         }
         Placement.Arrangement arrangement = placement().arrange(policy, goal.good(), goal.leaving(), goal.avoided());
         List<ChunkReplica> former = goal.copies().replicas();

@@ -28,9 +28,9 @@ public final class UpkeepJobs extends RecurringJobs {
     private record JobDefinition(Job job, Duration interval, BooleanSupplier applies, PeriodicTask.Work pass) {}
 
     /** @param encryptsExisting whether the configuration asks for the encryption of existing objects */
-    public UpkeepJobs(StateStore texts, InstantSource clock, Conscience conscience, Repair repair,
+    public UpkeepJobs(StateStore stateStore, InstantSource clock, Conscience conscience, Repair repair,
             ChunkScrubber verification, Balancer balancer, EncryptionJob encryption, boolean encryptsExisting) {
-        super("upkeep", new Host(texts, () -> true, clock));
+        super("upkeep", new Host(stateStore, () -> true, clock));
         BooleanSupplier manyVolumes = () -> !conscience.hasOneVolume();
         kinds.put(Repair.NAME, new JobDefinition(repair.job, Duration.ofSeconds(1), manyVolumes, repair::runIfDue));
         kinds.put(ChunkScrubber.NAME,

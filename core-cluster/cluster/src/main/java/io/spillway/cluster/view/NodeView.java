@@ -82,7 +82,7 @@ public final class NodeView implements ClusterView {
         List<AccountUsage> accounts = directory.accounts().stream().map(directory::usage).flatMap(Optional::stream)
                 .toList();
         Optional<Damage> standstill = directory.writeBlocker();
-        return new ClusterStatus(identity.cluster(), policies.standard(conscience.nodeCount()), accounts,
+        return new ClusterStatus(identity.cluster(), policies.defaultForNodeCount(conscience.nodeCount()), accounts,
                 conscience.scores().stream()
                         .map(this::report).sorted(Comparator.comparing(volume -> volume.volume().value())).toList(),
                 conscience.nodeScores().stream()
@@ -94,10 +94,10 @@ public final class NodeView implements ClusterView {
     }
 
     private Stream<String> emptySlotWarnings(NodeId node) {
-        return policies.find(policies.standard(conscience.nodeCount())).stream()
+        return policies.find(policies.defaultForNodeCount(conscience.nodeCount())).stream()
                 .filter(policy -> conscience.isThisNode(node) && conscience.haveAllNodesReported() && !policy.slots()
                         .isEmpty()
-                        && conscience.scores().stream().noneMatch(volume -> policy.allows(volume.slots())))
+                        && conscience.scores().stream().noneMatch(volume -> policy.allowsVolumeSlots(volume.slots())))
                 .map(policy -> "writes fail, because no volume is in a slot of the default storage policy " + policy
                         + ". Correct \"slots\" or \"storage-policies\"");
     }
@@ -151,7 +151,7 @@ public final class NodeView implements ClusterView {
 
     /** A volume that an operator has locked or drains has no alarm of its own, but too many of them stop all writes. */
     private Optional<DamageReport> stoppedWrites() {
-        Optional<String> refusal = policies.find(policies.standard(conscience.nodeCount()))
+        Optional<String> refusal = policies.find(policies.defaultForNodeCount(conscience.nodeCount()))
                 .filter(_ -> conscience.scores().stream().anyMatch(volume -> volume.score() == 0
                         && hasOperatorMark(volume)))
                 .flatMap(this::placementError);
@@ -172,7 +172,7 @@ public final class NodeView implements ClusterView {
     private Stream<DamageReport> stoppedGroups() {
         GroupMap map = directory.groups().map();
         List<Integer> stopped = map.groups().stream().skip(1).filter(group -> !group.forming()
-                && map.tolerance(group, node -> conscience.isReachable(GroupMember.nodeOf(node))) < 0)
+                && map.tolerableNodeFailures(group, node -> conscience.isReachable(GroupMember.nodeOf(node))) < 0)
                 .map(GroupMap.Group::id).toList();
         stoppedSince.keySet().retainAll(stopped);
         return stopped.stream().map(id -> new DamageReport("directory group " + id,
@@ -202,7 +202,8 @@ public final class NodeView implements ClusterView {
     }
 
     private boolean hasOperatorMark(VolumeScore volume) {
-        return conscience.mark(volume.volume().id()).or(() -> conscience.mark(volume.volume().node())).isPresent();
+        return conscience.findMark(volume.volume().id()).or(() -> conscience.findMark(volume.volume().node()))
+                .isPresent();
     }
 
     private String describeState(VolumeScore volume) {
@@ -244,8 +245,8 @@ public final class NodeView implements ClusterView {
 
     private ObjectVersion resolve(ContainerEntry container, ObjectRef ref) throws ObjectStoreException {
         Optional<ObjectVersion> version = ref.version().isPresent()
-                ? directory.exact(container.ref(), ref.key(), ref.version().get())
-                : directory.current(container.ref(), ref.key());
+                ? directory.findVersionById(container.ref(), ref.key(), ref.version().get())
+                : directory.findCurrentVersion(container.ref(), ref.key());
         if (version.isEmpty() && ref.version().isEmpty()
                 && directory.versioning(container.ref()) == Versioning.OFF) {
             throw ObjectStoreException.NoSuchKey.withoutVersions(ref.container(), ref.key());
@@ -254,7 +255,7 @@ public final class NodeView implements ClusterView {
             throw ref.version().isPresent()
                     ? new ObjectStoreException.NoSuchVersion(ref)
                     : new ObjectStoreException.NoSuchKey(ref.container(), ref.key(),
-                            directory.marker(container.ref(), ref.key(), Optional.empty()));
+                            directory.findDeleteMarker(container.ref(), ref.key(), Optional.empty()));
         }
         return version.get();
     }

@@ -68,7 +68,7 @@ class AccountsTest {
 
     @BeforeEach
     void open() throws IOException {
-        directory = DirectoryEngine.open(DirectorySettings.in(folder), Clock.systemUTC(), random);
+        directory = DirectoryEngine.open(DirectorySettings.defaultsForFolder(folder), Clock.systemUTC(), random);
     }
 
     @AfterEach

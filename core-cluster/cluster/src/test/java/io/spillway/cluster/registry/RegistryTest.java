@@ -68,7 +68,7 @@ class RegistryTest {
     @BeforeEach
     void open() throws IOException {
         // Only an explicit flush makes a file durable, so that a replay has everything to do.
-        DirectorySettings settings = DirectorySettings.in(folder);
+        DirectorySettings settings = DirectorySettings.defaultsForFolder(folder);
         directory = DirectoryEngine.open(
                 new DirectorySettings(folder, settings.openFiles(), settings.log(), Duration.ofHours(1),
                         settings.graces(), settings.site(), settings.accountLimits(),

@@ -319,13 +319,14 @@ final class InMemoryDirectory implements Directory {
     }
 
     @Override
-    public synchronized Optional<ObjectVersion> current(ContainerRef container, ObjectKey key) {
+    public synchronized Optional<ObjectVersion> findCurrentVersion(ContainerRef container, ObjectKey key) {
         return Optional.ofNullable(byRef.get(container).objects.get(key)).map(Version::row);
     }
 
     @Override
-    public synchronized Optional<ObjectVersion> exact(ContainerRef container, ObjectKey key, VersionId version) {
-        return current(container, key).filter(row -> row.version().equals(version));
+    public synchronized Optional<ObjectVersion> findVersionById(ContainerRef container, ObjectKey key,
+            VersionId version) {
+        return findCurrentVersion(container, key).filter(row -> row.version().equals(version));
     }
 
     @Override
@@ -334,7 +335,7 @@ final class InMemoryDirectory implements Directory {
     }
 
     @Override
-    public Optional<DeleteMarker> marker(ContainerRef container, ObjectKey key, Optional<VersionId> version) {
+    public Optional<DeleteMarker> findDeleteMarker(ContainerRef container, ObjectKey key, Optional<VersionId> version) {
         return Optional.empty();
     }
 
@@ -344,7 +345,7 @@ final class InMemoryDirectory implements Directory {
     }
 
     @Override
-    public Optional<ObjectLock.Settings> locking(ContainerRef container) {
+    public Optional<ObjectLock.Settings> objectLockSettings(ContainerRef container) {
         return Optional.empty();
     }
 
@@ -360,12 +361,12 @@ final class InMemoryDirectory implements Directory {
     }
 
     @Override
-    public List<NotificationRule> notifications(ContainerRef container) {
+    public List<NotificationRule> notificationRules(ContainerRef container) {
         throw new AssertionError();
     }
 
     @Override
-    public Optional<StoredLifecycle> lifecycle(ContainerRef container) {
+    public Optional<StoredLifecycle> findLifecycle(ContainerRef container) {
         throw new AssertionError();
     }
 
@@ -395,7 +396,7 @@ final class InMemoryDirectory implements Directory {
     }
 
     @Override
-    public Optional<Deadlines> deadlines(ContainerRef container) {
+    public Optional<Deadlines> lifecycleDeadlines(ContainerRef container) {
         return Optional.empty();
     }
 
@@ -410,17 +411,17 @@ final class InMemoryDirectory implements Directory {
     }
 
     @Override
-    public synchronized Optional<UploadEntry> upload(ContainerRef container, UploadId upload) {
+    public synchronized Optional<UploadEntry> findUpload(ContainerRef container, UploadId upload) {
         return Optional.ofNullable(byRef.get(container).uploads.get(upload));
     }
 
     @Override
-    public List<PartStat> parts(ContainerRef container, UploadId upload, int after, int limit) {
+    public List<PartStat> listParts(ContainerRef container, UploadId upload, int after, int limit) {
         throw new AssertionError();
     }
 
     @Override
-    public UploadListing uploads(ContainerRef container, UploadListRequest request) {
+    public UploadListing listUploads(ContainerRef container, UploadListRequest request) {
         throw new AssertionError();
     }
 
@@ -497,7 +498,7 @@ final class InMemoryDirectory implements Directory {
     @Override
     public Optional<ObjectVersion> findIncludingExpired(ContainerRef container, ObjectKey key, VersionId version)
             throws ObjectStoreException {
-        return exact(container, key, version);
+        return findVersionById(container, key, version);
     }
 
     @Override

@@ -68,7 +68,7 @@ final class StoreOnDisk implements AutoCloseable {
         InstantSource clock = InstantSource.system();
         conscience = new Conscience(volumes, NodeFacts.UNKNOWN, Scoring.DEFAULT, Set.of(), clock);
         StoreSettings settings = new StoreSettings(owner.node(), metachunkBytes, INLINE,
-                new StoragePolicies(Map.of(SINGLE, StoragePolicy.copies(1), TWO, StoragePolicy.copies(2)),
+                new StoragePolicies(Map.of(SINGLE, StoragePolicy.ofReplicas(1), TWO, StoragePolicy.ofReplicas(2)),
                         SINGLE),
                 GRACES, Duration.ofDays(36_500), readBuffers, new BlockBuffers(16, Duration.ofSeconds(10)),
                 new StripeBuffers(16, Duration.ofSeconds(10)));

@@ -12,12 +12,12 @@ package io.spillway.cluster.directory;
  */
 public record ClockFault(long position, long wrongFrom, long wrongTo, long shift, long earliest, long latest) {
     /** Corrects a time that was stored before the fault was noticed. The order of times is preserved. */
-    public long correct(long time) {
+    public long correctTime(long time) {
         return time < wrongFrom ? time : Math.clamp(time - shift, earliest, latest);
     }
 
     /** Whether a moment lies in the period, by the true time or by the wrong clock. */
-    public boolean obscures(long moment) {
+    public boolean makesTimeAmbiguous(long moment) {
         return (moment >= earliest && moment < latest) || (moment >= wrongFrom && moment <= wrongTo);
     }
 }

@@ -58,7 +58,7 @@ public interface ContainerRows extends VersionRows {
     /** Lists like {@link #list}, adding the details of every object and folder marker. */
     FileOperations.DetailedListing listDetails(ContainerRef container, ListRequest request) throws ObjectStoreException;
 
-    Optional<StoredLifecycle> lifecycle(ContainerRef container) throws ObjectStoreException;
+    Optional<StoredLifecycle> findLifecycle(ContainerRef container) throws ObjectStoreException;
 
     /** The containers' settings documents. */
     ContainerDocuments documents();
@@ -67,23 +67,23 @@ public interface ContainerRows extends VersionRows {
      * Returns the expiry deadlines of the lifecycle rules, if any. They are cached because every object read and write
      * needs them.
      */
-    Optional<Deadlines> deadlines(ContainerRef container) throws ObjectStoreException;
+    Optional<Deadlines> lifecycleDeadlines(ContainerRef container) throws ObjectStoreException;
 
     /** How the container locks objects; empty if it does not. It is in memory, so that every write may ask. */
-    Optional<ObjectLock.Settings> locking(ContainerRef container) throws ObjectStoreException;
+    Optional<ObjectLock.Settings> objectLockSettings(ContainerRef container) throws ObjectStoreException;
 
     /** An upload that is open, or was completed within the last day. */
-    Optional<UploadEntry> upload(ContainerRef container, UploadId upload) throws ObjectStoreException;
+    Optional<UploadEntry> findUpload(ContainerRef container, UploadId upload) throws ObjectStoreException;
 
     /** Parts with a number above {@code after}, in order, at most {@code limit}. */
-    List<PartStat> parts(ContainerRef container, UploadId upload, int after, int limit) throws ObjectStoreException;
+    List<PartStat> listParts(ContainerRef container, UploadId upload, int after, int limit) throws ObjectStoreException;
 
     /** Open uploads by key, then by id, which begins with the time of creation. */
-    UploadListing uploads(ContainerRef container, UploadListRequest request) throws ObjectStoreException;
+    UploadListing listUploads(ContainerRef container, UploadListRequest request) throws ObjectStoreException;
 
     WriteState write(ContainerRef container, WriteId write) throws ObjectStoreException;
 
-    List<NotificationRule> notifications(ContainerRef container) throws ObjectStoreException;
+    List<NotificationRule> notificationRules(ContainerRef container) throws ObjectStoreException;
 
     /**
      * Returns whether the change log has a follower, or false if that is unknown. It is cached because every write

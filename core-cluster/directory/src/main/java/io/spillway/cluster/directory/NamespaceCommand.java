@@ -161,7 +161,7 @@ public sealed interface NamespaceCommand extends Command {
     record PairNamespace(NamespaceName namespace, Optional<SealedSite> site) implements OfNamespace {}
 
     /** The command that stores or removes the pairing of any namespace. */
-    static NamespaceCommand pairing(NamespaceName namespace, Optional<SealedSite> site) {
+    static NamespaceCommand forSitePairing(NamespaceName namespace, Optional<SealedSite> site) {
         return namespace.isDefault()
                 ? site.<NamespaceCommand>map(PutSite::new).orElseGet(RemoveSite::new)
                 : new PairNamespace(namespace, site);

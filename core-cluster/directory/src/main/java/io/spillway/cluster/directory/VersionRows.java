@@ -14,10 +14,10 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 
 /** Reads of stored versions, with the guarantees and errors of {@link ContainerRows}. */
 public interface VersionRows {
-    Optional<ObjectVersion> current(ContainerRef container, ObjectKey key) throws ObjectStoreException;
+    Optional<ObjectVersion> findCurrentVersion(ContainerRef container, ObjectKey key) throws ObjectStoreException;
 
     /** Finds a current or noncurrent version by ID or as {@link VersionId#NULL}. It ignores delete markers. */
-    Optional<ObjectVersion> exact(ContainerRef container, ObjectKey key, VersionId version)
+    Optional<ObjectVersion> findVersionById(ContainerRef container, ObjectKey key, VersionId version)
             throws ObjectStoreException;
 
     /**
@@ -38,7 +38,7 @@ public interface VersionRows {
     VersionListing versions(ContainerRef container, VersionListRequest request) throws ObjectStoreException;
 
     /** Finds the delete marker with this ID or, without an ID, the key's current delete marker. */
-    Optional<DeleteMarker> marker(ContainerRef container, ObjectKey key, Optional<VersionId> version)
+    Optional<DeleteMarker> findDeleteMarker(ContainerRef container, ObjectKey key, Optional<VersionId> version)
             throws ObjectStoreException;
 
     Versioning versioning(ContainerRef container) throws ObjectStoreException;

@@ -24,10 +24,12 @@ record GarbageReplay(ReplayStep step) {
     /** Notes the chunk files of an owner's metachunks, and returns how many metachunks had any. */
     int noteChunksOf(byte[] owner) {
         return step.file()
-                .all("SELECT local, write FROM metachunk WHERE owner=? AND local IS NOT NULL ORDER BY idx", row -> {
-                    noteChunks(decode(row.bytes(1)), row.bytes(2));
-                    return true;
-                }, owner).size();
+                .queryAll("SELECT local, write FROM metachunk WHERE owner=? AND local IS NOT NULL ORDER BY idx",
+                        row -> {
+                            noteChunks(decode(row.bytes(1)), row.bytes(2));
+                            return true;
+                        }, owner)
+                .size();
     }
 
     void noteRemote(JsonNode remote) {

@@ -70,7 +70,7 @@ record IntentReplay(ReplayStep step, GarbageReplay garbage, WriteReplay writes) 
     }
 
     private Optional<Version> find(JsonNode generation) {
-        return step.file().one(
+        return step.file().queryFirst(
                 "SELECT placement, metachunks FROM version WHERE key=? AND version=? AND size=? AND digest=unhex(?)",
                 row -> new Version(row.text(1), row.integer(2)),
                 CborTrees.key(generation), bytes(generation, "version"), generation.required("length").asLong(),

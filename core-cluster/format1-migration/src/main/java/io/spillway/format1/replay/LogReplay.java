@@ -87,7 +87,7 @@ public final class LogReplay implements AutoCloseable {
     * @param header the table whose one row says how far the file has applied the log
     */
     public void requireCovers(Database file, String header) throws IOException {
-        long applied = file.one("SELECT applied_index FROM " + header, row -> row.number(1)).orElse(0L);
+        long applied = file.queryFirst("SELECT applied_index FROM " + header, row -> row.number(1)).orElse(0L);
         if (applied > lastIndex) {
             throw new IOException("the Raft log ends at entry " + lastIndex + ", but entry " + applied
                     + " was applied, so acknowledged writes may be missing; put the complete raft folder back, or"
@@ -105,13 +105,13 @@ public final class LogReplay implements AutoCloseable {
 
     /** @param header the table whose one row says how far the file has applied the log */
     private void apply(Database file, String name, String header, Consumer<ReplayStep> rules) {
-        long applied = file.one("SELECT applied_index FROM " + header, row -> row.number(1))
+        long applied = file.queryFirst("SELECT applied_index FROM " + header, row -> row.number(1))
                 .orElseThrow(() -> new DamagedFileException(file.file() + " has lost its header row"));
         file.update("BEGIN");
         spool.forEachRow("SELECT operation FROM spool WHERE file=? AND entry>? ORDER BY rowid", row -> {
             JsonNode operation = decode(row.bytes(1));
             file.update("UPDATE " + header + " SET log_time=max(log_time,?)", millis(operation, "time"));
-            long now = file.one("SELECT log_time FROM " + header, time -> time.number(1)).orElseThrow();
+            long now = file.queryFirst("SELECT log_time FROM " + header, time -> time.number(1)).orElseThrow();
             // A retried proposal is in the log twice, and applied once.
             if (file.update("INSERT OR IGNORE INTO operation (id, time, outcome) VALUES (?,?,x'')",
                     bytes(operation, "id"), now) > 0) {

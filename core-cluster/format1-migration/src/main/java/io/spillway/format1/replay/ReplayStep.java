@@ -31,20 +31,20 @@ record ReplayStep(Database file, JsonNode command, long now) {
     }
 
     boolean exists(String sql, Object... values) {
-        return file.one(sql, _ -> true, values).isPresent();
+        return file.queryFirst(sql, _ -> true, values).isPresent();
     }
 
     /** The first column of the first row; 0 without a row. */
     long queryLong(String sql, Object... values) {
-        return file.one(sql, row -> row.number(1), values).orElse(0L);
+        return file.queryFirst(sql, row -> row.number(1), values).orElse(0L);
     }
 
     Optional<JsonNode> queryTree(String sql, Object... values) {
-        return file.one(sql, row -> decode(row.bytes(1)), values);
+        return file.queryFirst(sql, row -> decode(row.bytes(1)), values);
     }
 
     List<byte[]> queryBlobs(String sql, Object... values) {
-        return file.all(sql, row -> row.bytes(1), values);
+        return file.queryAll(sql, row -> row.bytes(1), values);
     }
 
     /** Draws the next position of the container's change log. */

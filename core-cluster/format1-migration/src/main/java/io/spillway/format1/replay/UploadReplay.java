@@ -79,7 +79,7 @@ record UploadReplay(ReplayStep step, WriteReplay writes, ObjectReplay objects) {
             step.refuseUnless(number.asInt() > previous);
             previous = number.asInt();
             parts.add(step.file()
-                    .one("SELECT hex(write), size, etag, metachunks FROM part WHERE upload=? AND number=?",
+                    .queryFirst("SELECT hex(write), size, etag, metachunks FROM part WHERE upload=? AND number=?",
                             row -> new Part(row.text(1), row.number(2), row.text(3), row.integer(4)), upload, previous)
                     .orElseThrow(ReplayStep.Refused::new));
         }

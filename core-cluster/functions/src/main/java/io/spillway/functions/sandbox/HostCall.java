@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 public enum HostCall {
     GET_EVENT("spillway", "ii:i"), GET_RESULT("spillway", "ii:i"), //
     STAT_OBJECT, LIST_OBJECTS, READ_OBJECT, WRITE_OBJECT, TAG_OBJECT, HTTP_REQUEST, GET_USAGE, LOG_LINE, REJECT,
-            SET_CONTENT_TYPE,
+    SET_CONTENT_TYPE,
 
     ARGS_GET("ii:i"), ARGS_SIZES_GET("ii:i"), ENVIRON_GET("ii:i"), ENVIRON_SIZES_GET("ii:i"), //
     CLOCK_RES_GET("ii:i"), CLOCK_TIME_GET("iIi:i"), RANDOM_GET("ii:i"), POLL_ONEOFF("iiii:i"), //

@@ -80,12 +80,12 @@ final class ModuleRules {
     }
 
     private static void checkExports(WasmModule module) throws FunctionException {
-        if (export(module, HANDLE).isEmpty() && export(module, START).isEmpty()) {
+        if (findExportIndex(module, HANDLE).isEmpty() && findExportIndex(module, START).isEmpty()) {
             throw new FunctionException("the module exports neither handle nor _start; use the SDK's handler! macro,"
                     + " or build a WASI command with a main function");
         }
         for (String name : List.of(HANDLE, START, INITIALIZE)) {
-            OptionalInt function = export(module, name);
+            OptionalInt function = findExportIndex(module, name);
             if (function.isPresent()) {
                 int own = function.getAsInt() - module.importSection().importCount();
                 if (own < 0 || !signature(module.functionSection().getFunctionType(own, module.typeSection()))
@@ -98,7 +98,7 @@ final class ModuleRules {
         }
     }
 
-    static OptionalInt export(WasmModule module, String name) {
+    static OptionalInt findExportIndex(WasmModule module, String name) {
         return IntStream.range(0, module.exportSection().exportCount()).mapToObj(module.exportSection()::getExport)
                 .filter(export -> export.exportType() == ExternalType.FUNCTION && export.name().equals(name))
                 .mapToInt(Export::index).findFirst();

@@ -52,7 +52,7 @@ public final class Program {
         machine = loader.loadClass(CompilerMain.MACHINE).asSubclass(Machine.class).getConstructor(Instance.class);
         imports = ImportValues.builder().withFunctions(module.importSection().stream()
                 .map(wanted -> link((FunctionImport) wanted, module.typeSection())).toList()).build();
-        reactor = ModuleRules.export(module, ModuleRules.HANDLE).isPresent();
+        reactor = ModuleRules.findExportIndex(module, ModuleRules.HANDLE).isPresent();
     }
 
     private static ImportFunction link(FunctionImport wanted, TypeSection types) {
@@ -88,7 +88,7 @@ public final class Program {
     Instance instantiate(Memory memory) {
         Instance instance = Instance.builder(module).withImportValues(imports).withMemoryFactory(_ -> memory)
                 .withTableFactory(Program::table).withMachineFactory(this::machine).withStart(false).build();
-        if (reactor && ModuleRules.export(module, ModuleRules.INITIALIZE).isPresent()) {
+        if (reactor && ModuleRules.findExportIndex(module, ModuleRules.INITIALIZE).isPresent()) {
             instance.export(ModuleRules.INITIALIZE).apply();
         }
         return instance;

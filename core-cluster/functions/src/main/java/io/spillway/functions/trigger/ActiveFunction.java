@@ -56,10 +56,11 @@ public final class ActiveFunction {
                 new Backoff(PROBE_INTERVAL, PROBE_INTERVAL));
         id = function.id();
         prefix = prefix(id);
-        deadLetters = new DeadLetters(ports.texts(), id);
+        deadLetters = new DeadLetters(ports.stateStore(), id);
         delivery = new Delivery(function, ports.dispatcher(), ports.site(), ports.objects(), deadLetters);
         batches = new Batches(id + "/batch/",
-                new JobRunner.Host(ports.texts(), ports.site()::isLeader, ports.clock()), ports.site(), ports.objects(),
+                new JobRunner.Host(ports.stateStore(), ports.site()::isLeader, ports.clock()), ports.site(),
+                ports.objects(),
                 delivery);
     }
 
@@ -166,7 +167,7 @@ public final class ActiveFunction {
     }
 
     private void reconcileSchedules(List<Trigger> triggers) throws ObjectStoreException {
-        TypedTable<Instant> schedules = ScheduledRuns.ROWS.under(id + "/" + SCHEDULES).in(ports.texts());
+        TypedTable<Instant> schedules = ScheduledRuns.ROWS.under(id + "/" + SCHEDULES).in(ports.stateStore());
         Set<String> stale = new HashSet<>(schedules.ids());
         for (Trigger trigger : triggers) {
             if (trigger instanceof Trigger.Schedule(String cron)) {
@@ -186,8 +187,8 @@ public final class ActiveFunction {
     }
 
     private void follow(TriggerSite.Bucket bucket, boolean late) throws ObjectStoreException {
-        if (ports.texts().find(prefix + FOLLOWERS + bucket.ref()).isEmpty()) {
-            ports.texts().save(prefix + FOLLOWERS + bucket.ref(), bucket.ref().value());
+        if (ports.stateStore().find(prefix + FOLLOWERS + bucket.ref()).isEmpty()) {
+            ports.stateStore().save(prefix + FOLLOWERS + bucket.ref(), bucket.ref().value());
         }
         if (ports.log().read(follower(id), bucket.ref(), 1) instanceof Feed.Stranger) {
             ports.log().follow(follower(id), bucket.ref());
@@ -259,14 +260,14 @@ public final class ActiveFunction {
         for (ContainerRef ref : followedBuckets(ports, id)) {
             removeFollower(ports, id, ref);
         }
-        for (String name : ports.texts().list(prefix(id)).keySet()) {
-            ports.texts().delete(name);
+        for (String name : ports.stateStore().list(prefix(id)).keySet()) {
+            ports.stateStore().delete(name);
         }
-        new DeadLetters(ports.texts(), id).clear();
+        new DeadLetters(ports.stateStore(), id).clear();
     }
 
     private static List<ContainerRef> followedBuckets(FunctionTriggers.Ports ports, FunctionId id) {
-        return ports.texts().list(prefix(id) + FOLLOWERS).values().stream().map(ContainerRef::new).toList();
+        return ports.stateStore().list(prefix(id) + FOLLOWERS).values().stream().map(ContainerRef::new).toList();
     }
 
     private static void removeFollower(FunctionTriggers.Ports ports, FunctionId id, ContainerRef ref)
@@ -274,6 +275,6 @@ public final class ActiveFunction {
         if (ports.objects().container(ref).isPresent()) {
             ports.log().unfollow(follower(id), ref);
         }
-        ports.texts().delete(prefix(id) + FOLLOWERS + ref);
+        ports.stateStore().delete(prefix(id) + FOLLOWERS + ref);
     }
 }

@@ -44,8 +44,8 @@ public final class DeadLetters {
         }
     }
 
-    DeadLetters(StateStore texts, FunctionId function) {
-        rows = ROWS.under(function + "/").in(texts);
+    DeadLetters(StateStore stateStore, FunctionId function) {
+        rows = ROWS.under(function + "/").in(stateStore);
         reload();
     }
 

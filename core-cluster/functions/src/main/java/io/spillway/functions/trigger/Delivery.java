@@ -26,7 +26,7 @@ final class Delivery {
     private final DeadLetters deadLetters;
     private final long term;
     private volatile Deployment function;
-    private volatile List<Trigger> triggers = List.of();
+    private volatile List<Trigger> activeTriggers = List.of();
 
     Delivery(Deployment function, Dispatcher dispatcher, TriggerSite site, Candidates objects,
             DeadLetters deadLetters) {
@@ -43,12 +43,12 @@ final class Delivery {
     }
 
     List<Trigger> triggers() {
-        return triggers;
+        return activeTriggers;
     }
 
     void setVersion(Deployment version, List<Trigger> declared) {
         function = version;
-        triggers = declared;
+        activeTriggers = declared;
     }
 
     /** @param failures the number of failed attempts for this event */

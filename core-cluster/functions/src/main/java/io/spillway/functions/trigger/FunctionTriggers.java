@@ -52,7 +52,7 @@ public final class FunctionTriggers implements AutoCloseable {
     private final Map<FunctionId, Exception> failures = new HashMap<>();
     private final AtomicReference<@Nullable PeriodicTask> watch = new AtomicReference<>();
     private Map<String, String> alarms = Map.of();
-    private volatile Optional<Role> role = Optional.empty();
+    private volatile Optional<LeadershipState> role = Optional.empty();
     private volatile int window = MIN_WINDOW;
     private volatile boolean closed;
     private final Peers.Service<TriggerCalls> others;
@@ -65,10 +65,11 @@ public final class FunctionTriggers implements AutoCloseable {
         Map<String, Backlog> backlogs();
     }
 
-    public record Ports(TriggerSite site, ChangeLog log, Candidates objects, StateStore texts, Dispatcher dispatcher,
+    public record Ports(TriggerSite site, ChangeLog log, Candidates objects, StateStore stateStore,
+            Dispatcher dispatcher,
             Clock clock) {}
 
-    private record Role(boolean root, long term, Set<NamespaceName> secondaries) {
+    private record LeadershipState(boolean root, long term, Set<NamespaceName> secondaries) {
         boolean isPrimary(FunctionId function) {
             return !secondaries.contains(function.account().namespace());
         }
@@ -123,7 +124,7 @@ public final class FunctionTriggers implements AutoCloseable {
     }
 
     private boolean isUnused() {
-        return deployments.current().isEmpty() && ports.texts.list(INDEX).isEmpty();
+        return deployments.current().isEmpty() && ports.stateStore.list(INDEX).isEmpty();
     }
 
     /** Applies a deployment or a removal on the leader. Every write after it returns triggers the current version. */
@@ -158,7 +159,7 @@ public final class FunctionTriggers implements AutoCloseable {
     }
 
     private boolean isRoot() {
-        return role.filter(Role::root).isPresent();
+        return role.filter(LeadershipState::root).isPresent();
     }
 
     private void refresh() {
@@ -192,7 +193,7 @@ public final class FunctionTriggers implements AutoCloseable {
         int subscriptions = functions.stream().mapToInt(function -> ActiveFunction.buckets(function.triggers()).size())
                 .sum();
         window = Math.clamp(TOTAL_WINDOW / Math.max(1, subscriptions), MIN_WINDOW, MAX_WINDOW);
-        Set<FunctionId> removed = ports.texts.list(INDEX).keySet().stream().map(name -> name.split("/"))
+        Set<FunctionId> removed = ports.stateStore.list(INDEX).keySet().stream().map(name -> name.split("/"))
                 .map(parts -> new FunctionId(new AccountName(parts[1]), parts[2]))
                 .collect(Collectors.toCollection(HashSet::new));
         if (!isRoot()) {
@@ -202,7 +203,7 @@ public final class FunctionTriggers implements AutoCloseable {
         for (Deployment function : functions) {
             try {
                 if (!removed.remove(function.id()) && isRoot()) {
-                    ports.texts.save(INDEX + function.id(), "active");
+                    ports.stateStore.save(INDEX + function.id(), "active");
                 }
                 activate(function);
             } catch (ObjectStoreException | RuntimeException e) {
@@ -215,7 +216,7 @@ public final class FunctionTriggers implements AutoCloseable {
                 reconciled.remove(id);
                 if (isRoot()) {
                     ActiveFunction.purge(ports, id);
-                    ports.texts.delete(INDEX + id);
+                    ports.stateStore.delete(INDEX + id);
                 }
             } catch (ObjectStoreException | RuntimeException e) {
                 failures.put(id, e);
@@ -226,8 +227,8 @@ public final class FunctionTriggers implements AutoCloseable {
     /** Stops all work when the term or the site's role changes. Returns whether this node runs triggers. */
     private boolean assumeRole() throws ObjectStoreException {
         boolean root = ports.site.isLeader();
-        Optional<Role> now = !closed && !ports.site.peers().ledGroups().isEmpty()
-                ? Optional.of(new Role(root, ports.site.term(), ports.site.secondaries()))
+        Optional<LeadershipState> now = !closed && !ports.site.peers().ledGroups().isEmpty()
+                ? Optional.of(new LeadershipState(root, ports.site.term(), ports.site.secondaries()))
                 : Optional.empty();
         if (!now.equals(role)) {
             for (Map.Entry<FunctionId, ActiveFunction> function : active.entrySet()) {

@@ -204,7 +204,7 @@ public final class IamService implements IamApi {
         return authenticator.resolve(signer);
     }
 
-    public AccountEditor editor(AccountName account) {
+    public AccountEditor newAccountEditor(AccountName account) {
         return new AccountEditor(this, store, account);
     }
 }

@@ -38,7 +38,7 @@ public final class ShareLinks {
     /** Each deletion costs a commit. Pruning several expired links per new link keeps the table shrinking. */
     private static final int MAX_PRUNED_PER_ADD = 4;
 
-    private final StateStore texts;
+    private final StateStore stateStore;
     private final FormatLevels levels;
     private final EntityStore barrier;
     private final SecureRandom random;
@@ -47,9 +47,9 @@ public final class ShareLinks {
     /** @param account and {@code accessKeyId} are the signer's */
     public record Link(String id, String bucket, String key, String account, String accessKeyId, Instant expires) {}
 
-    public ShareLinks(StateStore texts, FormatLevels levels, EntityStore barrier, SecureRandom random,
+    public ShareLinks(StateStore stateStore, FormatLevels levels, EntityStore barrier, SecureRandom random,
             InstantSource clock) {
-        this.texts = texts;
+        this.stateStore = stateStore;
         this.levels = levels;
         this.barrier = barrier;
         this.random = random;
@@ -73,7 +73,7 @@ public final class ShareLinks {
         for (Link expired : stored.stream().filter(other -> !isValid(other)).limit(MAX_PRUNED_PER_ADD).toList()) {
             revoke(expired);
         }
-        ROWS.in(texts).put(link.id, link);
+        ROWS.in(stateStore).put(link.id, link);
     }
 
     /** Returns the unexpired links, sorted by expiry. */
@@ -82,7 +82,7 @@ public final class ShareLinks {
     }
 
     public void revoke(Link link) throws ObjectStoreException {
-        ROWS.in(texts).delete(link.id);
+        ROWS.in(stateStore).delete(link.id);
     }
 
     /** Wraps a key lookup so that it also resolves link IDs. */
@@ -100,7 +100,7 @@ public final class ShareLinks {
                     return key;
                 }
                 barrier.awaitCurrent();
-                Optional<Link> link = ROWS.in(texts).find(id)
+                Optional<Link> link = ROWS.in(stateStore).find(id)
                         .filter(ShareLinks.this::isValid);
                 return link.isEmpty() ? Optional.empty() : keys.find(link.get().accessKeyId, Optional.empty());
             }
@@ -109,7 +109,7 @@ public final class ShareLinks {
 
     private List<Link> stored() throws IamException {
         barrier.awaitCurrent();
-        return List.copyOf(ROWS.in(texts).all().values());
+        return List.copyOf(ROWS.in(stateStore).all().values());
     }
 
     private boolean isValid(Link link) {

@@ -42,7 +42,7 @@ public final class LdapProvider {
 
     private final SsoSettings.Ldap settings;
     private final SSLContext tls;
-    private final ProviderFailures failures;
+    private final ProviderFailures providerFailures;
     private final Semaphore connections = new Semaphore(MAX_CONNECTIONS);
     /** Failed logins are counted by DN, since a directory accepts many spellings of a name. */
     private final Cache<String, AtomicInteger> attempts = Caffeine.newBuilder().maximumSize(10_000)
@@ -54,7 +54,7 @@ public final class LdapProvider {
     LdapProvider(SsoSettings.Ldap settings, SSLContext tls, InstantSource clock) {
         this.settings = settings;
         this.tls = tls;
-        this.failures = new ProviderFailures(settings.url(), clock);
+        this.providerFailures = new ProviderFailures(settings.url(), clock);
     }
 
     /** Also limits failures by address, against a client that tries one password on many users. */
@@ -103,7 +103,7 @@ public final class LdapProvider {
             return new ExternalUser("ldap:" + user, "ldap-provider/default", "ldap",
                     Map.of("username", user, "user", dn), groups(connection, dn, user));
         } catch (LDAPException | IOException e) {
-            throw failures.of(e);
+            throw providerFailures.of(e);
         } finally {
             connections.release();
         }

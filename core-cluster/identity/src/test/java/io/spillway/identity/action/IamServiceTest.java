@@ -61,7 +61,8 @@ class IamServiceTest implements IamService.Observer {
     @BeforeEach
     void createAUserAndARole(@TempDir Path folder) throws Exception {
         var random = new SecureRandom();
-        directory = DirectoryEngine.open(DirectorySettings.in(folder.resolve("directory")), Clock.systemUTC(), random);
+        directory = DirectoryEngine.open(DirectorySettings.defaultsForFolder(folder.resolve("directory")),
+                Clock.systemUTC(), random);
         MasterKey master = MasterKey.load(folder.resolve("master.key"), true, MasterKeySource.LOCAL, random);
         var keys = SealedAccessKeys.open(directory, directory::accessKeys, master, () -> now, "none");
         keys.add(new AccessKey(OWNER.accessKeyId(), new Secret("hush"), new AccountName("default")), Optional.empty());

@@ -122,7 +122,7 @@ public final class PolicyPasses {
      *     folder, and how many objects it has
      */
     public static void main(String[] args) throws IOException, ObjectStoreException {
-        DirectorySettings settings = DirectorySettings.in(Path.of(args[1]));
+        DirectorySettings settings = DirectorySettings.defaultsForFolder(Path.of(args[1]));
         AgingBucket bucket = new AgingBucket(Long.parseLong(args[2]), PASSES + TURNS * Extra.values().length,
                 Instant.now().truncatedTo(ChronoUnit.SECONDS));
         if (args[0].equals("bill")) {

@@ -20,7 +20,7 @@ class PolicyPassesTest {
 
     @Test
     void eachPassPlansWhatCameOfAgeInItsHour() throws Exception {
-        var settings = DirectorySettings.in(folder);
+        var settings = DirectorySettings.defaultsForFolder(folder);
         var bucket = new AgingBucket(3500, 3, Instant.parse("2026-06-01T00:00:00Z"));
         bucket.create(settings);
         try (DirectoryEngine directory = DirectoryEngine.open(settings, Clock.systemUTC(), new SecureRandom())) {

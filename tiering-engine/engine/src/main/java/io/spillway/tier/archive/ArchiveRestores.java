@@ -228,7 +228,7 @@ public final class ArchiveRestores {
             rows.forEach((_, restore) -> {
                 Subject subject = restore.subject();
                 found.add(subject);
-                refresh(subject, before.get(subject), restore);
+                updateCacheIfUnchanged(subject, before.get(subject), restore);
             });
             // Entries added during the reload are kept.
             before.keySet().removeAll(found);
@@ -247,18 +247,18 @@ public final class ArchiveRestores {
         ArchiveRestore cached = cache.get(subject);
         Optional<ArchiveRestore> found = rows.find(subject.name())
                 .filter(restore -> !restore.isExpired(clock.instant()));
-        found.ifPresent(restore -> refresh(subject, cached, restore));
+        found.ifPresent(restore -> updateCacheIfUnchanged(subject, cached, restore));
         return found;
     }
 
     /** Caches a read, unless the entry has changed since the read began. */
-    private void refresh(Subject subject, @Nullable ArchiveRestore before, ArchiveRestore read) {
+    private void updateCacheIfUnchanged(Subject subject, @Nullable ArchiveRestore before, ArchiveRestore read) {
         cache.compute(subject, (_, now) -> Objects.equals(now, before) ? read : now);
     }
 
     private Optional<ArchiveRestore> requestRestore(Subject subject, int days, Speed speed)
             throws ObjectStoreException {
-        synchronized (lock(subject)) {
+        synchronized (lockFor(subject)) {
             Optional<ArchiveRestore> before = find(subject);
             Instant now = clock.instant();
             if (before.isEmpty()) {
@@ -307,13 +307,13 @@ public final class ArchiveRestores {
         for (ArchiveRestore restore : cachedRestores().values()) {
             Subject subject = restore.subject();
             if (restore.isExpired(now)) {
-                synchronized (lock(subject)) {
+                synchronized (lockFor(subject)) {
                     if (find(subject).isEmpty()) {
                         deleteRecord(subject);
                     }
                 }
             } else if (restore.end().isEmpty() && !nextPolls.getOrDefault(subject, Instant.EPOCH).isAfter(now)) {
-                synchronized (lock(subject)) {
+                synchronized (lockFor(subject)) {
                     try {
                         done |= pollRestores(subject);
                     } catch (ObjectStoreException _) {
@@ -364,7 +364,7 @@ public final class ArchiveRestores {
         Duration rest = Duration.between(restore.begun(), now).dividedBy(4);
         rest = rest.compareTo(MIN_POLL_INTERVAL) < 0 ? MIN_POLL_INTERVAL : rest;
         nextPolls.put(subject, now.plus(rest.compareTo(MAX_POLL_INTERVAL) > 0 ? MAX_POLL_INTERVAL : rest));
-        return switch (call(subject, held -> held.store().readable(held.ref()))) {
+        return switch (callTarget(subject, held -> held.store().readable(held.ref()))) {
             case Readable.Always _ -> {
                 done.incrementAndGet();
                 save(restore.completedUntil(now.plus(Duration.ofDays(restore.days()))));
@@ -397,7 +397,7 @@ public final class ArchiveRestores {
                     REFUSAL_BACKOFF);
         }
         try {
-            call(subject, held -> {
+            callTarget(subject, held -> {
                 held.store().restore(held.ref(), days, CloudArchive.Speed.valueOf(speed.name()));
                 return subject;
             });
@@ -426,7 +426,7 @@ public final class ArchiveRestores {
         T execute(LocatedObject held) throws CloudException;
     }
 
-    private <T> T call(Subject subject, Call<T> call) throws ObjectStoreException {
+    private <T> T callTarget(Subject subject, Call<T> call) throws ObjectStoreException {
         String name = subject.target();
         LocatedObject held = locate(subject);
         String alarm = "restores in target " + name;
@@ -449,7 +449,7 @@ public final class ArchiveRestores {
         cache.put(restore.subject(), restore);
     }
 
-    private Object lock(Subject subject) {
+    private Object lockFor(Subject subject) {
         return locks[Math.floorMod(subject.hashCode(), LOCK_STRIPES)];
     }
 }

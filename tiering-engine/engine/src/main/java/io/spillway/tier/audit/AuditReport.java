@@ -67,7 +67,7 @@ public record AuditReport(String target, boolean over, Optional<Instant> began, 
     }
 
     /** The packs are audited, but backups have yet to be replaced. */
-    AuditReport unfinished(String why) {
+    AuditReport asUnfinished(String why) {
         return new AuditReport(target, false, began, ended, Optional.of(why), figures, examples, troubles);
     }
 

@@ -154,7 +154,7 @@ public final class Auditor {
         Optional<BackupCheck.Verdict> backups = ports.targets().find(target).map(ports.backups()::verdict)
                 .filter(verdict -> !verdict.damaged().isEmpty());
         if (report.over() && backups.isPresent()) {
-            return report.unfinished(backups.get().fault());
+            return report.asUnfinished(backups.get().fault());
         }
         return report.over() || !isPaused(target)
                 ? report
@@ -199,9 +199,9 @@ public final class Auditor {
     }
 
     /** The containers in which a target's last audit could not read everything, by its stored state. */
-    public static Set<ContainerRef> suspectContainers(StateStore texts, TargetRecord target) {
+    public static Set<ContainerRef> suspectContainers(StateStore stateStore, TargetRecord target) {
         return Set.copyOf(
-                new AuditState(target.name(), target.fingerprint(), texts.list(KEY_PREFIX + target.name() + "/")
+                new AuditState(target.name(), target.fingerprint(), stateStore.list(KEY_PREFIX + target.name() + "/")
                         .values())
                         .suspectContainers());
     }

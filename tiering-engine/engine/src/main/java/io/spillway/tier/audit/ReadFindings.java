@@ -50,8 +50,8 @@ record ReadFindings(AuditPorts ports) {
                                 new Proof(last.grade(), last.at(), Optional.of(doubt)))));
             }
             for (String target : audited) {
-                if (isNew || ports.stateStore().find(marker(target, bucket)).isEmpty()) {
-                    ports.stateStore().save(marker(target, bucket), ports.time().instant().toString());
+                if (isNew || ports.stateStore().find(markerKey(target, bucket)).isEmpty()) {
+                    ports.stateStore().save(markerKey(target, bucket), ports.time().instant().toString());
                 }
             }
         } catch (ObjectStoreException | RuntimeException e) {
@@ -73,10 +73,10 @@ record ReadFindings(AuditPorts ports) {
     }
 
     void removeMarker(String target, ContainerRef bucket) throws ObjectStoreException {
-        ports.stateStore().delete(marker(target, bucket));
+        ports.stateStore().delete(markerKey(target, bucket));
     }
 
-    private static String marker(String target, ContainerRef bucket) {
+    private static String markerKey(String target, ContainerRef bucket) {
         return PREFIX + target + "/" + bucket;
     }
 }

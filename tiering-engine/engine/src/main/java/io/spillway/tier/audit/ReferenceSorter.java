@@ -25,7 +25,7 @@ final class ReferenceSorter implements AutoCloseable {
     private final int runSize;
     private final List<String> lines = new ArrayList<>();
     private final List<Path> files = new ArrayList<>();
-    private final List<Run> open = new ArrayList<>();
+    private final List<Run> openRuns = new ArrayList<>();
     private final PriorityQueue<Run> runs = new PriorityQueue<>(Comparator.comparing(Run::line,
             ReferenceSorter::compare));
 
@@ -52,8 +52,8 @@ final class ReferenceSorter implements AutoCloseable {
                     + "\t" + generation;
         }
 
-        private static Reference of(String line) {
-            String[] fields = line.split("\t", 7);
+        private static Reference of(String currentLine) {
+            String[] fields = currentLine.split("\t", 7);
             return new Reference(fields[0], fields[fields.length - 1], fields.length == 2
                     ? Optional.empty()
                     : Optional.of(new Required(new ContainerRef(fields[1]), Long.parseLong(fields[2]),
@@ -65,20 +65,20 @@ final class ReferenceSorter implements AutoCloseable {
     /** A sorted run of lines. */
     private static final class Run implements AutoCloseable {
         private final BufferedReader reader;
-        private @Nullable String line;
+        private @Nullable String currentLine;
 
         Run(BufferedReader reader) throws IOException {
             this.reader = reader;
-            this.line = reader.readLine();
+            this.currentLine = reader.readLine();
         }
 
         String line() {
-            return String.valueOf(line);
+            return String.valueOf(currentLine);
         }
 
         boolean next() throws IOException {
-            line = reader.readLine();
-            return line != null;
+            currentLine = reader.readLine();
+            return currentLine != null;
         }
 
         @Override
@@ -133,7 +133,7 @@ final class ReferenceSorter implements AutoCloseable {
         }
         for (Path file : files) {
             Run run = new Run(Files.newBufferedReader(file));
-            open.add(run);
+            openRuns.add(run);
             runs.add(run);
         }
     }
@@ -157,7 +157,7 @@ final class ReferenceSorter implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (Run run : open) {
+        for (Run run : openRuns) {
             run.close();
         }
         for (Path file : files) {

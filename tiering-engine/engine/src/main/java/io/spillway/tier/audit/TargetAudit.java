@@ -124,7 +124,8 @@ final class TargetAudit {
                         verifier.statReadsAllBytes());
             }
             try {
-                compare(known, new TargetListing(target, budget, state.cursor()), uploads.keySet());
+                compareListingWithReferences(known, new TargetListing(target, budget, state.cursor()),
+                        uploads.keySet());
             } finally {
                 saveResults();
             }
@@ -174,14 +175,16 @@ final class TargetAudit {
      *
      * @param uploads the keys of stale uploads; referenced keys are removed from it
      */
-    private void compare(TargetReferences known, TargetListing listed, Set<CloudKey> uploads)
+    private void compareListingWithReferences(TargetReferences known, TargetListing listed, Set<CloudKey> uploads)
             throws CloudException, ObjectStoreException, IOException, AuditSuspendedException, InterruptedException {
         List<Item> items = listed.next();
         List<Reference> references = known.next();
         HalfDutyThrottle throttle = new HalfDutyThrottle();
         for (int keys = 1; !items.isEmpty() || !references.isEmpty(); keys++) {
-            int order = items.isEmpty() ? 1 : references.isEmpty() ? -1 : key(items).compareTo(key(references));
-            CloudKey key = order <= 0 ? key(items) : key(references);
+            int order = items.isEmpty()
+                    ? 1
+                    : references.isEmpty() ? -1 : keyOfGroup(items).compareTo(keyOfGroup(references));
+            CloudKey key = order <= 0 ? keyOfGroup(items) : keyOfGroup(references);
             if (order < 0) {
                 countUnreferenced(items, known.isComplete());
             } else {
@@ -216,7 +219,7 @@ final class TargetAudit {
         return stored.ref().generation().toString().equals(reference.generation());
     }
 
-    private static CloudKey key(List<?> same) {
+    private static CloudKey keyOfGroup(List<?> same) {
         return switch (same.getFirst()) {
             case Item item -> item.key();
             case Reference reference -> new CloudKey(reference.key());
@@ -341,7 +344,7 @@ final class TargetAudit {
             }
             return new Proof(Grade.DIGEST, now(), Optional.empty());
         } catch (CloudException.Archived _) {
-            restore(object);
+            requestArchiveRestore(object);
             return proof;
         } catch (CloudException | IOException e) {
             LOG.warn("object {} failed verification in target {} and was not repaired: {}", object.key(), target.name(),
@@ -351,7 +354,7 @@ final class TargetAudit {
     }
 
     /** Requests a restore of the archived mirror, so that the next audit can repair from it. */
-    private void restore(RemoteObject object) {
+    private void requestArchiveRestore(RemoteObject object) {
         try {
             boolean _ = ports.restores().ensureRestored(object);
         } catch (ObjectStoreException e) {

@@ -20,13 +20,13 @@ final class TargetListing {
     private final Target target;
     private final AuditBudget budget;
     private final Deque<Item> items = new ArrayDeque<>();
-    private Optional<ListCursor> next;
+    private Optional<ListCursor> nextCursor;
 
     /** Starts after the given key, or at the first key if it is empty. */
     TargetListing(Target target, AuditBudget budget, String startAfter) {
         this.target = target;
         this.budget = budget;
-        this.next = Optional.of(startAfter.isEmpty()
+        this.nextCursor = Optional.of(startAfter.isEmpty()
                 ? ListCursor.START
                 : new ListCursor.AfterKey(new CloudKey(startAfter)));
     }
@@ -41,11 +41,11 @@ final class TargetListing {
     }
 
     private boolean fill() throws CloudException, AuditSuspendedException {
-        while (items.isEmpty() && next.isPresent()) {
+        while (items.isEmpty() && nextCursor.isPresent()) {
             budget.chargeRequest();
-            Listing page = target.store().list("", next.get(), PAGE_SIZE);
+            Listing page = target.store().list("", nextCursor.get(), PAGE_SIZE);
             items.addAll(page.items());
-            next = page.next();
+            nextCursor = page.next();
         }
         return !items.isEmpty();
     }

@@ -179,14 +179,14 @@ final class TargetReferences implements AutoCloseable {
     static Optional<RemoteObjects.Held> resolveInTarget(Target target, RemoteObjects.Held referencedCount) {
         return target.resolve(referencedCount.object()).map(own -> new RemoteObjects.Held(referencedCount.id(), own,
                 referencedCount.versions(), referencedCount.dead(),
-                target.mirrorChecksum(referencedCount.object()).map(digest -> RemoteVerifier.evidence(digest,
+                target.mirrorChecksum(referencedCount.object()).map(digest -> RemoteVerifier.toEvidence(digest,
                         referencedCount.first().at()))
                         .orElse(referencedCount.first()),
                 referencedCount.proof()));
     }
 
     private void scanObjects() throws ObjectStoreException, IOException, InterruptedException {
-        for (ContainerEntry container : KeptVersions.buckets(ports.candidates())) {
+        for (ContainerEntry container : KeptVersions.liveAndDeletedBuckets(ports.candidates())) {
             read(container.ref(), this::scanObjects);
         }
     }

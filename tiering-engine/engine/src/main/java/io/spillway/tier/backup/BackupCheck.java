@@ -159,14 +159,14 @@ public final class BackupCheck implements AutoCloseable {
                 verdict.skippedAt.map(Instant::toString).orElse("")).map(line -> line.replace('\n', ' ')).toList();
     }
 
-    private void store(Target target, Verdict verdict) throws ObjectStoreException {
+    private void saveVerdict(Target target, Verdict verdict) throws ObjectStoreException {
         VERDICTS.in(stateStore).put(verdictKey(target.name()), Map.entry(target.fingerprint(), verdict));
     }
 
     /** Records that the target is unreachable, so that its backups do not count as protection until a check passes. */
     public void noteUnreachable(Target target, CloudException why) throws ObjectStoreException {
         Verdict last = verdict(target);
-        store(target, new Verdict(last.at,
+        saveVerdict(target, new Verdict(last.at,
                 Optional.of("target " + target.name() + " failed its last check: " + why.getMessage()), last.damaged,
                 last.fault, last.skipped, last.skippedAt));
     }
@@ -267,7 +267,7 @@ public final class BackupCheck implements AutoCloseable {
         void startIfDue(Target target, boolean protects) {
             Verdict last = verdict(target);
             boolean failing = unfinished || last.problem().isPresent()
-                    || (protects && breaker.outage(targets, target.name()).isPresent());
+                    || (protects && breaker.describeOutage(targets, target.name()).isPresent());
             Instant now = clock.instant();
             if ((protects || failing) && thread.filter(Thread::isAlive).isEmpty()
                     && Duration.between(started, now).abs().compareTo(
@@ -319,7 +319,7 @@ public final class BackupCheck implements AutoCloseable {
             }
             String fault = "backups or keys are missing or damaged in target " + target.name();
             if (!damaged.isEmpty()) {
-                store(target, before.followedBy(begun, damaged, fault + ", and are being replaced", skipped));
+                saveVerdict(target, before.followedBy(begun, damaged, fault + ", and are being replaced", skipped));
             }
             if (deep.test(KEYS) || !keys.equals(Optional.of(listKeys(target)))) {
                 damaged.add(KEYS);
@@ -337,7 +337,7 @@ public final class BackupCheck implements AutoCloseable {
                     break;
                 }
             }
-            store(target, before.followedBy(begun, damaged,
+            saveVerdict(target, before.followedBy(begun, damaged,
                     damaged.isEmpty() ? "" : fault + ", and cannot be replaced: " + cause, skipped));
             if (damaged.isEmpty()) {
                 alarms.clear(missingSubject(target.name()));
@@ -357,11 +357,12 @@ public final class BackupCheck implements AutoCloseable {
                 }
                 default -> {
                     var bucket = new ContainerRef(folder);
-                    maker.replace(bucket, target);
+                    maker.replaceBackup(bucket, target);
                     if (!hasBackup(target, bucket, _ -> true)) {
-                        throw new IOException("the new backup of bucket " + maker.name(bucket) + " is not intact");
+                        throw new IOException(
+                                "the new backup of bucket " + maker.bucketName(bucket) + " is not intact");
                     }
-                    alarms.raise(replacedSubject(target.name()), "the backup of bucket " + maker.name(bucket)
+                    alarms.raise(replacedSubject(target.name()), "the backup of bucket " + maker.bucketName(bucket)
                             + " was missing or damaged, and was made again. Find out what changes the target, then run:"
                             + " spillway target audit " + target.name());
                 }
@@ -386,7 +387,7 @@ public final class BackupCheck implements AutoCloseable {
                     any |= recorded.isPresent();
                     // The shared listing may be older than the record, so a fresh listing must confirm the damage.
                     if (recorded.isPresent()
-                            && !isIntact(target, chain(target, recorded.get(), listing.advanceTo(bucket)),
+                            && !isIntact(target, findBackupChain(target, recorded.get(), listing.advanceTo(bucket)),
                                     deep.test(bucket.value()))
                             && !hasBackup(target, bucket, deep)) {
                         damaged.add(bucket.value());
@@ -419,7 +420,7 @@ public final class BackupCheck implements AutoCloseable {
             Optional<String> folder = recorded.flatMap(found -> BackupKeys.folderOf(target.exactRef(found).key(),
                     bucket));
             if (folder.isEmpty() || isIntact(target,
-                    chain(target, recorded.orElseThrow(), StoredBackups.list(target.store(), folder.get())),
+                    findBackupChain(target, recorded.orElseThrow(), StoredBackups.list(target.store(), folder.get())),
                     deep.test(bucket.value()))) {
                 return true;
             }
@@ -437,12 +438,12 @@ public final class BackupCheck implements AutoCloseable {
         Optional<StoredBackups.Entry> newest = stored.newest();
         return newest.isPresent() && isIntact(target,
                 own.filter(made -> nameOf(made).compareTo(newest.get().name()) >= 0)
-                        .map(made -> chain(target, made, stored)).orElse(List.of(newest.get())),
+                        .map(made -> findBackupChain(target, made, stored)).orElse(List.of(newest.get())),
                 deep);
     }
 
     /** The files that a restore of the backup reads; none if one is missing, or the backup was overwritten. */
-    private static List<StoredBackups.Entry> chain(Target target, RemoteObject backup, StoredBackups stored) {
+    private static List<StoredBackups.Entry> findBackupChain(Target target, RemoteObject backup, StoredBackups stored) {
         List<StoredBackups.Entry> chain = stored.chain(nameOf(backup));
         return !chain.isEmpty() && chain.getLast().length() == backup.length() && stored.all().stream()
                 .anyMatch(entry -> entry.ref().equals(target.exactRef(backup))) ? chain : List.of();

@@ -126,7 +126,7 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
     }
 
     private PruneResult prune(List<ExactRef> replaced, List<UploadId> left, Step step) throws CloudException {
-        List<ExactRef> old = locked.removable(replaced);
+        List<ExactRef> old = locked.filterUnlocked(replaced);
         if ((!old.isEmpty() || !left.isEmpty()) && !target.ownership().holdsDeletions()) {
             target.ownership().verify();
             failpoints.before(step);

@@ -20,19 +20,19 @@ import io.spillway.tier.targets.Target;
 final class BackupListing {
     private final Target target;
     private final ClusterId cluster;
-    private final Set<ContainerRef> uploading;
+    private final Set<ContainerRef> containersWithUploads;
     private final Deque<Listing.Item> page = new ArrayDeque<>();
-    private Optional<ListCursor> next = Optional.of(ListCursor.START);
+    private Optional<ListCursor> nextCursor = Optional.of(ListCursor.START);
 
     BackupListing(Target target, ClusterId cluster) throws CloudException {
         this.target = target;
         this.cluster = cluster;
-        this.uploading = target.openUploads(BackupKeys.clusterPrefix(cluster)).stream()
+        this.containersWithUploads = target.openUploads(BackupKeys.clusterPrefix(cluster)).stream()
                 .flatMap(open -> BackupKeys.container(open.upload().key()).stream()).collect(Collectors.toSet());
     }
 
     boolean hasOpenUpload(ContainerRef container) {
-        return uploading.contains(container);
+        return containersWithUploads.contains(container);
     }
 
     /** Skips the buckets before this one. */
@@ -52,11 +52,11 @@ final class BackupListing {
     }
 
     private boolean hasMore() throws CloudException {
-        while (page.isEmpty() && next.isPresent()) {
-            Listing listing = target.store().list(BackupKeys.clusterPrefix(cluster), next.get(),
+        while (page.isEmpty() && nextCursor.isPresent()) {
+            Listing listing = target.store().list(BackupKeys.clusterPrefix(cluster), nextCursor.get(),
                     CloudRemover.MAX_DELETES);
             page.addAll(listing.items());
-            next = listing.next();
+            nextCursor = listing.next();
         }
         return !page.isEmpty();
     }

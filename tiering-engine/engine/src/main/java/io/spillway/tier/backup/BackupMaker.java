@@ -146,7 +146,7 @@ public final class BackupMaker {
             StoredBackups stored = listing.advanceTo(container);
             BackupName name = nameOf(last.get().object());
             return name.parent().isEmpty() && isReusable(container, target, last.get(), stored)
-                    && locked.removable(stored.replacedBy(name, retentionCutoff())).isEmpty();
+                    && locked.filterUnlocked(stored.replacedBy(name, retentionCutoff())).isEmpty();
         }
         return false;
     }
@@ -296,7 +296,7 @@ public final class BackupMaker {
      * Sends another backup, even of an unchanged container, without waiting for large backups of others. Returns the
      * directory's time that it covers.
      */
-    public Instant renew(ContainerRef container, Target target)
+    public Instant renewBackup(ContainerRef container, Target target)
             throws ObjectStoreException, CloudException, IOException {
         Instant begun = tools.time().instant();
         RemoteObject sent = runWithAlarm(container, () -> {
@@ -413,7 +413,7 @@ public final class BackupMaker {
     }
 
     /** Returns the bucket's name, or its reference if the name is unavailable. */
-    String name(ContainerRef container) {
+    String bucketName(ContainerRef container) {
         try {
             return candidates.container(container).map(entry -> entry.name().value()).orElse(container.value());
         } catch (ObjectStoreException _) {
@@ -424,7 +424,7 @@ public final class BackupMaker {
     /** Runs a backup that other work waits for, and raises an alarm if it fails. */
     private <T> T runWithAlarm(ContainerRef container, BackupOperation<T> copying)
             throws ObjectStoreException, CloudException, IOException {
-        String subject = "backup of bucket " + name(container);
+        String subject = "backup of bucket " + bucketName(container);
         try {
             T made = copying.run();
             alarmSubjects.remove(subject);
@@ -492,7 +492,7 @@ public final class BackupMaker {
     }
 
     /** Starts a new chain, because the recorded one is damaged. The leader of another group verifies that itself. */
-    void replace(ContainerRef container, Target target) throws ObjectStoreException, CloudException, IOException {
+    void replaceBackup(ContainerRef container, Target target) throws ObjectStoreException, CloudException, IOException {
         if (remoteBackups.backUpBucketAtLeader(container, target).isEmpty()) {
             var _ = uploadBackup(container, target, false);
         }

@@ -32,7 +32,7 @@ public record BackupsAfterMoves(ContainerBackups containers, BackupMaker maker, 
                 for (ContainerBackups.Recorded backup : containers.latestBackups(bucket)) {
                     Optional<Target> target = targets.find(backup.object().target());
                     if (target.isPresent() && !backup.complete()) {
-                        renew(bucket, target.get());
+                        renewBackup(bucket, target.get());
                     }
                 }
             } catch (ObjectStoreException e) {
@@ -41,7 +41,7 @@ public record BackupsAfterMoves(ContainerBackups containers, BackupMaker maker, 
         }
     }
 
-    private void renew(ContainerRef bucket, Target target) throws ObjectStoreException {
+    private void renewBackup(ContainerRef bucket, Target target) throws ObjectStoreException {
         try {
             if (breaker.admits(target)) {
                 Backup _ = maker.backUp(bucket, target);

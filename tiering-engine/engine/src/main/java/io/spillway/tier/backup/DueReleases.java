@@ -25,7 +25,7 @@ final class DueReleases {
     private static final Duration MAX_WAIT_FOR_PACKS = Duration.ofMinutes(2);
 
     /** The deferred releases, with at most one entry per large bucket and target. */
-    private final Map<BucketTarget, DeferredReleases> waiting = new ConcurrentHashMap<>();
+    private final Map<BucketTarget, DeferredReleases> deferredReleases = new ConcurrentHashMap<>();
     private final Set<BucketTarget> expedited = ConcurrentHashMap.newKeySet();
 
     /** When each bucket with many planned moves began to wait for them. */
@@ -51,13 +51,14 @@ final class DueReleases {
             Instant now) {
         var key = new BucketTarget(container, target);
         if (!expedited.remove(key) && former > SMALL_BACKUP_BYTES && made.plus(MAX_DEFERRAL).isAfter(now)) {
-            DeferredReleases deferred = waiting.compute(key, (_, before) -> new DeferredReleases(due.getLast().id(),
-                    bytes(due) + (before != null && startsAfter(before.last, due) ? before.bytes : 0)));
+            DeferredReleases deferred = deferredReleases.compute(key,
+                    (_, before) -> new DeferredReleases(due.getLast().id(),
+                            totalBytes(due) + (before != null && startsAfter(before.last, due) ? before.bytes : 0)));
             if (deferred.bytes < former) {
                 return false;
             }
         }
-        waiting.remove(key);
+        deferredReleases.remove(key);
         return true;
     }
 
@@ -73,7 +74,7 @@ final class DueReleases {
 
     /** Grants one backup to each bucket whose releases wait for one. */
     void expedite() {
-        expedited.addAll(waiting.keySet());
+        expedited.addAll(deferredReleases.keySet());
         awaitingPacks.replaceAll((_, _) -> Instant.EPOCH);
     }
 
@@ -81,7 +82,7 @@ final class DueReleases {
         return last.value().compareTo(due.getFirst().id().value()) < 0;
     }
 
-    private static long bytes(List<Intent> due) {
+    private static long totalBytes(List<Intent> due) {
         return due.stream().mapToLong(intent -> intent.generation().length()).sum();
     }
 }

@@ -33,9 +33,9 @@ public final class FullBackup {
     private final Consumer<BackupReport> progressListener;
     private final List<Failure> failures = new ArrayList<>();
     /** The running backups. Each returns an update to the report, which the main thread applies in order. */
-    private final Queue<BackgroundRequest<Runnable>> running = new ArrayDeque<>();
-    private long sent;
-    private long unchanged;
+    private final Queue<BackgroundRequest<Runnable>> runningBackups = new ArrayDeque<>();
+    private long uploadedCount;
+    private long unchangedCount;
     private long bytes;
     private long remainingContainers;
 
@@ -54,7 +54,7 @@ public final class FullBackup {
     }
 
     private BackupReport report(Outcome end) {
-        return new BackupReport(target.name(), sent, unchanged, bytes, failures, end);
+        return new BackupReport(target.name(), uploadedCount, unchangedCount, bytes, failures, end);
     }
 
     private Outcome backUpAll() {
@@ -78,7 +78,7 @@ public final class FullBackup {
         } catch (CloudException | IOException | ObjectStoreException e) {
             return new Outcome.Stopped(String.valueOf(e.getMessage()));
         } finally {
-            running.forEach(BackgroundRequest::close);
+            runningBackups.forEach(BackgroundRequest::close);
         }
     }
 
@@ -89,11 +89,11 @@ public final class FullBackup {
                 return;
             }
             if (target.members().size() == 1 && maker.isUpToDate(container, target, listing)) {
-                unchanged++;
+                unchangedCount++;
                 progressListener.accept(report(new Outcome.Completed()));
             } else {
                 awaitAllBut(MAX_CONCURRENT_BACKUPS - 1);
-                running.add(new BackgroundRequest<>(() -> backUp(container)));
+                runningBackups.add(new BackgroundRequest<>(() -> backUp(container)));
             }
         } catch (ObjectStoreException e) {
             recordFailure(container, e);
@@ -105,15 +105,15 @@ public final class FullBackup {
             Backup backup = target.members().size() == 1
                     ? maker.backUpInFull(container, target)
                     : maker.backUp(container, target);
-            return () -> count(backup);
+            return () -> recordBackup(backup);
         } catch (ObjectStoreException e) {
             return () -> recordFailure(container, e);
         }
     }
 
     private void awaitAllBut(int left) throws CloudException, IOException {
-        while (running.size() > left) {
-            running.remove().get().run();
+        while (runningBackups.size() > left) {
+            runningBackups.remove().get().run();
             progressListener.accept(report(new Outcome.Completed()));
         }
     }
@@ -121,17 +121,17 @@ public final class FullBackup {
     private void recordFailure(ContainerRef container, ObjectStoreException e) {
         // A lost bucket has its own alarm, and no retry would help.
         if (!(e instanceof ObjectStoreException.Damaged damaged && damaged.isLostBucket())) {
-            failures.add(new Failure(maker.name(container), String.valueOf(e.getMessage())));
+            failures.add(new Failure(maker.bucketName(container), String.valueOf(e.getMessage())));
         }
     }
 
-    private void count(Backup backup) {
+    private void recordBackup(Backup backup) {
         switch (backup) {
             case Backup.Sent(var object) -> {
-                sent++;
+                uploadedCount++;
                 recordUploadedBytes(object.length());
             }
-            case Backup.Unchanged _ -> unchanged++;
+            case Backup.Unchanged _ -> unchangedCount++;
         }
     }
 
@@ -147,6 +147,7 @@ public final class FullBackup {
     private void recordUploadedBytes(long length) {
         bytes += length;
         Work.recordCompleted(0, length);
-        Work.setRemainingBytes(bytes / Math.max(1, sent + unchanged) * (remainingContainers + running.size()));
+        Work.setRemainingBytes(
+                bytes / Math.max(1, uploadedCount + unchangedCount) * (remainingContainers + runningBackups.size()));
     }
 }

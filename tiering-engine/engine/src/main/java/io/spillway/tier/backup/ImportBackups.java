@@ -21,8 +21,8 @@ import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.Targets;
 
 /**
- * Makes the backups that are owed for packs which imports wrote straight to a target. The debt is stored before a pack's
- * commit, so it outlasts a cancelled job, a restart and a change of leader. Only the root's leader uses this.
+ * Makes the backups that are owed for packs which imports wrote straight to a target. The debt is stored before a
+ * pack's commit, so it outlasts a cancelled job, a restart and a change of leader. Only the root's leader uses this.
  */
 public final class ImportBackups {
     private final BackupMaker backups;
@@ -99,7 +99,7 @@ public final class ImportBackups {
                 Backup _ = backups.backUp(bucket, open(target));
                 Backup _ = backups.backUpNamespace(open(target));
             } catch (CloudException | IOException | ObjectStoreException e) {
-                String problem = "the metadata of bucket " + backups.name(bucket) + " is not backed up to target "
+                String problem = "the metadata of bucket " + backups.bucketName(bucket) + " is not backed up to target "
                         + target + " yet (" + e.getMessage() + ")";
                 alarms.raise(alarm, problem);
                 throw new IOException(problem, e);

@@ -18,16 +18,16 @@ final class LockedBackups {
     private static final int MAX_ENTRIES = 20_000;
 
     private final InstantSource time;
-    private final Map<ExactRef, Instant> locked = new ConcurrentHashMap<>();
+    private final Map<ExactRef, Instant> lockExpiries = new ConcurrentHashMap<>();
 
     LockedBackups(InstantSource time) {
         this.time = time;
     }
 
-    List<ExactRef> removable(List<ExactRef> copies) {
+    List<ExactRef> filterUnlocked(List<ExactRef> copies) {
         Instant now = time.instant();
-        locked.values().removeIf(now::isAfter);
-        return copies.stream().filter(copy -> !locked.containsKey(copy)).toList();
+        lockExpiries.values().removeIf(now::isAfter);
+        return copies.stream().filter(copy -> !lockExpiries.containsKey(copy)).toList();
     }
 
     /** Returns whether a retention lock caused this refusal, and remembers the lock. */
@@ -38,7 +38,7 @@ final class LockedBackups {
         }
         Optional<Instant> until = target.store().recorded(refusal.ref().ref()).lockedUntil()
                 .filter(end -> end.isAfter(time.instant()) && !end.equals(Instant.MAX));
-        until.filter(_ -> locked.size() < MAX_ENTRIES).ifPresent(end -> locked.put(refusal.ref(), end));
+        until.filter(_ -> lockExpiries.size() < MAX_ENTRIES).ifPresent(end -> lockExpiries.put(refusal.ref(), end));
         return until.isPresent();
     }
 }

@@ -34,7 +34,7 @@ final class RemoteBackups {
         this.maker = maker;
         this.targets = targets;
         this.peers = peers;
-        this.others = peers.register(BackupCalls.class, this::serve);
+        this.others = peers.register(BackupCalls.class, this::backUpForPeer);
     }
 
     /** Asks the bucket's leader for a backup; returns empty if this node is that leader. */
@@ -54,7 +54,7 @@ final class RemoteBackups {
         return others.atRoot(node -> node.backUp(Optional.empty(), target.name()));
     }
 
-    private Backup serve(Optional<ContainerRef> bucket, String name) throws IOException {
+    private Backup backUpForPeer(Optional<ContainerRef> bucket, String name) throws IOException {
         return peers.runForPeer(() -> {
             Target target = targets.find(name)
                     .orElseThrow(() -> new IOException("target " + name + " cannot be opened"));
@@ -67,17 +67,17 @@ final class RemoteBackups {
 
     /** Nodes that ask while a backup runs share the next one. */
     private final class NamespaceBackup {
-        private Optional<Backup> last = Optional.empty();
+        private Optional<Backup> lastBackup = Optional.empty();
         private long begun;
 
         synchronized Backup ensureBackupSince(long asked, Target target)
                 throws ObjectStoreException, CloudException, IOException {
-            if (last.isEmpty() || begun - asked < 0) {
+            if (lastBackup.isEmpty() || begun - asked < 0) {
                 long now = System.nanoTime();
-                last = Optional.of(maker.backUpNamespaceLocally(target));
+                lastBackup = Optional.of(maker.backUpNamespaceLocally(target));
                 begun = now;
             }
-            return last.orElseThrow();
+            return lastBackup.orElseThrow();
         }
     }
 }

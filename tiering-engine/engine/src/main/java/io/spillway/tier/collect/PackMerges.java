@@ -99,12 +99,12 @@ public final class PackMerges {
                 return;
             }
             target.ownership().verify();
-            moves.merge(target, bucket.entry(), contents(container, group),
+            moves.merge(target, bucket.entry(), versionsByPack(container, group),
                     target.store().identity().isFolder() ? Long.MAX_VALUE : MAX_DOWNLOAD_BYTES);
             cursors.put(container, group.getLast().id());
             if (bucket.protection().lock()) {
                 // The locks of the old packs run out, so the newest backup must not need them.
-                Instant _ = backups.renew(container, target);
+                Instant _ = backups.renewBackup(container, target);
             }
         } else if (group.size() < small.size()) {
             cursors.put(container, group.getLast().id());
@@ -117,7 +117,7 @@ public final class PackMerges {
     }
 
     /** Leaves out a pack that has gained or lost a version meanwhile. */
-    private Map<RemoteObject, List<Candidate>> contents(ContainerRef container, List<Held> packs)
+    private Map<RemoteObject, List<Candidate>> versionsByPack(ContainerRef container, List<Held> packs)
             throws ObjectStoreException {
         Map<Long, List<Candidate>> versions = objects.versionsIn(container, packs).stream().collect(Collectors
                 .groupingBy(RemoteObjects.Packed::object,
@@ -133,25 +133,28 @@ public final class PackMerges {
     }
 
     private boolean isSmall(Target target, Held pack) {
-        PackLimits limits = moves.admission().limits(target.name());
+        PackLimits limits = moves.admission().packLimits(target.name());
         return pack.versions() > 0 && pack.versions() <= limits.objects() / SMALL_PACK_DIVISOR
                 && pack.object().length() <= limits.bytes() / SMALL_PACK_DIVISOR && pack.proof().doubt().isEmpty()
-                && target.resolve(pack.object()).equals(Optional.of(pack.object())) && name(target, pack).isPresent()
+                && target.resolve(pack.object()).equals(Optional.of(pack.object()))
+                && parsePackName(target, pack).isPresent()
                 && target.canDecrypt(pack.object());
     }
 
     /** The first packs that fit one together, and have the same encryption key. */
     private List<Held> selectMergeGroup(Target target, List<Held> small) {
-        PackLimits limits = moves.admission().limits(target.name());
+        PackLimits limits = moves.admission().packLimits(target.name());
         long bytes = 0;
         long versions = 0;
         int count = 0;
         for (Held pack : small) {
             bytes += pack.object().length();
             versions += pack.versions();
-            if (count == MAX_PACKS_PER_MERGE || bytes > limits.bytes() || versions > limits.objects() || !name(target,
-                    pack)
-                    .flatMap(PackName::keyId).equals(name(target, small.getFirst()).flatMap(PackName::keyId))) {
+            if (count == MAX_PACKS_PER_MERGE || bytes > limits.bytes() || versions > limits.objects()
+                    || !parsePackName(target,
+                            pack)
+                            .flatMap(PackName::keyId)
+                            .equals(parsePackName(target, small.getFirst()).flatMap(PackName::keyId))) {
                 break;
             }
             count++;
@@ -159,7 +162,7 @@ public final class PackMerges {
         return small.subList(0, count);
     }
 
-    private static Optional<PackName> name(Target target, Held pack) {
+    private static Optional<PackName> parsePackName(Target target, Held pack) {
         return PackName.of(target.cloudKey(pack.object().key()));
     }
 }

@@ -76,9 +76,9 @@ public final class RemoteCollector {
     private final AlarmBook alarms;
     private final Predicate<String> isUnresponsive;
     /** The collector threads, by target name. */
-    private final Map<String, Thread> running = new ConcurrentHashMap<>();
+    private final Map<String, Thread> runningThreads = new ConcurrentHashMap<>();
     /** The backups in progress, so that threads do not duplicate one. */
-    private final Map<Renewal, CompletableFuture<Optional<Instant>>> renewals = new ConcurrentHashMap<>();
+    private final Map<Renewal, CompletableFuture<Optional<Instant>>> backupRenewals = new ConcurrentHashMap<>();
 
     private record Renewal(ContainerRef container, String target) {}
 
@@ -127,23 +127,24 @@ public final class RemoteCollector {
     }
 
     private void startCollection(String name, Predicate<String> targetFilter) {
-        running.computeIfAbsent(name, _ -> Thread.ofPlatform().daemon().name("tiering-garbage-" + name).start(() -> {
-            try {
-                CollectionTotals _ = run(targetFilter);
-            } catch (ObjectStoreException e) {
-                LOG.warn("a collection of garbage in target {} ended early: {}", name, e.getMessage());
-            } catch (RuntimeException e) {
-                LOG.error("garbage collection in target {} failed because of an internal error", name, e);
-            } finally {
-                running.remove(name);
-            }
-        }));
+        runningThreads.computeIfAbsent(name,
+                _ -> Thread.ofPlatform().daemon().name("tiering-garbage-" + name).start(() -> {
+                    try {
+                        CollectionTotals _ = run(targetFilter);
+                    } catch (ObjectStoreException e) {
+                        LOG.warn("a collection of garbage in target {} ended early: {}", name, e.getMessage());
+                    } catch (RuntimeException e) {
+                        LOG.error("garbage collection in target {} failed because of an internal error", name, e);
+                    } finally {
+                        runningThreads.remove(name);
+                    }
+                }));
     }
 
     /** Interrupts the collections, and waits up to the limit. They resume after the next start. */
     public void stop(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
-        List<Thread> threads = List.copyOf(running.values());
+        List<Thread> threads = List.copyOf(runningThreads.values());
         threads.forEach(Thread::interrupt);
         for (Thread thread : threads) {
             boolean _ = thread.join(Duration.ofNanos(Math.max(1, end - System.nanoTime())));
@@ -272,19 +273,19 @@ public final class RemoteCollector {
             return Optional.empty();
         }
         Renewal renewal = new Renewal(container, target.name());
-        CompletableFuture<Optional<Instant>> made = renewals.computeIfAbsent(renewal, _ -> {
+        CompletableFuture<Optional<Instant>> made = backupRenewals.computeIfAbsent(renewal, _ -> {
             CompletableFuture<Optional<Instant>> begun = new CompletableFuture<>();
             Thread.ofPlatform().daemon().name("tiering-garbage-backup").start(() -> {
                 try {
-                    Optional<Instant> renewed = renew(container, target, former);
+                    Optional<Instant> renewed = renewBackup(container, target, former);
                     // Remove the entry before completing it, or the next pass could mistake this backup for a new one.
-                    renewals.remove(renewal, begun);
+                    backupRenewals.remove(renewal, begun);
                     begun.complete(renewed);
                 } catch (ObjectStoreException | RuntimeException | Error e) {
                     // Pass on even an Error, or the waiting threads would hang.
                     begun.completeExceptionally(e);
                 } finally {
-                    renewals.remove(renewal, begun);
+                    backupRenewals.remove(renewal, begun);
                 }
             });
             return begun;
@@ -309,13 +310,13 @@ public final class RemoteCollector {
         return Optional.empty();
     }
 
-    private Optional<Instant> renew(ContainerRef container, Target target, Instant former)
+    private Optional<Instant> renewBackup(ContainerRef container, Target target, Instant former)
             throws ObjectStoreException {
         if (!breaker.admits(target)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(backups.renew(container, target));
+            return Optional.of(backups.renewBackup(container, target));
         } catch (CloudException e) {
             breaker.recordFailure(target, e);
             return Optional.empty();
@@ -357,7 +358,7 @@ public final class RemoteCollector {
         if (target.isPresent() && worn.isPresent() && rewrites.isEarlyRewriteCheaper(target.get(), worn.get(), now())
                 && tryRemove(pack.target(), pack.fingerprint(),
                         found -> rewrites.rewrite(found, container, pack)) instanceof RemovalResult.Removed) {
-            settle(container, worn.get().note());
+            removeGarbageNote(container, worn.get().note());
         }
     }
 
@@ -379,11 +380,11 @@ public final class RemoteCollector {
             case LocalChunks _,ExpiredVersions _ ->
                 throw new IllegalArgumentException("local garbage is collected by the cluster");
             case RemoteBytes bytes -> tryRemove(bytes.remote().target(), bytes.remote().fingerprint(),
-                    target -> removal(target, pass).removeObject(container, bytes.remote()));
+                    target -> removalFor(target, pass).removeObject(container, bytes.remote()));
             case DeadBytes dead -> tryRemove(dead.remote().target(), dead.remote().fingerprint(),
                     target -> rewrites.rewrite(target, container, dead.remote()));
             case RemoteAttempt attempt -> tryRemove(attempt.target(), attempt.fingerprint(),
-                    target -> removal(target, pass).removeAttempt(attempt));
+                    target -> removalFor(target, pass).removeAttempt(attempt));
         };
         Instant now = now();
         Optional<GarbageNote> later = switch (note) {
@@ -398,11 +399,11 @@ public final class RemoteCollector {
             failpoints.after(Step.DEFER);
             return new CollectionTotals(0, 1);
         }
-        settle(container, note);
+        removeGarbageNote(container, note);
         return new CollectionTotals(1, 0);
     }
 
-    private void settle(ContainerRef container, GarbageNote note) throws ObjectStoreException {
+    private void removeGarbageNote(ContainerRef container, GarbageNote note) throws ObjectStoreException {
         failpoints.before(Step.SETTLE);
         garbage.removeNotes(container, List.of(note.id()));
         failpoints.after(Step.SETTLE);
@@ -452,7 +453,7 @@ public final class RemoteCollector {
         }
     }
 
-    private RemoteRemoval removal(Target target, Pass pass) {
+    private RemoteRemoval removalFor(Target target, Pass pass) {
         return pass.removals.computeIfAbsent(target.store(),
                 _ -> new RemoteRemoval(target, failpoints, now().minus(settings.longestUpload())));
     }

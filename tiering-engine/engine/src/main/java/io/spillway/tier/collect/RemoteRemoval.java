@@ -62,7 +62,7 @@ final class RemoteRemoval {
         while (at.isPresent()) {
             Listing page = target.store().list(folder, at.get(), CloudRemover.MAX_DELETES);
             List<ExactRef> some = page.items().stream().filter(item -> BackupName.of(item.key()).isPresent())
-                    .map(RemoteRemoval::exact).toList();
+                    .map(RemoteRemoval::toExactRef).toList();
             if (!some.isEmpty()) {
                 target.ownership().verify();
                 delete(some);
@@ -73,7 +73,7 @@ final class RemoteRemoval {
         return found;
     }
 
-    private static ExactRef exact(Listing.Item item) {
+    private static ExactRef toExactRef(Listing.Item item) {
         return switch (item) {
             case Listing.Stored stored -> stored.ref();
             case Listing.Marker marker -> marker.ref();
@@ -129,16 +129,16 @@ final class RemoteRemoval {
                         .isBefore(staleUploadCutoff)));
         List<ExactRef> versions = isNative
                 ? toDeleteBatch(target.markedVersions(key, attempt.mark().orElseThrow()))
-                : versions(key);
+                : listVersions(key);
         if (!versions.isEmpty()) {
             delete(versions);
         }
         return found || !versions.isEmpty();
     }
 
-    private List<ExactRef> versions(CloudKey key) throws CloudException {
+    private List<ExactRef> listVersions(CloudKey key) throws CloudException {
         return target.store().list(key.value(), ListCursor.START, CloudRemover.MAX_DELETES).items().stream()
-                .filter(item -> item.key().equals(key)).map(RemoteRemoval::exact).toList();
+                .filter(item -> item.key().equals(key)).map(RemoteRemoval::toExactRef).toList();
     }
 
     private boolean cancelUploads(String prefix, Predicate<UploadListing.Open> wanted) throws CloudException {

@@ -48,7 +48,7 @@ public final class DecryptingReader {
         Optional<DataKey> wrapped = dataKey(ref.key());
         return wrapped.isEmpty()
                 ? target.open(ref, ReadRange.of(entry.offset() + range.offset(), range.length()))
-                : new Decrypted(ref, unwrap(wrapped.get(), ref.key()), section(entry), range);
+                : new Decrypted(ref, unwrapDataKey(wrapped.get(), ref.key()), section(entry), range);
     }
 
     /** Returns whether the pack is encrypted, so that {@link #open} authenticates its bytes. */
@@ -74,7 +74,7 @@ public final class DecryptingReader {
         if (wrapped.isEmpty()) {
             return (_, fetched) -> fetched;
         }
-        EncryptedObject object = new EncryptedObject(pack, unwrap(wrapped.get(), pack));
+        EncryptedObject object = new EncryptedObject(pack, unwrapDataKey(wrapped.get(), pack));
         return (entry, fetched) -> decrypt(pack, object, entry, fetched);
     }
 
@@ -93,7 +93,7 @@ public final class DecryptingReader {
                 Block block = section.blockAtPlaintextOffset(position);
                 if (fetched.readNBytes(stored, 0, block.storedLength()) < block.storedLength()
                         || !object.decrypt(block, stored, 0, clear, 0)) {
-                    throw new IOException(EncryptedObject.damaged(pack));
+                    throw new IOException(EncryptedObject.corruptionError(pack));
                 }
                 position += block.length();
                 return ByteBuffer.wrap(clear, 0, block.length());
@@ -128,7 +128,7 @@ public final class DecryptingReader {
         if (wrapped.isEmpty()) {
             return new ClearPack(length, range -> target.open(ref, range));
         }
-        SecretKey key = unwrap(wrapped.get(), ref.key());
+        SecretKey key = unwrapDataKey(wrapped.get(), ref.key());
         Sections sections = new EncryptedPack(target, ref, length, wrapped.get(), key).sections();
         return new ClearPack(sections.length(), range -> new Decrypted(ref, key, sections, range));
     }
@@ -142,7 +142,7 @@ public final class DecryptingReader {
         Optional<DataKey> wrapped = dataKey(ref.key());
         return wrapped.isEmpty()
                 ? new StoredSource(target, ref, length, crc32c)
-                : new EncryptedPack(target, ref, length, wrapped.get(), unwrap(wrapped.get(), ref.key()))
+                : new EncryptedPack(target, ref, length, wrapped.get(), unwrapDataKey(wrapped.get(), ref.key()))
                         .storedSource(crc32c);
     }
 
@@ -150,7 +150,7 @@ public final class DecryptingReader {
         return PackName.of(name).flatMap(PackName::dataKey);
     }
 
-    private SecretKey unwrap(DataKey wrapped, CloudKey name) throws CloudException {
+    private SecretKey unwrapDataKey(DataKey wrapped, CloudKey name) throws CloudException {
         String id = wrapped.id();
         return ObjectKeys.unwrap(keys.find(id).orElseThrow(() -> new CloudException.Refused("reading \"" + name + "\"",
                 keys.isDestroyed(id)
@@ -166,15 +166,15 @@ public final class DecryptingReader {
      * destroyed before.
      */
     public boolean canDecrypt(CloudRef ref) throws CloudException {
-        return header(ref).filter(read -> keys.find(read.key().id()).isEmpty()).isEmpty();
+        return readHeader(ref).filter(read -> keys.find(read.key().id()).isEmpty()).isEmpty();
     }
 
     /** Whether an object that is read whole is encrypted. */
     public boolean isEncrypted(CloudRef ref) throws CloudException {
-        return header(ref).isPresent();
+        return readHeader(ref).isPresent();
     }
 
-    private Optional<Header> header(CloudRef ref) throws CloudException {
+    private Optional<Header> readHeader(CloudRef ref) throws CloudException {
         try (CloudContent content = target.open(ref, ReadRange.of(0, EncryptedObject.HEADER_BYTES))) {
             ByteBuffer header = ByteBuffer.allocate(EncryptedObject.HEADER_BYTES);
             return content.fill(header) ? Header.decode(header.array()) : Optional.empty();
@@ -219,8 +219,8 @@ public final class DecryptingReader {
             front = Arrays.copyOf(front, header.get().headerAndTableBytes());
             int _ = in.readNBytes(front, EncryptedObject.HEADER_BYTES, front.length - EncryptedObject.HEADER_BYTES);
             long length = Files.size(file);
-            Sections sections = object.sections(header.get(), front).filter(told -> told.end() == length)
-                    .orElseThrow(() -> EncryptedObject.damaged(name));
+            Sections sections = object.decryptSectionTable(header.get(), front).filter(told -> told.end() == length)
+                    .orElseThrow(() -> EncryptedObject.corruptionError(name));
             byte[] stored = sections.newCiphertextBuffer();
             byte[] plain = sections.newPlaintextBuffer();
             try (OutputStream out = Files.newOutputStream(clear)) {
@@ -228,7 +228,7 @@ public final class DecryptingReader {
                     Block block = sections.blockAtPlaintextOffset(at);
                     if (in.readNBytes(stored, 0, block.storedLength()) < block.storedLength()
                             || !object.decrypt(block, stored, 0, plain, 0)) {
-                        throw EncryptedObject.damaged(name);
+                        throw EncryptedObject.corruptionError(name);
                     }
                     out.write(plain, 0, block.length());
                     at += block.length();

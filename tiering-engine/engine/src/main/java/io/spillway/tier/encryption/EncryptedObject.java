@@ -82,18 +82,18 @@ final class EncryptedObject {
         }
 
         int headerAndTableBytes() {
-            return (int) table(sections).end();
+            return (int) sectionTableLayout(sections).end();
         }
     }
 
     /** Lays out the table of section lengths, which is encrypted as a section of its own. */
-    private static Sections table(int sections) {
+    private static Sections sectionTableLayout(int sections) {
         return new Sections(HEADER_BYTES, sections * Integer.BYTES);
     }
 
     /** Lays out sections of these lengths after the header and table. */
     static Sections sections(int[] lengths) {
-        return new Sections(table(lengths.length).end(), lengths);
+        return new Sections(sectionTableLayout(lengths.length).end(), lengths);
     }
 
     byte[] encodeHeaderAndTable(DataKey wrapped, int[] lengths) {
@@ -101,7 +101,7 @@ final class EncryptedObject {
         byte[] front = ByteBuffer.allocate(header.headerAndTableBytes()).put(header.encode()).array();
         ByteBuffer clear = ByteBuffer.allocate(lengths.length * Integer.BYTES);
         clear.asIntBuffer().put(lengths);
-        Sections table = table(lengths.length);
+        Sections table = sectionTableLayout(lengths.length);
         for (int at = 0; at < clear.capacity(); at += Sections.BLOCK_BYTES) {
             Block block = table.blockAtPlaintextOffset(at);
             encrypt(block, clear.array(), at, front, (int) block.offset());
@@ -110,8 +110,8 @@ final class EncryptedObject {
     }
 
     /** Decrypts the table of sections; empty if it is truncated or fails authentication. */
-    Optional<Sections> sections(Header header, byte[] front) {
-        Sections table = table(header.sections());
+    Optional<Sections> decryptSectionTable(Header header, byte[] front) {
+        Sections table = sectionTableLayout(header.sections());
         byte[] clear = new byte[(int) table.length()];
         for (int at = 0; at < clear.length; at += Sections.BLOCK_BYTES) {
             Block block = table.blockAtPlaintextOffset(at);
@@ -153,12 +153,12 @@ final class EncryptedObject {
                 return;
             }
             if (!content.again(buffer.position())) {
-                throw damaged(name);
+                throw corruptionError(name);
             }
         }
     }
 
-    static CloudException damaged(CloudKey name) {
+    static CloudException corruptionError(CloudKey name) {
         return new CloudException.Corrupt("\"" + name + "\" is damaged: it cannot be decrypted with its own key");
     }
 

@@ -31,7 +31,7 @@ final class EncryptedPack {
     private final long length;
     private final DataKey wrapped;
     private final SecretKey key;
-    private volatile @Nullable HeaderAndTable front;
+    private volatile @Nullable HeaderAndTable headerAndTable;
 
     /** @param length the expected stored length */
     EncryptedPack(CloudReader target, CloudRef ref, long length, DataKey wrapped, SecretKey key) {
@@ -51,10 +51,10 @@ final class EncryptedPack {
     }
 
     private HeaderAndTable headerAndTable() throws CloudException {
-        HeaderAndTable known = front;
+        HeaderAndTable known = headerAndTable;
         if (known == null) {
             known = fetchHeaderAndTable((int) Math.min(length, TYPICAL_HEADER_AND_TABLE_BYTES), 2);
-            front = known;
+            headerAndTable = known;
         }
         return known;
     }
@@ -72,13 +72,13 @@ final class EncryptedPack {
                     return fetchHeaderAndTable(needed, refetchesLeft - 1);
                 }
                 Optional<Sections> sections = header
-                        .flatMap(read -> new EncryptedObject(ref.key(), key).sections(read, buffer.array()))
+                        .flatMap(read -> new EncryptedObject(ref.key(), key).decryptSectionTable(read, buffer.array()))
                         .filter(told -> told.end() == length);
                 if (sections.isPresent()) {
                     return new HeaderAndTable(Arrays.copyOf(buffer.array(), needed), sections.get());
                 }
                 if (!content.again(buffer.position())) {
-                    throw EncryptedObject.damaged(ref.key());
+                    throw EncryptedObject.corruptionError(ref.key());
                 }
             }
         }
@@ -117,11 +117,12 @@ final class EncryptedPack {
         private final byte[] clear;
         private final CloudContent content;
 
-        AuthenticatingStream(HeaderAndTable front, long offset) throws CloudException {
-            super(front.bytes(), front.sections(), offset);
-            stored = front.sections().newCiphertextBuffer();
-            clear = front.sections().newPlaintextBuffer();
-            long begin = front.sections().blockAtStoredOffset(Math.max(offset, front.bytes().length)).offset();
+        AuthenticatingStream(HeaderAndTable headerAndTable, long offset) throws CloudException {
+            super(headerAndTable.bytes(), headerAndTable.sections(), offset);
+            stored = headerAndTable.sections().newCiphertextBuffer();
+            clear = headerAndTable.sections().newPlaintextBuffer();
+            long begin = headerAndTable.sections().blockAtStoredOffset(Math.max(offset, headerAndTable.bytes().length))
+                    .offset();
             content = target.open(ref, ReadRange.of(begin, length - begin));
         }
 

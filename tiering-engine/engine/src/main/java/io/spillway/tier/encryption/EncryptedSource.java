@@ -53,7 +53,7 @@ public final class EncryptedSource implements CloudSource {
      */
     public static CloudSource forPack(CloudKey name, CloudSource pack, PackLayout layout, EncryptionKey account)
             throws CloudException {
-        return new EncryptedSource(name, pack, lengths(layout), account,
+        return new EncryptedSource(name, pack, sectionLengths(layout), account,
                 PackName.of(name).flatMap(PackName::dataKey).orElseThrow());
     }
 
@@ -67,14 +67,14 @@ public final class EncryptedSource implements CloudSource {
 
     /** Returns the entries' positions in the encrypted pack, as the directory stores them. */
     public static List<PackEntry> entries(PackLayout layout) {
-        int[] lengths = lengths(layout);
+        int[] lengths = sectionLengths(layout);
         Sections sections = EncryptedObject.sections(lengths);
         return IntStream.range(0, layout.entries().size())
-                .mapToObj(i -> new PackEntry(sections.begin(2 * i + 1), lengths[2 * i + 1])).toList();
+                .mapToObj(i -> new PackEntry(sections.storedOffsetOf(2 * i + 1), lengths[2 * i + 1])).toList();
     }
 
     /** Returns the section lengths, which alternate between pack metadata and entry data. */
-    private static int[] lengths(PackLayout layout) {
+    private static int[] sectionLengths(PackLayout layout) {
         int[] lengths = new int[2 * layout.entries().size() + 1];
         int next = 0;
         long end = 0;

@@ -28,7 +28,7 @@ public final class ObjectKeys {
         try {
             return new DataKey(account.id(),
                     Base64.getUrlEncoder().withoutPadding()
-                            .encodeToString(wrapping(account, Cipher.ENCRYPT_MODE).doFinal(key)));
+                            .encodeToString(newKeyWrapCipher(account, Cipher.ENCRYPT_MODE).doFinal(key)));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK can wrap keys with AES", e);
         }
@@ -42,16 +42,17 @@ public final class ObjectKeys {
     static SecretKey unwrap(EncryptionKey account, DataKey key, CloudKey object) throws CloudException {
         try {
             return new SecretKeySpec(
-                    wrapping(account, Cipher.DECRYPT_MODE).doFinal(Base64.getUrlDecoder().decode(key.wrapped())),
+                    newKeyWrapCipher(account, Cipher.DECRYPT_MODE)
+                            .doFinal(Base64.getUrlDecoder().decode(key.wrapped())),
                     "AES");
         } catch (IllegalBlockSizeException | BadPaddingException _) {
-            throw EncryptedObject.damaged(object);
+            throw EncryptedObject.corruptionError(object);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK can wrap keys with AES", e);
         }
     }
 
-    private static Cipher wrapping(EncryptionKey account, int mode) throws GeneralSecurityException {
+    private static Cipher newKeyWrapCipher(EncryptionKey account, int mode) throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance("AES/KW/NoPadding");
         cipher.init(mode, new SecretKeySpec(account.secret(), "AES"));
         return cipher;

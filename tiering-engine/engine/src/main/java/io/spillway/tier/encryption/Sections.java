@@ -60,7 +60,7 @@ final class Sections {
         return clear[clear.length - 1];
     }
 
-    long begin(int section) {
+    long storedOffsetOf(int section) {
         return stored[section];
     }
 

@@ -154,7 +154,7 @@ final class GroupEngines {
     private Optional<List<Integer>> settleLed(String policy, Instant instant, Duration limit)
             throws ObjectStoreException, InterruptedException {
         Map<Integer, Long> before = peers.ledGroups();
-        return transitions.settle(policy, instant, limit) && peers.ledGroups().equals(before)
+        return transitions.awaitRunMoves(policy, instant, limit) && peers.ledGroups().equals(before)
                 ? Optional.of(List.copyOf(before.keySet()))
                 : Optional.empty();
     }

@@ -75,7 +75,7 @@ final class GroupRuns {
         this.brakes = brakes;
         this.releasedElsewhere = releasedElsewhere;
         this.copies = new RunningCopies(journal,
-                bucket -> ports.policies().governing(bucket.account().value(), bucket.name().value())
+                bucket -> ports.policies().governingPolicy(bucket.account().value(), bucket.name().value())
                         .flatMap(version -> version.policy().protect().target()).isPresent());
         this.wake = wake;
         this.closed = closed;
@@ -159,7 +159,7 @@ final class GroupRuns {
                         ports.policies()::newest, ports.directory().time(), braked, request.policy()),
                 course, copies).run();
         String goal = PressureRelief.shortfallAlarmSubject(request.policy().policy().name());
-        pressed.shortfall(report).ifPresentOrElse(why -> alarms.raise(goal, why),
+        pressed.describeShortfall(report).ifPresentOrElse(why -> alarms.raise(goal, why),
                 () -> alarms.clear(goal));
         wake.run();
         return report;

@@ -184,7 +184,8 @@ public final class TieringEngine implements AutoCloseable {
         jobs = new RecallJobs(
                 new RecallWalk(directory.candidates(), directory.transitions(), ports.policies(), readability),
                 new RequestedRecalls(requests, directory.transitions(), journal, gate, clock, wake::release),
-                moves.admission()::limits, name -> breaker.outage(ports.targets(), name), directory.levels(),
+                moves.admission()::packLimits, name -> breaker.describeOutage(ports.targets(), name),
+                directory.levels(),
                 new JobRunner.Host(directory.stateStore(), node.leadership()::isLeader, clock), tools.random());
 
         backups = new BackupMaker(directory.backups(), directory.namespace(), directory.candidates(),
@@ -315,7 +316,7 @@ public final class TieringEngine implements AutoCloseable {
      * @param policy its releases are judged at {@code instant}; others follow the clock
      * @return false on a timeout
      */
-    public boolean settle(String policy, Instant instant, Duration limit)
+    public boolean awaitRunMoves(String policy, Instant instant, Duration limit)
             throws ObjectStoreException, InterruptedException {
         return engines.settle(policy, instant, limit);
     }
@@ -489,7 +490,7 @@ public final class TieringEngine implements AutoCloseable {
                 .preview(new RunRequest(version, instant, RunRequest.Reach.EVERYTHING),
                         engines::undeletedBytesOnOtherNodes);
         if (version.policy().rules().stream().anyMatch(rule -> rule.pressure() != null)) {
-            notes.accept(pressed.shortfall().map("it cannot reach its low mark: "::concat)
+            notes.accept(pressed.describeShortfall().map("it cannot reach its low mark: "::concat)
                     .orElseGet(() -> "the pool is %.0f%% full, counting the volumes' reserve"
                             .formatted(100 * ports.store().pool().use().get().used())));
         }
@@ -531,7 +532,7 @@ public final class TieringEngine implements AutoCloseable {
     }
 
     /** Retries a target at once, after an operator has changed its credentials or settings. */
-    public void retry(String target) {
+    public void retryTarget(String target) {
         engines.signal(GroupEngines.Signal.TARGETS_CHANGED);
         breaker.usedTargets().stream().filter(used -> TargetRecords.members(used).contains(target))
                 .forEach(breaker::retry);

@@ -75,7 +75,7 @@ public final class Evacuator {
         private final int idleScans;
         /** The first intent of each page in the last batch. */
         private final List<Intent> sampleIntents = new ArrayList<>();
-        private long planned;
+        private long plannedMoves;
 
         Scan(String to, Cause cause, TargetVersionScanner versions, Instant notBefore, int idleScans) {
             this.to = to;
@@ -120,12 +120,12 @@ public final class Evacuator {
             return false;
         }
         scan.sampleIntents.clear();
-        long before = scan.planned;
-        while (scan.planned - before < MAX_PLANNED_PER_BATCH) {
+        long before = scan.plannedMoves;
+        while (scan.plannedMoves - before < MAX_PLANNED_PER_BATCH) {
             Optional<TargetVersionScanner.Page> page = scan.versions.next();
             if (page.isEmpty()) {
                 scans.put(from,
-                        scan.planned > 0
+                        scan.plannedMoves > 0
                                 ? newScan(from, to, now, 1)
                                 : newScan(from, to, now.plus(IDLE_BACKOFF.after(scan.idleScans)), scan.idleScans + 1));
                 break;
@@ -136,7 +136,7 @@ public final class Evacuator {
                 scan.versions.skipBucket(e);
             }
         }
-        return scan.planned > before;
+        return scan.plannedMoves > before;
     }
 
     private Scan newScan(String from, Target to, Instant notBefore, int idleScans) {
@@ -164,7 +164,7 @@ public final class Evacuator {
         ContainerEntry container = page.container();
         List<Generation> there = new ArrayList<>();
         List<Generation> copies = new ArrayList<>();
-        List<Intent> planned = new ArrayList<>();
+        List<Intent> plannedMoves = new ArrayList<>();
         for (Candidate candidate : page.versions()) {
             if (candidate.target().equals(Optional.of(from))) {
                 if (!candidate.local() && !candidate.intended()) {
@@ -172,20 +172,21 @@ public final class Evacuator {
                 } else if (candidate.hasProtectionCopy()) {
                     copies.add(candidate.generation());
                 } else if (candidate.local()) {
-                    replanFromLocalBytes(container, candidate.generation(), to, scan.cause).ifPresent(planned::add);
+                    replanFromLocalBytes(container, candidate.generation(), to, scan.cause)
+                            .ifPresent(plannedMoves::add);
                 }
             }
         }
         if (!there.isEmpty()) {
-            planned.addAll(journal.plan(container.ref(), there, scan.cause, new Movement.Tier(to.name(),
+            plannedMoves.addAll(journal.plan(container.ref(), there, scan.cause, new Movement.Tier(to.name(),
                     to.fingerprint(), to.storageClass(), Duration.ZERO, Optional.of(from))));
         }
         if (!copies.isEmpty()) {
-            planned.addAll(journal.plan(container.ref(), copies, scan.cause,
+            plannedMoves.addAll(journal.plan(container.ref(), copies, scan.cause,
                     Movement.Tier.protectionCopy(to.name(), to.fingerprint(), to.storageClass())));
         }
-        planned.stream().findFirst().ifPresent(scan.sampleIntents::add);
-        scan.planned += planned.size();
+        plannedMoves.stream().findFirst().ifPresent(scan.sampleIntents::add);
+        scan.plannedMoves += plannedMoves.size();
     }
 
     /**

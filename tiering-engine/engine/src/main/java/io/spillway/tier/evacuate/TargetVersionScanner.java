@@ -51,7 +51,7 @@ final class TargetVersionScanner {
                     cursor = Optional.of(KeptVersions.START).filter(_ -> holds);
                     continue;
                 }
-                List<Candidate> page = cursor.get().page(candidates, bucket.orElseThrow().ref());
+                List<Candidate> page = cursor.get().readPage(candidates, bucket.orElseThrow().ref());
                 cursor = cursor.get().cursorAfter(page);
                 if (!page.isEmpty()) {
                     return Optional.of(new Page(bucket.orElseThrow(), page));

@@ -14,7 +14,7 @@ import io.spillway.cluster.api.transition.RemoteObjects;
 /** Versions in a target that only the history of a deleted bucket keeps. They cannot move while it is deleted. */
 public record DeletedHistory(ContainerName bucket, RemoteObjects.RemoteUsage amount) {
 
-    public static List<DeletedHistory> in(String target, Candidates candidates, RemoteObjects objects)
+    public static List<DeletedHistory> findInTarget(String target, Candidates candidates, RemoteObjects objects)
             throws ObjectStoreException {
         List<DeletedHistory> found = new ArrayList<>();
         for (ContainerEntry bucket : candidates.deletedContainers()) {

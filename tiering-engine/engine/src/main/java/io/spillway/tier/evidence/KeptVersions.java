@@ -24,7 +24,7 @@ public record KeptVersions(String cursor) {
     private static final int PAGE_SIZE = 2048;
 
     /** The live buckets by name, then the deleted ones. */
-    public static List<ContainerEntry> buckets(Candidates candidates) throws ObjectStoreException {
+    public static List<ContainerEntry> liveAndDeletedBuckets(Candidates candidates) throws ObjectStoreException {
         Set<ContainerEntry> buckets = new LinkedHashSet<>(liveBuckets(candidates));
         buckets.addAll(candidates.deletedContainers());
         return List.copyOf(buckets);
@@ -47,7 +47,7 @@ public record KeptVersions(String cursor) {
     public static void forEachPage(Candidates candidates, ContainerRef bucket, Visitor visitor)
             throws ObjectStoreException {
         for (Optional<KeptVersions> at = Optional.of(START); at.isPresent();) {
-            List<Candidate> page = at.get().page(candidates, bucket);
+            List<Candidate> page = at.get().readPage(candidates, bucket);
             visitor.visit(page);
             at = at.get().cursorAfter(page);
         }
@@ -64,7 +64,7 @@ public record KeptVersions(String cursor) {
     }
 
     /** The versions at this position. An empty page need not be the last. */
-    public List<Candidate> page(Candidates candidates, ContainerRef bucket) throws ObjectStoreException {
+    public List<Candidate> readPage(Candidates candidates, ContainerRef bucket) throws ObjectStoreException {
         Optional<String> after = Optional.of(cursor.substring(1)).filter(at -> !at.isEmpty());
         return isAtCurrent()
                 ? candidates.page(bucket, Candidates.CandidateFilter.ALL, after.map(ObjectKey::new), PAGE_SIZE)

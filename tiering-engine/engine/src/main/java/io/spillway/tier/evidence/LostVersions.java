@@ -45,7 +45,7 @@ public record LostVersions(Readability readability) {
 
     public Page page(Optional<Cursor> from) throws ObjectStoreException {
         var buckets = new TreeMap<String, ContainerEntry>();
-        KeptVersions.buckets(readability.candidates())
+        KeptVersions.liveAndDeletedBuckets(readability.candidates())
                 .forEach(bucket -> buckets.put(bucket.name().value() + " " + bucket.ref(), bucket));
         List<LostVersion> lost = new ArrayList<>();
         var undelete = new UndeleteLookup(readability.packs().targets());
@@ -71,8 +71,8 @@ public record LostVersions(Readability readability) {
             if (!readability.mayHaveDamage(bucket.ref())) {
                 return Optional.empty();
             }
-            List<Candidate> page = at.page(readability.candidates(), bucket.ref());
-            Map<VersionId, Loss> losses = readability.losses(bucket, page);
+            List<Candidate> page = at.readPage(readability.candidates(), bucket.ref());
+            Map<VersionId, Loss> losses = readability.findLosses(bucket, page);
             // Without a history, what is set aside has expired, and the list of expired objects tells its state.
             boolean hasHistory = readability.history().state(bucket.ref()).since().isPresent();
             for (Candidate candidate : page) {

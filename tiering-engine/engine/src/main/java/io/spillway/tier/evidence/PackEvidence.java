@@ -38,7 +38,7 @@ public record PackEvidence(RemoteObjects objects, Targets targets, TargetWatch w
         Map<String, List<Target>> opened = new HashMap<>();
         return pack -> {
             RemoteObject object = pack.object();
-            Optional<Target> holder = opened.computeIfAbsent(object.target(), this::members).stream()
+            Optional<Target> holder = opened.computeIfAbsent(object.target(), this::memberTargets).stream()
                     .filter(member -> member.resolve(object).isPresent()).findFirst();
             Optional<Loss> audited = pack.proof().doubt()
                     .map(doubt -> Loss.of(Loss.Kind.valueOf(doubt.cause().name()), pack, doubt.since()));
@@ -82,7 +82,7 @@ public record PackEvidence(RemoteObjects objects, Targets targets, TargetWatch w
 
     private Optional<Loss> probe(Held pack, Set<String> down) {
         Loss.Kind kind = Loss.Kind.MISSING;
-        for (Target member : members(pack.object().target())) {
+        for (Target member : memberTargets(pack.object().target())) {
             try {
                 if (down.contains(member.name()) || watch.unresponsiveSince(member.name()).isPresent()) {
                     kind = Loss.Kind.UNREACHABLE;
@@ -110,7 +110,7 @@ public record PackEvidence(RemoteObjects objects, Targets targets, TargetWatch w
     }
 
     /** Returns the readable members of a target or pair. */
-    List<Target> members(String targetName) {
+    List<Target> memberTargets(String targetName) {
         return TargetRecords.members(targetName).stream()
                 .flatMap(name -> targets.find(name).or(() -> targets.findReadOnly(name)).stream()).toList();
     }

@@ -50,7 +50,8 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
             new RequestContext.Principal.SystemPrincipal("audit"), "readability", Instant.MAX);
 
     /** Returns the versions known to be unreadable, without calling a target. */
-    public Map<VersionId, Loss> losses(ContainerEntry bucket, List<Candidate> versions) throws ObjectStoreException {
+    public Map<VersionId, Loss> findLosses(ContainerEntry bucket, List<Candidate> versions)
+            throws ObjectStoreException {
         Map<VersionId, Loss> faults = localFaults(bucket.ref(), versions);
         Function<Held, Optional<Loss>> known = packs.knownLossLookup();
         Set<String> destroyed = destroyedKeys.get();
@@ -88,7 +89,7 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
         for (ObjectStat object : objects) {
             candidates.findVersion(bucket.ref(), object.ref().key(), object.version()).ifPresent(versions::add);
         }
-        return losses(bucket, versions).entrySet().stream().filter(loss -> loss.getValue().isDamage())
+        return findLosses(bucket, versions).entrySet().stream().filter(loss -> loss.getValue().isDamage())
                 .map(Map.Entry::getKey).collect(Collectors.toSet());
     }
 
@@ -155,7 +156,7 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
 
         private final Readability known;
         private final Map<RemoteObject, Optional<Loss>> probeResults = new HashMap<>();
-        private final Set<String> down = ConcurrentHashMap.newKeySet();
+        private final Set<String> unreachableTargets = ConcurrentHashMap.newKeySet();
 
         private Probe(Readability known) {
             this.known = known;
@@ -165,9 +166,9 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
          * Returns the unreadable versions. It samples local-only versions, checks each pack of remote-only versions
          * once, and reads the versions in partly damaged packs.
          */
-        public Map<VersionId, Loss> losses(ContainerEntry bucket, List<Candidate> versions)
+        public Map<VersionId, Loss> findLosses(ContainerEntry bucket, List<Candidate> versions)
                 throws ObjectStoreException {
-            Map<VersionId, Loss> losses = known.losses(bucket, versions);
+            Map<VersionId, Loss> losses = known.findLosses(bucket, versions);
             for (Candidate version : versions) {
                 if (version.local() && version.target().isEmpty() && !losses.containsKey(version.generation().version())
                         && !known.chunks.passesSample(bucket.ref(), version.generation())) {
@@ -193,7 +194,7 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
             probeResults.putAll(known.packs.probe(
                     needed.values().stream().filter(pack -> !probeResults.containsKey(pack.object())).distinct()
                             .toList(),
-                    down));
+                    unreachableTargets));
             needed.forEach((id, pack) -> probeResults.getOrDefault(pack.object(), Optional.empty())
                     .ifPresent(loss -> losses.put(id, loss)));
             return losses;

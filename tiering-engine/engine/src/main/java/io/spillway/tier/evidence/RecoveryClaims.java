@@ -80,7 +80,7 @@ public final class RecoveryClaims {
             Optional<Instant> verified, Set<String> targets, History.Amount held, History.Amount lost,
             List<String> lostKeys) {
 
-        private Claim withdraw(Optional<String> why) {
+        private Claim withdrawRecoveryPoint(Optional<String> why) {
             return new Claim(recoveryPoint.filter(_ -> why.isEmpty()), withdrawn.or(() -> why), backup, verified,
                     targets, held, lost, lostKeys);
         }
@@ -123,14 +123,16 @@ public final class RecoveryClaims {
 
     private Claim withSegments(Claim own, SegmentBuckets.ScanResult found, Set<ContainerRef> visited)
             throws ObjectStoreException {
-        Claim all = own.withdraw(found.incomplete());
+        Claim all = own.withdrawRecoveryPoint(found.incomplete());
         for (Map.Entry<ContainerEntry, Generation> example : found.examples().entrySet()) {
             ContainerEntry home = example.getKey();
             if (visited.add(home.ref())) {
                 Claim other = of(home, visited);
-                all = all.merge(other).withdraw(other.withdrawn.map(why -> "the segments of large objects such as "
-                        + Shell.quote(example.getValue().key().value()) + " are in bucket " + home.name().localName()
-                        + ": " + why));
+                all = all.merge(other)
+                        .withdrawRecoveryPoint(other.withdrawn.map(why -> "the segments of large objects such as "
+                                + Shell.quote(example.getValue().key().value()) + " are in bucket "
+                                + home.name().localName()
+                                + ": " + why));
             }
         }
         return all;
@@ -158,27 +160,28 @@ public final class RecoveryClaims {
         needed.add(name);
         Stream<String> neverCopied = readability.queue()
                 .listQueued(bucket.ref(), Standing.LOST, Instant.EPOCH, Optional.empty(), MAX_LISTED_KEYS).stream()
-                .map(queued -> path(bucket, queued.version()));
+                .map(queued -> objectPath(bucket, queued.version()));
         var claim = new Claim(state.progress().recoveryPoint(), Optional.empty(), backup, verified, needed,
                 totals.held(), sum(totals.lost(), survey.lost),
                 Stream.concat(neverCopied, survey.keys.stream()).distinct().limit(MAX_LISTED_KEYS).toList());
         if (claim.recoveryPoint.isEmpty()) {
             return claim;
         }
-        return claim.withdraw(needed.stream().flatMap(place -> outage(place).stream()).findFirst())
+        return claim.withdrawRecoveryPoint(needed.stream().flatMap(place -> describeOutage(place).stream()).findFirst())
 
-                .withdraw(verdict.flatMap(found -> found.faultOf(bucket.ref())))
-                .withdraw(verified.filter(time -> Duration.between(time, now).abs().compareTo(MAX_AGE) <= 0).isPresent()
-                        ? Optional.empty()
-                        : Optional.of("target " + name + " has not shown its backup for more than "
-                                + MAX_AGE.toHours() + " hours; run: spillway target audit " + name));
+                .withdrawRecoveryPoint(verdict.flatMap(found -> found.faultOf(bucket.ref())))
+                .withdrawRecoveryPoint(
+                        verified.filter(time -> Duration.between(time, now).abs().compareTo(MAX_AGE) <= 0).isPresent()
+                                ? Optional.empty()
+                                : Optional.of("target " + name + " has not shown its backup for more than "
+                                        + MAX_AGE.toHours() + " hours; run: spillway target audit " + name));
     }
 
     /** Why a restore could not rely on a target. One target of a pair is enough. */
-    private Optional<String> outage(String place) {
+    private Optional<String> describeOutage(String place) {
         Optional<String> why = Optional.of("target " + place + " is not configured; add it again");
-        for (Target member : packs.members(place)) {
-            why = outage(member);
+        for (Target member : packs.memberTargets(place)) {
+            why = describeOutage(member);
             if (why.isEmpty()) {
                 break;
             }
@@ -186,13 +189,13 @@ public final class RecoveryClaims {
         return why;
     }
 
-    private Optional<String> outage(Target target) {
+    private Optional<String> describeOutage(Target target) {
         String name = target.name();
         if (packs.targets().find(name).isEmpty()) {
             return Optional.of("this appliance only reads target " + name + ", whose owner may delete what is there;"
                     + " recall those objects and protect to another target, or take it over");
         }
-        return breaker.outage(packs.targets(), name).or(() -> check.verdict(target).unreachable())
+        return breaker.describeOutage(packs.targets(), name).or(() -> check.verdict(target).unreachable())
                 .or(() -> check.packsSuspectSince(name).map(_ -> "packs may have been deleted from target " + name
                         + ", and are being listed; if this lasts, run: spillway target audit "
                         + NamespaceName.local(name)));
@@ -211,7 +214,7 @@ public final class RecoveryClaims {
         if (last != null && last.findings.equals(findings)
                 && (begun - last.reusedUntil < 0 || (last.position == position
                         && last.lost.versions() == 0
-                        && last.targets.stream().allMatch(place -> outage(place).isEmpty())))) {
+                        && last.targets.stream().allMatch(place -> describeOutage(place).isEmpty())))) {
             return last;
         }
         Set<String> targets = new HashSet<>();
@@ -228,7 +231,7 @@ public final class RecoveryClaims {
             }
         });
         List<String> keys = packs.objects().versionsIn(bucket.ref(), named).stream()
-                .map(packed -> path(bucket, packed.version())).sorted().limit(MAX_LISTED_KEYS).toList();
+                .map(packed -> objectPath(bucket, packed.version())).sorted().limit(MAX_LISTED_KEYS).toList();
         long took = System.nanoTime() - begun;
         var survey = new Survey(position, findings, begun + (took < SLOW_SURVEY_NANOS ? 0 : took * REUSE_FACTOR),
                 targets,
@@ -237,7 +240,7 @@ public final class RecoveryClaims {
         return survey;
     }
 
-    private static String path(ContainerEntry bucket, Candidate version) {
+    private static String objectPath(ContainerEntry bucket, Candidate version) {
         return bucket.name().localName() + "/" + version.generation().key().value();
     }
 

@@ -82,7 +82,7 @@ final class SegmentBuckets {
                             version));
                 } catch (ObjectStoreException e) {
                     // A manifest that is lost itself is counted as such.
-                    if (readability.losses(bucket, List.of(manifest)).isEmpty()) {
+                    if (readability.findLosses(bucket, List.of(manifest)).isEmpty()) {
                         return Optional.of("the segments of " + Shell.quote(version.key().value())
                                 + " are unknown, because its manifest cannot be read: " + e.getMessage());
                     }

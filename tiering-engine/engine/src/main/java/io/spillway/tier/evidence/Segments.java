@@ -77,13 +77,13 @@ public record Segments(Candidates candidates, LargeObjects manifests) {
      */
     public record Content(Map<ContainerEntry, Set<Candidate>> objects, List<String> missing) {}
 
-    public Content content(ContainerEntry bucket, Generation version) throws ObjectStoreException {
+    public Content resolveContent(ContainerEntry bucket, Generation version) throws ObjectStoreException {
         var content = new Content(new HashMap<>(), new ArrayList<>());
-        collect(bucket, version, 0, content);
+        collectSegments(bucket, version, 0, content);
         return content;
     }
 
-    private void collect(ContainerEntry bucket, Generation version, int depth, Content content)
+    private void collectSegments(ContainerEntry bucket, Generation version, int depth, Content content)
             throws ObjectStoreException {
         for (Segment segment : depth < MAX_DEPTH ? listedSegments(bucket, version) : List.<Segment>of()) {
             Optional<ContainerEntry> home = bucketOf(segment.owner(), segment.container());
@@ -94,7 +94,7 @@ public record Segments(Candidates candidates, LargeObjects manifests) {
             }
             for (Candidate object : objects) {
                 if (content.objects.computeIfAbsent(home.get(), _ -> new LinkedHashSet<>()).add(object)) {
-                    collect(home.get(), object.generation(), depth + 1, content);
+                    collectSegments(home.get(), object.generation(), depth + 1, content);
                 }
             }
         }

@@ -119,13 +119,13 @@ public final class Admission {
 
     /** Opens a batch. Its memory is accounted by direction and target, so that a hanging target blocks no other. */
     Batch openBatch(ContainerEntry container, Direction direction, String target) {
-        return new Batch(container, memory.reservation(direction.route(target), configuredLimits(target).bytes()));
+        return new Batch(container, memory.reservation(direction.routeKey(target), configuredLimits(target).bytes()));
     }
 
     enum Direction {
         TO, FROM, WITHIN;
 
-        private String route(String target) {
+        private String routeKey(String target) {
             return this + " " + target;
         }
     }
@@ -140,7 +140,7 @@ public final class Admission {
      */
     void recordUpload(Target target) {
         breaker.recordUpload(target);
-        memory.recordSuccess(Direction.TO.route(target.name()));
+        memory.recordSuccess(Direction.TO.routeKey(target.name()));
         long full = configuredLimits(target.name()).bytes();
         reducedPackBytes.computeIfPresent(target.name(), (_, bytes) -> bytes >= full ? null : bytes + full / 64 + 1);
     }
@@ -148,15 +148,15 @@ public final class Admission {
     void recordFailure(Target target, int objects, CloudException e) {
         if (objects > 1 && (e instanceof CloudException.OutcomeUnknown || e instanceof CloudException.Corrupt)) {
             // A smaller pack may get across a slow or faulty line.
-            reducedPackBytes.put(target.name(), limits(target.name()).bytes() / 2);
+            reducedPackBytes.put(target.name(), packLimits(target.name()).bytes() / 2);
         }
-        memory.recordFailure(Direction.TO.route(target.name()));
+        memory.recordFailure(Direction.TO.routeKey(target.name()));
         ownershipCache.invalidate(target);
         breaker.recordFailure(target, e);
     }
 
     /** Returns the size of a batch to or from a target, which is reduced after failed uploads. */
-    public PackLimits limits(String target) {
+    public PackLimits packLimits(String target) {
         PackLimits full = configuredLimits(target);
         return new PackLimits(Math.min(full.bytes(), reducedPackBytes.getOrDefault(target, Long.MAX_VALUE)),
                 full.objects(), full.compactionDelay());

@@ -23,7 +23,7 @@ final class Batch implements AutoCloseable {
     final ContainerEntry container;
     final PackMemory.Reservation memory;
     /** The versions whose data has been downloaded. Concurrent requests add to it. */
-    final Map<Generation, Item> downloaded = new ConcurrentHashMap<>();
+    final Map<Generation, Item> downloadedItems = new ConcurrentHashMap<>();
     /** The versions that could not be read, each with the cause. */
     final Map<Generation, IOException> failures = new ConcurrentHashMap<>();
     final Set<Generation> awaitingRestore = new HashSet<>();
@@ -48,7 +48,7 @@ final class Batch implements AutoCloseable {
     }
 
     void discardDownloads() throws IOException {
-        downloaded.clear();
+        downloadedItems.clear();
         while (!buffers.isEmpty()) {
             buffers.removeLast().close();
         }

@@ -41,7 +41,7 @@ public record Committer(IntentJournal journal, PolicyGate gate, MoveSettings set
         batch.forEach(intent -> byVersion.put(intent.generation(), intent));
         List<Intent> packed = pack.versions().stream().map(version -> Objects.requireNonNull(byVersion.get(version)))
                 .toList();
-        Map<Intent, String> objections = gate.objections(packed);
+        Map<Intent, String> objections = gate.findRejectionReasons(packed);
         List<Intent> allowed = new ArrayList<>();
         List<PackEntry> entries = new ArrayList<>();
         for (int i = 0; i < packed.size(); i++) {
@@ -66,7 +66,7 @@ public record Committer(IntentJournal journal, PolicyGate gate, MoveSettings set
 
     /** Commits an object that was uploaded singly, or abandons it if the policy now forbids the move. */
     MoveResult commitObject(Intent intent, Verified verified) throws ObjectStoreException {
-        String objection = gate.objections(List.of(intent)).get(intent);
+        String objection = gate.findRejectionReasons(List.of(intent)).get(intent);
         return MoveResult.of(objection == null
                 ? journal.advance(Step.COMMIT, intent, verified.commit(releaseDue(intent)))
                 : journal.advance(Step.ABANDON, intent, verified.abandon(objection)));
@@ -90,16 +90,16 @@ public record Committer(IntentJournal journal, PolicyGate gate, MoveSettings set
     }
 
     private Instant releaseDue(Intent intent) {
-        return after(((Movement.Tier) intent.movement()).keepLocal()
+        return nowPlus(((Movement.Tier) intent.movement()).keepLocal()
                 .plus(gate.isUrgent(intent) ? Duration.ZERO : settings.releaseGrace()));
     }
 
     /** Returns when a pack that gets dead bytes now must be rewritten. */
     public Instant compactionDue() {
-        return after(settings.packs().compactionDelay());
+        return nowPlus(settings.packs().compactionDelay());
     }
 
-    private Instant after(Duration delay) {
+    private Instant nowPlus(Duration delay) {
         return time.instant().plus(delay).truncatedTo(ChronoUnit.MILLIS);
     }
 }

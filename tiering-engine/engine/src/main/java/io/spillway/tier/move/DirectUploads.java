@@ -31,8 +31,8 @@ public record DirectUploads(MovePipeline pipeline, ImportBackups backups, Target
     private static final Logger LOG = LoggerFactory.getLogger(DirectUploads.class);
 
     /** Returns the size of a pack, or nothing if the target takes none from imports now. */
-    public Optional<PackLimits> limits(String target) {
-        return pipeline.admission().admitImport(target, 0).map(_ -> pipeline.admission().limits(target))
+    public Optional<PackLimits> packLimits(String target) {
+        return pipeline.admission().admitImport(target, 0).map(_ -> pipeline.admission().packLimits(target))
                 .filter(limits -> limits.objects() > 1);
     }
 
@@ -74,7 +74,7 @@ public record DirectUploads(MovePipeline pipeline, ImportBackups backups, Target
                 throw new IOException("the pack is full");
             }
             bytesLeft -= length;
-            return writer.addNew(length, content, digest -> pipeline.reader().versions().identify(batch.container,
+            return writer.addNew(length, content, digest -> pipeline.reader().versions().packIdentityOf(batch.container,
                     new Generation(key, version, length, digest), length));
         }
 

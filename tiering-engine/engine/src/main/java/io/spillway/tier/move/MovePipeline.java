@@ -151,7 +151,7 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
     private MoveResult uploadObject(ContainerEntry container, Target target, Intent intent)
             throws ObjectStoreException, CloudException, IOException {
         VersionStore versions = reader.versions();
-        List<PackIdentity> identities = versions.identify(container, intent.generation());
+        List<PackIdentity> identities = versions.packIdentityOf(container, intent.generation());
         if (identities.isEmpty()) {
             return committer.abandon(intent, VERSION_GONE);
         }
@@ -274,7 +274,7 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
         try (Batch batch = admission.openBatch(container, Admission.Direction.WITHIN, target.name())) {
             List<RemoteObject> merged = new ArrayList<>();
             List<Generation> live = new ArrayList<>();
-            long capacity = admission.limits(target.name()).bytes();
+            long capacity = admission.packLimits(target.name()).bytes();
             for (Map.Entry<RemoteObject, List<Candidate>> pack : packs.entrySet()) {
                 List<Generation> versions = pack.getValue().stream().map(Candidate::generation).toList();
                 long bytes = versions.stream().mapToLong(Generation::length).sum();

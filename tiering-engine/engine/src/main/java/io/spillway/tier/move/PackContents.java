@@ -41,10 +41,11 @@ record PackContents(VersionStore versions, ContainerRef container, Target target
                 boolean _ = content.fill(ByteBuffer.wrap(bytes));
             }
             Map<Generation, PackLayout.Entry> live = selectLive(PackReader.open(PackBytes.of(bytes)).entries());
-            live.forEach((version, entry) -> batch.downloaded.put(version, new Batch.Item(version, entry.identity(),
-                    _ -> BlockStream.decompressing(
-                            new ByteArrayInputStream(bytes, (int) entry.dataOffset(), bytes.length),
-                            entry.identity().length(), entry.identity().stored()))));
+            live.forEach((version, entry) -> batch.downloadedItems.put(version,
+                    new Batch.Item(version, entry.identity(),
+                            _ -> BlockStream.decompressing(
+                                    new ByteArrayInputStream(bytes, (int) entry.dataOffset(), bytes.length),
+                                    entry.identity().length(), entry.identity().stored()))));
             return List.copyOf(live.keySet());
         } catch (CloudException.Corrupt | MalformedPackException _) {
             return searchBucket();

@@ -51,7 +51,7 @@ public record RecallWriter(SourceReader reader, IntentJournal journal, FormatLev
     private static final int OBJECTS_PER_COMMIT = 512;
 
     /** Returns why a recall was abandoned, unless it was only interrupted or cancelled. */
-    public static Optional<String> failure(Intent intent) {
+    public static Optional<String> failureReason(Intent intent) {
         return intent.movement() instanceof Movement.Recall
                 && intent.state() instanceof TransitionState.Abandoned(String reason)
                 && !List.of(INTERRUPTED, CANCELLED).contains(reason) ? Optional.of(reason) : Optional.empty();
@@ -171,7 +171,7 @@ public record RecallWriter(SourceReader reader, IntentJournal journal, FormatLev
         LocalChunks chunks = reader.versions().chunks();
         List<ChunkReplica> replicas = List.of();
         try (InputStream in = content.open(0)) {
-            for (PackIdentity metachunk : reader.versions().identify(container, version)) {
+            for (PackIdentity metachunk : reader.versions().packIdentityOf(container, version)) {
                 failpoints.before(Step.STORE);
                 if (metachunk.metachunks() == 1) {
                     replicas = chunks.store(container.ref(), version, write, new StreamSource(in, metachunk.length()));

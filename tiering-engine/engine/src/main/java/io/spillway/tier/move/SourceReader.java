@@ -94,8 +94,9 @@ public record SourceReader(VersionStore versions, Targets targets, TargetCircuit
                 Generation version = entries.get(index).getKey();
                 long length = copies.get(index).length();
                 buffer.write(clear, offsets[index], length);
-                batch.downloaded.put(version, new Batch.Item(version,
-                        versions.identify(batch.container, version, length), at -> buffer.open(offsets[index] + at)));
+                batch.downloadedItems.put(version, new Batch.Item(version,
+                        versions.packIdentityOf(batch.container, version, length),
+                        at -> buffer.open(offsets[index] + at)));
             })) {
                 if (restoring.replace(archived.key(), false, true)) {
                     boolean _ = restores.ensureRestored(archived);
@@ -132,7 +133,7 @@ public record SourceReader(VersionStore versions, Targets targets, TargetCircuit
             } else {
                 long begun = System.nanoTime();
                 for (Batch.Item item : ahead.remove().join()) {
-                    deliver(batch, item, sink);
+                    addItemToSink(batch, item, sink);
                 }
                 clients.pauseAfterStep(begun);
             }
@@ -141,11 +142,12 @@ public record SourceReader(VersionStore versions, Targets targets, TargetCircuit
 
     private List<Batch.Item> readGroup(Batch batch, List<Generation> group) {
         Map<Generation, byte[]> local = versions.chunks().read(batch.container.ref(), group.stream()
-                .filter(version -> version.length() <= GROUP_BYTES && !batch.downloaded.containsKey(version)).toList());
+                .filter(version -> version.length() <= GROUP_BYTES && !batch.downloadedItems.containsKey(version))
+                .toList());
         List<Batch.Item> items = new ArrayList<>(group.size());
         for (Generation version : group) {
             try {
-                Batch.Item downloaded = batch.downloaded.get(version);
+                Batch.Item downloaded = batch.downloadedItems.get(version);
                 byte[] bytes = local.get(version);
                 items.add(downloaded != null
                         ? downloaded
@@ -157,7 +159,7 @@ public record SourceReader(VersionStore versions, Targets targets, TargetCircuit
         return items;
     }
 
-    private void deliver(Batch batch, Batch.Item item, Sink sink) throws ObjectStoreException {
+    private void addItemToSink(Batch batch, Batch.Item item, Sink sink) throws ObjectStoreException {
         try {
             try {
                 sink.add(item);
@@ -175,7 +177,7 @@ public record SourceReader(VersionStore versions, Targets targets, TargetCircuit
 
     private Batch.Item readAsClient(Batch batch, Generation version) throws IOException {
         try {
-            List<PackIdentity> identities = versions.identify(batch.container, version);
+            List<PackIdentity> identities = versions.packIdentityOf(batch.container, version);
             if (identities.size() != 1) {
                 throw new IOException("the version is gone, or has several metachunks");
             }
@@ -193,7 +195,7 @@ public record SourceReader(VersionStore versions, Targets targets, TargetCircuit
     }
 
     private Batch.Item inMemory(Batch batch, Generation version, byte[] bytes) {
-        return new Batch.Item(version, versions.identify(batch.container, version, bytes.length),
+        return new Batch.Item(version, versions.packIdentityOf(batch.container, version, bytes.length),
                 offset -> new ByteArrayInputStream(bytes, (int) offset, bytes.length));
     }
 }

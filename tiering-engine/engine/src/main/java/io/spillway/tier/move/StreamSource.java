@@ -17,12 +17,12 @@ final class StreamSource implements ObjectSource {
     private final InputStream in;
     private final long length;
     private final byte[] buffer;
-    private long left;
+    private long remainingBytes;
 
     StreamSource(InputStream in, long length) {
         this.in = in;
         this.length = length;
-        this.left = length;
+        this.remainingBytes = length;
         this.buffer = new byte[(int) Math.min(BUFFER_BYTES, length)];
     }
 
@@ -33,17 +33,17 @@ final class StreamSource implements ObjectSource {
 
     @Override
     public int read(ByteBuffer target) throws IOException {
-        if (left == 0) {
+        if (remainingBytes == 0) {
             return -1;
         }
         int before = target.position();
-        while (left > 0 && target.hasRemaining()) {
-            int read = in.read(buffer, 0, (int) Math.min(Math.min(left, buffer.length), target.remaining()));
+        while (remainingBytes > 0 && target.hasRemaining()) {
+            int read = in.read(buffer, 0, (int) Math.min(Math.min(remainingBytes, buffer.length), target.remaining()));
             if (read < 0) {
-                throw new EOFException("the version ended " + left + " bytes early");
+                throw new EOFException("the version ended " + remainingBytes + " bytes early");
             }
             target.put(buffer, 0, read);
-            left -= read;
+            remainingBytes -= read;
         }
         return target.position() - before;
     }

@@ -44,7 +44,7 @@ final class UploadSource implements AutoCloseable {
     private final ContainerEntry container;
     private final Intent intent;
     private final PackLayout uncompressed;
-    private @Nullable Encoded latest;
+    private @Nullable Encoded latestEncoding;
     /** Holds the object after a download or compression, neither of which should be repeated for each read. */
     private @Nullable Spool spool;
 
@@ -91,7 +91,7 @@ final class UploadSource implements AutoCloseable {
     }
 
     Encoded encode(Attempt attempt) throws CloudException, IOException {
-        Encoded previous = latest;
+        Encoded previous = latestEncoding;
         if (previous != null && previous.attempt().equals(attempt)) {
             return previous;
         }
@@ -99,12 +99,12 @@ final class UploadSource implements AutoCloseable {
         // The target's layout or encryption may have changed between two attempts.
         if (previous != null && previous.clear() instanceof NativeObject == NativeName.isNative(key)
                 && Target.isEncrypted(target.cloudKey(previous.attempt().remoteKey())) == Target.isEncrypted(key)) {
-            return seal(attempt, previous.clear());
+            return encodeForTarget(attempt, previous.clear());
         }
         try {
-            return seal(attempt, readFromStore(key));
+            return encodeForTarget(attempt, readFromStore(key));
         } catch (PackContentException e) {
-            return seal(attempt, salvageFromTarget(attempt, e));
+            return encodeForTarget(attempt, salvageFromTarget(attempt, e));
         }
     }
 
@@ -115,21 +115,21 @@ final class UploadSource implements AutoCloseable {
             String _ = encoded.stored().crc32c();
             return encoded;
         } catch (PackContentException e) {
-            return seal(attempt, salvageFromTarget(attempt, e));
+            return encodeForTarget(attempt, salvageFromTarget(attempt, e));
         }
     }
 
     /** Encrypts a pack or labels a native object, and keeps the result for the next call. */
-    private Encoded seal(Attempt attempt, CloudSource clear) throws CloudException, IOException {
+    private Encoded encodeForTarget(Attempt attempt, CloudSource clear) throws CloudException, IOException {
         if (clear instanceof Pack pack) {
-            latest = new Encoded(attempt, pack, pack.layout(),
+            latestEncoding = new Encoded(attempt, pack, pack.layout(),
                     target.asStored(target.cloudKey(attempt.remoteKey()), pack));
         } else {
             ObjectAttributes attributes = readAttributes();
-            latest = new Encoded(attempt, clear, uncompressed, ((NativeObject) clear).withLabel(new CloudLabel(
+            latestEncoding = new Encoded(attempt, clear, uncompressed, ((NativeObject) clear).withLabel(new CloudLabel(
                     Optional.of(attempt.mark(intent.id())), attributes.visible().headers(), attributes.metadata())));
         }
-        return latest;
+        return latestEncoding;
     }
 
     private CloudSource readFromStore(CloudKey key) throws IOException {

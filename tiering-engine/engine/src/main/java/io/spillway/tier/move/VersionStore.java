@@ -38,7 +38,7 @@ public record VersionStore(ClusterId cluster, Candidates candidates, Metachunks 
     private static final Principal TIERING = new Principal.SystemPrincipal("tiering");
 
     /** Returns the identity of each metachunk of a version, or none if the version is gone. */
-    List<PackIdentity> identify(ContainerEntry container, Generation version) throws ObjectStoreException {
+    List<PackIdentity> packIdentityOf(ContainerEntry container, Generation version) throws ObjectStoreException {
         List<Metachunks.Metachunk> all = metachunks.of(container.ref(), version).orElse(List.of());
         return IntStream.range(0, all.size())
                 .mapToObj(index -> new PackIdentity(cluster, container.account(), container.name(), version.key(),
@@ -47,7 +47,7 @@ public record VersionStore(ClusterId cluster, Candidates candidates, Metachunks 
     }
 
     /** Returns the identity of a version that is one metachunk of this length, without a lookup. */
-    PackIdentity identify(ContainerEntry container, Generation version, long length) {
+    PackIdentity packIdentityOf(ContainerEntry container, Generation version, long length) {
         return new PackIdentity(cluster, container.account(), container.name(), version.key(), version.version(), 0, 1,
                 length, version.digest());
     }

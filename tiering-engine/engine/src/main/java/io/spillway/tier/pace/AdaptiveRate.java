@@ -52,7 +52,7 @@ public final class AdaptiveRate {
 
     private final double initial;
     private final LongSupplier nanos;
-    private final Map<Kind, LatencyBudget> kinds = new EnumMap<>(Kind.class);
+    private final Map<Kind, LatencyBudget> latencyBudgets = new EnumMap<>(Kind.class);
     private double rate;
     /** The rate doubles until clients are slowed for the first time. */
     private double growthFactor = 2;
@@ -70,17 +70,17 @@ public final class AdaptiveRate {
         private long limit = Long.MAX_VALUE;
         private double credit = MAX_CREDIT / 2;
         private int requests;
-        private int slow;
+        private int slowRequests;
 
         /** Returns whether slow requests of the window have overdrawn the credit. */
         boolean closeWindow() {
             // The longest of n quiet requests is exceeded by one in n, whatever the moves do.
             double earned = requests * Math.max(SLOW_REQUEST_BUDGET, 1 / Math.max(1, baseline.samples()));
-            credit = Math.clamp(credit + (requests == 0 ? 1.0 / MAX_DEBT_SECONDS : earned) - slow,
+            credit = Math.clamp(credit + (requests == 0 ? 1.0 / MAX_DEBT_SECONDS : earned) - slowRequests,
                     -Math.max(1, MAX_DEBT_SECONDS * earned), MAX_CREDIT + earned);
-            boolean overdrawn = credit < 0 && slow > earned;
+            boolean overdrawn = credit < 0 && slowRequests > earned;
             requests = 0;
-            slow = 0;
+            slowRequests = 0;
             long p99 = baseline.p99();
             limit = baseline.samples() < MIN_SAMPLES
                     ? Long.MAX_VALUE
@@ -108,7 +108,7 @@ public final class AdaptiveRate {
     public synchronized void recordClientRequest(Kind kind, Duration latency) {
         long now = advance();
         long took = latency.toNanos();
-        LatencyBudget budget = kinds.computeIfAbsent(kind, _ -> new LatencyBudget());
+        LatencyBudget budget = latencyBudgets.computeIfAbsent(kind, _ -> new LatencyBudget());
         lastRequest = now;
         if (now - took - lastWork > DISK_SETTLE_NANOS) {
             budget.baseline.add(took);
@@ -117,7 +117,7 @@ public final class AdaptiveRate {
         // The time between two packs counts too: clients judge all their requests together.
         if (now - lastMoveDemand < WINDOW) {
             budget.requests++;
-            budget.slow += took > budget.limit ? 1 : 0;
+            budget.slowRequests += took > budget.limit ? 1 : 0;
         }
     }
 
@@ -160,7 +160,7 @@ public final class AdaptiveRate {
     private void adjustRate(long now) {
         boolean overdrawn = false;
         boolean inDebt = false;
-        for (LatencyBudget budget : kinds.values()) {
+        for (LatencyBudget budget : latencyBudgets.values()) {
             overdrawn |= budget.closeWindow();
             inDebt |= budget.credit < 0;
         }

@@ -45,7 +45,7 @@ public final class MoveThrottle {
 
     private final BooleanSupplier inUse;
     private final long perSecond;
-    private final Optional<AdaptiveRate> adaptive;
+    private final Optional<AdaptiveRate> adaptiveRate;
     private final RateLimiter packs;
     private final RateLimiter streams;
 
@@ -57,10 +57,10 @@ public final class MoveThrottle {
         this(inUse, perSecond, Optional.empty());
     }
 
-    private MoveThrottle(BooleanSupplier inUse, long perSecond, Optional<AdaptiveRate> adaptive) {
+    private MoveThrottle(BooleanSupplier inUse, long perSecond, Optional<AdaptiveRate> adaptiveRate) {
         this.inUse = inUse;
         this.perSecond = perSecond;
-        this.adaptive = adaptive;
+        this.adaptiveRate = adaptiveRate;
         this.packs = new RateLimiter(this::rate, Duration.ZERO, Ticker.SYSTEM);
         this.streams = new RateLimiter(() -> Math.max(MIN_STREAMING_RATE, STREAMING_RATE_FACTOR * rate()),
                 Duration.ZERO, Ticker.SYSTEM);
@@ -68,26 +68,26 @@ public final class MoveThrottle {
 
     /** Bytes of small objects that may move in a second while clients are there; infinite if they are not held back. */
     public double rate() {
-        return adaptive.map(AdaptiveRate::bytesPerSecond).orElse((double) perSecond);
+        return adaptiveRate.map(AdaptiveRate::bytesPerSecond).orElse((double) perSecond);
     }
 
     public void recordClientRequest(AdaptiveRate.Kind kind, Duration latency) {
-        adaptive.ifPresent(rate -> rate.recordClientRequest(kind, latency));
+        adaptiveRate.ifPresent(rate -> rate.recordClientRequest(kind, latency));
     }
 
     /**
      * Creates a throttle that stops applying when the disks are nearly full, since failed writes are worse than slow
      * ones. A rate of 0 always applies.
      *
-     * @param adaptive whether {@code perSecond} is only the initial rate
+     * @param adaptiveRate whether {@code perSecond} is only the initial rate
      * @param nanos a monotonic clock
      */
-    public static MoveThrottle unlessDisksFull(BooleanSupplier inUse, long perSecond, boolean adaptive,
-            Supplier<PoolUse> disks,
+    public static MoveThrottle unlessDisksFull(BooleanSupplier inUse, long perSecond, boolean adaptiveRate,
+            Supplier<PoolUse> poolUsage,
             LongSupplier nanos) {
-        FreeSpaceCheck freeSpace = new FreeSpaceCheck(disks, nanos);
+        FreeSpaceCheck freeSpace = new FreeSpaceCheck(poolUsage, nanos);
         return new MoveThrottle(() -> inUse.getAsBoolean() && (perSecond == 0 || freeSpace.hasFreeSpace()), perSecond,
-                adaptive ? Optional.of(new AdaptiveRate(perSecond, nanos)) : Optional.empty());
+                adaptiveRate ? Optional.of(new AdaptiveRate(perSecond, nanos)) : Optional.empty());
     }
 
     /**
@@ -109,7 +109,7 @@ public final class MoveThrottle {
                         : Math.clamp(bytes / STREAMING_RATE_FACTOR, Math.min(bytes, STEP_BYTES),
                                 MAX_RESERVATION_BYTES)));
         while ((perSecond == 0 || packs.nanosUntil(reservation) > 0) && isThrottling() && !isCancelled.getAsBoolean()) {
-            adaptive.ifPresent(AdaptiveRate::recordWaitingMove);
+            adaptiveRate.ifPresent(AdaptiveRate::recordWaitingMove);
             try (var _ = Work.waitFor(Wait.CLIENTS)) {
                 TimeUnit.NANOSECONDS
                         .sleep(perSecond == 0
@@ -131,10 +131,10 @@ public final class MoveThrottle {
     }
 
     private void pauseToMeasure() {
-        if (adaptive.isPresent() && inUse.getAsBoolean()) {
+        if (adaptiveRate.isPresent() && inUse.getAsBoolean()) {
             // A thread's earlier unpark may end a park at once.
-            while (adaptive.get().remainingPauseNanos() > 0 && !Thread.currentThread().isInterrupted()) {
-                yieldFor(adaptive.get().remainingPauseNanos());
+            while (adaptiveRate.get().remainingPauseNanos() > 0 && !Thread.currentThread().isInterrupted()) {
+                yieldFor(adaptiveRate.get().remainingPauseNanos());
             }
         }
     }
@@ -155,10 +155,10 @@ public final class MoveThrottle {
      * @param begun the step's start, by {@link System#nanoTime}
      */
     public void pauseAfterStep(long begun) {
-        adaptive.ifPresent(rate -> rate.recordMovedBytes(0));
+        adaptiveRate.ifPresent(rate -> rate.recordMovedBytes(0));
         if (inUse.getAsBoolean()) {
             // Pauses shrink as the adaptive rate grows, or they alone would limit moves to a fifth of full speed.
-            double pauseFactor = adaptive.isEmpty() ? PAUSE_FACTOR : PAUSE_FACTOR * Math.min(1, perSecond / rate());
+            double pauseFactor = adaptiveRate.isEmpty() ? PAUSE_FACTOR : PAUSE_FACTOR * Math.min(1, perSecond / rate());
             yieldFor(Math.min((long) (pauseFactor * (System.nanoTime() - begun)), MAX_PAUSE.toNanos()));
         }
     }
@@ -185,7 +185,7 @@ public final class MoveThrottle {
                             yieldFor(streams.nanosUntil(streams.reserve(read)));
                         }
                     }
-                    adaptive.ifPresent(rate -> rate.recordMovedBytes(read));
+                    adaptiveRate.ifPresent(rate -> rate.recordMovedBytes(read));
                     read = 0;
                 }
                 int more = in.read(into, from, length);
@@ -200,20 +200,20 @@ public final class MoveThrottle {
         private static final double FULL_THRESHOLD = 0.9;
         private static final Duration CACHE_TTL = Duration.ofSeconds(5);
 
-        private final Supplier<PoolUse> disks;
+        private final Supplier<PoolUse> poolUsage;
         private final LongSupplier nanos;
         private boolean hasFreeSpace;
         private long knownUntil;
 
-        FreeSpaceCheck(Supplier<PoolUse> disks, LongSupplier nanos) {
-            this.disks = disks;
+        FreeSpaceCheck(Supplier<PoolUse> poolUsage, LongSupplier nanos) {
+            this.poolUsage = poolUsage;
             this.nanos = nanos;
             this.knownUntil = nanos.getAsLong();
         }
 
         synchronized boolean hasFreeSpace() {
             if (nanos.getAsLong() - knownUntil >= 0) {
-                hasFreeSpace = disks.get().used() < FULL_THRESHOLD;
+                hasFreeSpace = poolUsage.get().used() < FULL_THRESHOLD;
                 knownUntil = nanos.getAsLong() + CACHE_TTL.toNanos();
             }
             return hasFreeSpace;

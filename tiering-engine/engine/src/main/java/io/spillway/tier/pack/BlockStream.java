@@ -11,26 +11,27 @@ import org.jspecify.annotations.Nullable;
 public final class BlockStream {
     private final InputStream in;
     private final BlockTable table;
-    private final long stored;
+    private final long storedLength;
     private final BlockDecompressor decompressor;
-    private int next;
+    private int nextBlock;
 
     /**
      * Begins at the metachunk's first byte in the pack, and leaves the stream open behind its last one.
      *
      * @throws EOFException if the stream ends before, as do all methods
      */
-    public BlockStream(InputStream in, long length, long stored, BlockDecompressor decompressor) throws IOException {
+    public BlockStream(InputStream in, long length, long storedLength, BlockDecompressor decompressor)
+            throws IOException {
         this.in = in;
         this.decompressor = decompressor;
-        this.stored = stored;
-        byte[] lengths = new byte[stored == length ? 0 : BlockTable.tableBytes(length)];
-        fill(lengths, 0, lengths.length);
-        this.table = BlockTable.of(length, stored, lengths);
+        this.storedLength = storedLength;
+        byte[] lengths = new byte[storedLength == length ? 0 : BlockTable.tableBytes(length)];
+        readFully(lengths, 0, lengths.length);
+        this.table = BlockTable.of(length, storedLength, lengths);
     }
 
     /** Returns a stream of the decompressed metachunk. Closing it leaves {@code in} open. */
-    public static InputStream decompressing(InputStream in, long length, long stored) {
+    public static InputStream decompressing(InputStream in, long length, long storedLength) {
         return new BlockInput() {
             private final BlockDecompressor decompressor = new BlockDecompressor();
             private final ByteBuffer clear = ByteBuffer.allocate((int) Math.min(length, Pack.BLOCK_BYTES));
@@ -39,9 +40,9 @@ public final class BlockStream {
             @Override
             protected ByteBuffer nextBlock() throws IOException {
                 if (blocks == null) {
-                    blocks = new BlockStream(in, length, stored, decompressor);
+                    blocks = new BlockStream(in, length, storedLength, decompressor);
                 }
-                boolean _ = blocks.next(clear.clear());
+                boolean _ = blocks.readNextBlock(clear.clear());
                 return clear.flip();
             }
 
@@ -53,26 +54,26 @@ public final class BlockStream {
     }
 
     /** Reads the next block into the buffer, which must be array-backed and large enough. Returns false at the end. */
-    public boolean next(ByteBuffer into) throws IOException {
-        if (next == table.blocks()) {
+    public boolean readNextBlock(ByteBuffer into) throws IOException {
+        if (nextBlock == table.blocks()) {
             return false;
         }
-        int bytes = table.storedLength(next);
-        int length = table.length(next++);
+        int bytes = table.storedLength(nextBlock);
+        int length = table.length(nextBlock++);
         if (bytes == length) {
-            fill(into.array(), into.arrayOffset() + into.position(), length);
+            readFully(into.array(), into.arrayOffset() + into.position(), length);
             into.position(into.position() + length);
         } else {
-            fill(decompressor.frameBuffer(bytes), 0, bytes);
+            readFully(decompressor.frameBuffer(bytes), 0, bytes);
             decompressor.decompress(bytes, length, into);
         }
-        if (next == table.blocks()) {
-            fill(new byte[1], 0, (int) (stored - table.start(next)));
+        if (nextBlock == table.blocks()) {
+            readFully(new byte[1], 0, (int) (storedLength - table.start(nextBlock)));
         }
         return true;
     }
 
-    private void fill(byte[] bytes, int offset, int length) throws IOException {
+    private void readFully(byte[] bytes, int offset, int length) throws IOException {
         if (in.readNBytes(bytes, offset, length) < length) {
             throw new EOFException("the bytes of a metachunk end early");
         }

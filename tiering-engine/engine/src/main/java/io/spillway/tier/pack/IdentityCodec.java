@@ -64,27 +64,27 @@ final class IdentityCodec {
         try {
             ByteBuffer buffer = ByteBuffer.wrap(fields);
             var cluster = new ClusterId(new UUID(buffer.getLong(), buffer.getLong()));
-            var account = new AccountName(new String(name(buffer), StandardCharsets.US_ASCII));
-            var container = new ContainerName(new String(name(buffer), StandardCharsets.US_ASCII));
-            ObjectKey key = ObjectKey.fromUtf8(name(buffer));
-            var version = new VersionId(HEX.formatHex(bytes(buffer, 16)));
+            var account = new AccountName(new String(readNameBytes(buffer), StandardCharsets.US_ASCII));
+            var container = new ContainerName(new String(readNameBytes(buffer), StandardCharsets.US_ASCII));
+            ObjectKey key = ObjectKey.fromUtf8(readNameBytes(buffer));
+            var version = new VersionId(HEX.formatHex(readBytes(buffer, 16)));
             int metachunk = buffer.getInt();
             int metachunks = buffer.getInt();
             long length = buffer.getLong();
             long stored = firstDigest.isPresent() ? length : buffer.getLong();
             return new PackIdentity(cluster, account, container, key, version, metachunk, metachunks, length,
-                    firstDigest.orElseGet(() -> HEX.formatHex(bytes(buffer, PackFormat.SHA256_BYTES))), stored);
+                    firstDigest.orElseGet(() -> HEX.formatHex(readBytes(buffer, PackFormat.SHA256_BYTES))), stored);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new MalformedPackException(
                     "the identity of the entry at offset " + offset + " is not legal: " + e.getMessage(), e);
         }
     }
 
-    private static byte[] name(ByteBuffer buffer) {
-        return bytes(buffer, Short.toUnsignedInt(buffer.getShort()));
+    private static byte[] readNameBytes(ByteBuffer buffer) {
+        return readBytes(buffer, Short.toUnsignedInt(buffer.getShort()));
     }
 
-    private static byte[] bytes(ByteBuffer buffer, int length) {
+    private static byte[] readBytes(ByteBuffer buffer, int length) {
         if (length > buffer.remaining()) {
             throw new IllegalArgumentException(length + " bytes announced, " + buffer.remaining() + " left");
         }

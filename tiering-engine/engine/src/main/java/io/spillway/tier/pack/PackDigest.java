@@ -64,7 +64,7 @@ record PackDigest(List<byte[]> computeTables, Optional<String> crc32c) {
         int[] crcs = new int[PackFormat.blockCount(identity.length())];
         try {
             BlockStream blocks = new BlockStream(in, identity.length(), identity.stored(), decompressor);
-            for (int block = 0; blocks.next(clear.clear()); block++) {
+            for (int block = 0; blocks.readNextBlock(clear.clear()); block++) {
                 crcs[block] = PackFormat.crc(clear.array(), clear.arrayOffset(), clear.position());
             }
         } catch (EOFException _) {
@@ -75,7 +75,7 @@ record PackDigest(List<byte[]> computeTables, Optional<String> crc32c) {
 
     /** Encodes a table of block checksums, after checking them against the identity. */
     static byte[] encodeVerifiedTable(PackIdentity identity, int[] crcs) throws PackContentException {
-        if (!PackFormat.digest(crcs).equals(identity.blocksDigest())) {
+        if (!PackFormat.digestOfCrcs(crcs).equals(identity.blocksDigest())) {
             throw new PackContentException("metachunk " + identity.metachunk()
                     + " does not match the block checksums in its metadata; run a verification of its volume",
                     null);

@@ -9,8 +9,8 @@ import io.spillway.cluster.api.name.ClusterId;
 
 /** The constants and fixed records of pack format 2. All numbers are big-endian. */
 final class PackFormat {
-    static final long HEADER_MAGIC = ascii("SPILPACK");
-    static final long FOOTER_MAGIC = ascii("KCAPLIPS");
+    static final long HEADER_MAGIC = asciiToLong("SPILPACK");
+    static final long FOOTER_MAGIC = asciiToLong("KCAPLIPS");
     static final int ENTRY_MAGIC = 0x454e_5452;
     static final int INDEX_MAGIC = 0x494e_4458;
     static final short VERSION = 2;
@@ -68,7 +68,7 @@ final class PackFormat {
     }
 
     /** Returns the SHA-256 of the block checksums in lower-case hex, as an identity stores it. */
-    static String digest(int[] crcs) {
+    static String digestOfCrcs(int[] crcs) {
         ByteBuffer bytes = ByteBuffer.allocate(4 * crcs.length);
         bytes.asIntBuffer().put(crcs);
         return HexFormat.of().formatHex(Digests.sha256().digest(bytes.array()));
@@ -81,7 +81,7 @@ final class PackFormat {
         return footer.putLong(FOOTER_MAGIC).array();
     }
 
-    private static long ascii(String eight) {
+    private static long asciiToLong(String eight) {
         return ByteBuffer.wrap(eight.getBytes(StandardCharsets.US_ASCII)).getLong();
     }
 }

@@ -76,7 +76,7 @@ public final class PackReader {
     /** Writes the verified bytes of an entry whose place is known. */
     public static void copy(PackBytes bytes, PackLayout.Entry entry, OutputStream out) throws IOException {
         int[] crcs = readCrcTable(bytes, entry.tableOffset(), entry.identity().length(), describe(entry));
-        if (!PackFormat.digest(crcs).equals(entry.identity().blocksDigest())) {
+        if (!PackFormat.digestOfCrcs(crcs).equals(entry.identity().blocksDigest())) {
             throw new MalformedPackException(describe(entry) + " does not have the block checksums of its identity");
         }
         PackIdentity identity = entry.identity();
@@ -84,7 +84,7 @@ public final class PackReader {
         try (InputStream in = bytes.open(entry.dataOffset(), identity.stored());
                 BlockDecompressor decompressor = new BlockDecompressor()) {
             BlockStream blocks = new BlockStream(in, identity.length(), identity.stored(), decompressor);
-            for (int block = 0; blocks.next(clear.clear()); block++) {
+            for (int block = 0; blocks.readNextBlock(clear.clear()); block++) {
                 if (PackFormat.crc(clear.array(), 0, clear.position()) != crcs[block]) {
                     throw new MalformedPackException("block " + block + " of " + describe(entry) + " is damaged");
                 }
@@ -128,7 +128,7 @@ public final class PackReader {
         PackIdentity identity = IdentityCodec.decode(own, indexEntry.offset(),
                 frame.version() == PackFormat.FIRST_VERSION && indexEntry.length() > 0
                         && indexEntry.length() <= PackFormat.MAX_ENTRY_BYTES
-                                ? Optional.of(PackFormat.digest(readCrcTable(bytes, indexEntry.dataOffset()
+                                ? Optional.of(PackFormat.digestOfCrcs(readCrcTable(bytes, indexEntry.dataOffset()
                                         + indexEntry.length(),
                                         indexEntry.length(), "the entry at offset " + indexEntry.offset())))
                                 : Optional.empty());

@@ -13,7 +13,7 @@ final class PackStream extends BulkInput {
     private final Pack pack;
     private long position;
     private InputStream part = InputStream.nullInputStream();
-    private long left;
+    private long remainingBytes;
     private @Nullable InputStream content;
 
     PackStream(Pack pack, long offset) {
@@ -30,15 +30,15 @@ final class PackStream extends BulkInput {
         if (position == pack.length()) {
             return -1;
         }
-        if (left == 0) {
+        if (remainingBytes == 0) {
             enterPart();
         }
-        int read = part.read(target, offset, (int) Math.min(length, left));
+        int read = part.read(target, offset, (int) Math.min(length, remainingBytes));
         if (read < 0) {
-            throw new PackContentException("the version ended " + left + " bytes early", null);
+            throw new PackContentException("the version ended " + remainingBytes + " bytes early", null);
         }
         position += read;
-        left -= read;
+        remainingBytes -= read;
         return read;
     }
 
@@ -73,14 +73,14 @@ final class PackStream extends BulkInput {
             serveFromMemory(pack.tables().tableOf(index), entry.tableOffset());
         } else {
             part = pack.tables().openRecording(index, position - entry.dataOffset(), this::contentAt);
-            left = entry.tableOffset() - position;
+            remainingBytes = entry.tableOffset() - position;
         }
     }
 
     private void serveFromMemory(byte[] bytes, long startsAt) {
         int skipped = Math.toIntExact(position - startsAt);
         int rest = bytes.length - skipped;
-        left = rest;
+        remainingBytes = rest;
         part = new ByteArrayInputStream(bytes, skipped, rest);
     }
 

@@ -37,19 +37,19 @@ final class PlanSums {
     /** This many examples of each effect show whether a rule does what its author meant. */
     private static final int MAX_EXAMPLES = 3;
 
-    private final Optional<PolicyVersion> to;
+    private final Optional<PolicyVersion> newPolicyVersion;
     private final SiteReplicaVerifier copies;
     private final Instant instant;
     private final Map<String, RuleEffect> rules = new LinkedHashMap<>();
     private final Map<String, Amount> waiting = new HashMap<>();
     private final List<Effect> examples = new ArrayList<>();
     private final Optional<RuleNotices> notices;
-    private final Map<String, Integer> shown = new LinkedHashMap<>();
+    private final Map<String, Integer> exampleCounts = new LinkedHashMap<>();
     private Amount holdsEnding = Amount.NONE;
     private Amount movesEnding = Amount.NONE;
     private final Map<String, Amount> fetched = new TreeMap<>();
-    private final List<BrakedBucket> braked = new ArrayList<>();
-    private final List<UnreplicatedObjects> uncopied = new ArrayList<>();
+    private final List<BrakedBucket> brakedBuckets = new ArrayList<>();
+    private final List<UnreplicatedObjects> unreplicatedObjects = new ArrayList<>();
     private long objects;
     /** The total of all versions in the current bucket. */
     private Amount all = Amount.NONE;
@@ -67,12 +67,13 @@ final class PlanSums {
         }
     }
 
-    PlanSums(Optional<PolicyVersion> to, SiteReplicaVerifier copies, Instant instant) {
-        this.to = to;
+    PlanSums(Optional<PolicyVersion> newPolicyVersion, SiteReplicaVerifier copies, Instant instant) {
+        this.newPolicyVersion = newPolicyVersion;
         this.copies = copies;
         this.instant = instant;
-        this.notices = to.map(version -> new RuleNotices(version.policy(), instant));
-        to.ifPresent(version -> version.policy().rules().forEach(rule -> rules.put(rule.name(), RuleEffect.NONE)));
+        this.notices = newPolicyVersion.map(version -> new RuleNotices(version.policy(), instant));
+        newPolicyVersion.ifPresent(
+                version -> version.policy().rules().forEach(rule -> rules.put(rule.name(), RuleEffect.NONE)));
     }
 
     long objects() {
@@ -89,7 +90,8 @@ final class PlanSums {
                         new Amount(Math.round(soon.objects()), Math.round(soon.bytes()))))));
         Set<String> acting = rules.keySet().stream().filter(rule -> !RuleEffect.NONE.equals(rules.get(rule)))
                 .collect(Collectors.toSet());
-        return new PlanResult(buckets, objects, rules, holdsEnding, movesEnding, fetched, braked, uncopied, examples,
+        return new PlanResult(buckets, objects, rules, holdsEnding, movesEnding, fetched, brakedBuckets,
+                unreplicatedObjects, examples,
                 problems,
                 Stream.concat(bill.map(Bill::protection).stream(), notices.map(all -> all.collect(acting)).stream())
                         .flatMap(List::stream).toList(),
@@ -99,7 +101,7 @@ final class PlanSums {
     void add(ContainerEntry container, Facts facts, Candidate candidate, Optional<Effect> found) {
         objects++;
         long size = candidate.generation().length();
-        if (PolicyPlan.governs(to, container)) {
+        if (PolicyPlan.governs(newPolicyVersion, container)) {
             notices.orElseThrow().add(facts, 1);
             found.flatMap(Effect::lock)
                     .ifPresent(lock -> rules.computeIfPresent(lock.rule(),
@@ -108,8 +110,8 @@ final class PlanSums {
         boolean isCurrent = facts.place().isCurrent();
         all = all.plus(size);
         current = isCurrent ? current.plus(size) : current;
-        if (PolicyPlan.governs(to, container)
-                && Evaluator.evaluate(to.orElseThrow(), facts, instant) instanceof Verdict.Apply held
+        if (PolicyPlan.governs(newPolicyVersion, container)
+                && Evaluator.evaluate(newPolicyVersion.orElseThrow(), facts, instant) instanceof Verdict.Apply held
                 && held.then() instanceof Action.Hold) {
             rules.computeIfPresent(held.rule(),
                     (_, rule) -> new RuleEffect(rule.held().plus(size), rule.now(), rule.soon()));
@@ -141,7 +143,7 @@ final class PlanSums {
         movesEnding = effect.moveEnds() ? movesEnding.plus(size) : movesEnding;
         String kind = effect.lock().map(lock -> lock.rule()) + " " + effect.holdEnds() + " " + effect.moveEnds() + " "
                 + effect.moves().map(due -> due.rule() + due.at().isAfter(instant)).orElse("");
-        if (shown.merge(kind, 1, Integer::sum) <= MAX_EXAMPLES) {
+        if (exampleCounts.merge(kind, 1, Integer::sum) <= MAX_EXAMPLES) {
             examples.add(effect);
         }
     }
@@ -157,12 +159,12 @@ final class PlanSums {
     void endBucket(ContainerEntry container) {
         expiringBySite.forEach((site, due) -> {
             if (copies.verifyReplicas(site, container.ref(), List.of(), 0) instanceof Answer.Wait(String reason)) {
-                uncopied.add(new UnreplicatedObjects(container.name(), due.objects(), reason));
+                unreplicatedObjects.add(new UnreplicatedObjects(container.name(), due.objects(), reason));
             } else {
                 expiring = expiring.plus(due);
             }
         });
-        int part = to.map(version -> version.policy().brake()).orElse(100);
+        int part = newPolicyVersion.map(version -> version.policy().brake()).orElse(100);
         long byteAllowance = all.bytes() / 100 * part + all.bytes() % 100 * part / 100;
         long bytes = byteAllowance >= expiring.bytes()
                 ? expiring.objects()
@@ -176,7 +178,7 @@ final class PlanSums {
                         Math.max(Expiry.BRAKE_EXEMPT_OBJECTS - old, Math.min(current.objects() * part / 100,
                                 bytes - old)));
         if (allowed < expiring.objects()) {
-            braked.add(new BrakedBucket(container.name(), allowed, expiring.objects() - allowed, all.objects()));
+            brakedBuckets.add(new BrakedBucket(container.name(), allowed, expiring.objects() - allowed, all.objects()));
         }
     }
 }

@@ -153,12 +153,12 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
                         ? Optional.of(new BucketFeed(candidates, container, to.orElseThrow().policy(),
                                 simulation.orElseThrow()))
                         : Optional.empty();
-                walk(container, _ -> true, () -> {
+                forEachObject(container, _ -> true, () -> {
                     progressListener.accept(sums.objects());
                     return shouldContinue.getAsBoolean();
                 }, (facts, candidate) -> {
                     Optional<Intent> open = findOpenIntent(container, candidate);
-                    sums.add(container, facts, candidate, effect(container, facts, candidate, open, pass));
+                    sums.add(container, facts, candidate, evaluateEffect(container, facts, candidate, open, pass));
                     if (feed.isPresent()) {
                         feed.get().add(facts, candidate, open);
                     }
@@ -181,10 +181,10 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
      * Goes through a bucket as a run does: its old versions, and then the current ones for as long as their keys are
      * wanted.
      */
-    private void walk(ContainerEntry container, Predicate<ObjectKey> wanted, BooleanSupplier shouldContinue,
+    private void forEachObject(ContainerEntry container, Predicate<ObjectKey> wanted, BooleanSupplier shouldContinue,
             Visitor visitor)
             throws ObjectStoreException {
-        FolderFacts folders = folders(container);
+        FolderFacts folders = folderFacts(container);
         if (Stream.of(from, to).flatMap(Optional::stream).map(PolicyVersion::policy)
                 .anyMatch(BucketFeed::needsNoncurrentVersions)) {
             NoncurrentCursor walk = candidates.scanNoncurrent(container.ref());
@@ -195,7 +195,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
                 }
             }
         }
-        List<Candidate> page = page(container, Optional.empty());
+        List<Candidate> page = readCandidatePage(container, Optional.empty());
         while (!page.isEmpty() && shouldContinue.getAsBoolean()) {
             folders.prefetch(page);
             for (Candidate candidate : page) {
@@ -204,7 +204,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
                 }
                 visitor.visit(folders.of(candidate), candidate);
             }
-            page = page(container, Optional.of(page.getLast().generation().key()));
+            page = readCandidatePage(container, Optional.of(page.getLast().generation().key()));
         }
     }
 
@@ -232,20 +232,21 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
             int order = bucket.map(name -> container.name().value().compareTo(name.value())).orElse(1);
             if (!budget().limits().isEmpty() && (order > 0 || resumed.isEmpty())) {
                 // What comes before the page has used some of the budget.
-                walk(container,
+                forEachObject(container,
                         key -> order < 0 || (order == 0 && after.filter(end -> key.compareTo(end) <= 0).isPresent()),
                         () -> true,
-                        (facts, candidate) -> effect(container, facts, candidate, findOpenIntent(container, candidate),
+                        (facts, candidate) -> evaluateEffect(container, facts, candidate,
+                                findOpenIntent(container, candidate),
                                 pass));
             }
             if (order < 0) {
                 return true;
             }
-            FolderFacts folders = folders(container);
-            List<Candidate> page = page(container, order == 0 ? after : Optional.empty());
+            FolderFacts folders = folderFacts(container);
+            List<Candidate> page = readCandidatePage(container, order == 0 ? after : Optional.empty());
             folders.prefetch(page);
             for (Candidate candidate : page) {
-                effect(container, folders.of(candidate), candidate, findOpenIntent(container, candidate), pass)
+                evaluateEffect(container, folders.of(candidate), candidate, findOpenIntent(container, candidate), pass)
                         .ifPresent(effects::add);
             }
             if (!page.isEmpty()) {
@@ -269,7 +270,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
                 Optional.empty(), visit);
     }
 
-    private FolderFacts folders(ContainerEntry container) {
+    private FolderFacts folderFacts(ContainerEntry container) {
         return new FolderFacts(candidates, container,
                 Stream.concat(from.stream(), to.stream()).map(PolicyVersion::policy).toArray(Policy[]::new));
     }
@@ -278,11 +279,13 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
         return version.filter(known -> GovernedContainers.governs(known, container)).isPresent();
     }
 
-    private List<Candidate> page(ContainerEntry container, Optional<ObjectKey> after) throws ObjectStoreException {
+    private List<Candidate> readCandidatePage(ContainerEntry container, Optional<ObjectKey> after)
+            throws ObjectStoreException {
         return candidates.page(container.ref(), CandidateFilter.ALL, after, PAGE_SIZE);
     }
 
-    private Optional<Effect> effect(ContainerEntry container, Facts facts, Candidate candidate, Optional<Intent> open,
+    private Optional<Effect> evaluateEffect(ContainerEntry container, Facts facts, Candidate candidate,
+            Optional<Intent> open,
             NextRun.Pass pass) throws ObjectStoreException {
         Optional<Policy.Retained> lock = to.flatMap(version -> version.policy().retention(facts, instant))
                 .filter(wanted -> governs(to, container) && Retainer.isDue(candidate, wanted, instant));
@@ -290,8 +293,8 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
                 && candidates.hasObjectLock(container.ref())
                         ? facts.lockedAtLeastUntil(lock.get().until())
                         : facts;
-        Optional<Action> before = action(from, container, facts);
-        Optional<Action> then = action(to, container, facts);
+        Optional<Action> before = evaluateAction(from, container, facts);
+        Optional<Action> then = evaluateAction(to, container, facts);
         Optional<Due> moves = governs(to, container)
                 ? nextAction(locked, candidate, pass)
                         .filter(due -> wouldChange(candidate, due.then()))
@@ -326,7 +329,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
                 : nextAction(to.orElseThrow().policy(), facts, candidate, instant);
     }
 
-    private Optional<Action> action(Optional<PolicyVersion> version, ContainerEntry container, Facts facts) {
+    private Optional<Action> evaluateAction(Optional<PolicyVersion> version, ContainerEntry container, Facts facts) {
         return governs(version, container)
                 ? Evaluator.evaluate(version.orElseThrow(), facts, instant).action()
                 : Optional.empty();
@@ -381,7 +384,8 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
     private boolean wouldBeAbandoned(ContainerEntry container, Candidate candidate, Facts facts, Intent open) {
         return !(open.state() instanceof TransitionState.Committed)
                 && open.cause() instanceof Cause.ByRule cause && cause.policy().equals(name())
-                && PolicyGate.objection(to, container, candidate, facts, open.movement(), cause, instant).isPresent();
+                && PolicyGate.findRejectionReason(to, container, candidate, facts, open.movement(), cause, instant)
+                        .isPresent();
     }
 
     private String name() {

@@ -51,7 +51,7 @@ public final class RemoteVerifier {
         if (!ours.equals(reported)) {
             throw checksumMismatch(remote, reported);
         }
-        return evidence(reported, now);
+        return toEvidence(reported, now);
     }
 
     /**
@@ -92,7 +92,7 @@ public final class RemoteVerifier {
         StoredObject stored = request.stat(target.exactRef(remote).ref());
         Checksum reported = evidenceOf(stored);
         if (stored.length() != remote.length() || !reported.hex().equals(first.value())
-                || !kind(reported).equals(first.kind())) {
+                || !describeChecksumKind(reported).equals(first.kind())) {
             throw checksumMismatch(remote, reported);
         }
         return new Evidence(first.kind(), first.value(), now);
@@ -105,15 +105,16 @@ public final class RemoteVerifier {
 
     private static CloudException checksumMismatch(RemoteObject remote, Checksum reported) {
         return new CloudException.Corrupt("object " + remote.key() + " in target " + remote.target() + " has the "
-                + kind(reported) + " " + reported.hex() + ", which is not that of the bytes that were sent");
+                + describeChecksumKind(reported) + " " + reported.hex()
+                + ", which is not that of the bytes that were sent");
     }
 
     /** Converts a target's checksum to its stored form. */
-    public static Evidence evidence(Checksum reported, Instant now) {
-        return new Evidence(kind(reported), reported.hex(), now);
+    public static Evidence toEvidence(Checksum reported, Instant now) {
+        return new Evidence(describeChecksumKind(reported), reported.hex(), now);
     }
 
-    private static String kind(Checksum checksum) {
+    private static String describeChecksumKind(Checksum checksum) {
         String name = checksum.algorithm().name().toLowerCase(Locale.ROOT);
         return switch (checksum.coverage()) {
             case Checksum.Coverage.Whole _ -> name;

@@ -178,7 +178,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
                 return;
             }
             var walk = new KeptVersions(job.cursor);
-            List<Candidate> page = walk.page(ports.candidates(), bucket);
+            List<Candidate> page = walk.readPage(ports.candidates(), bucket);
             long failed = job.kind == Kind.REFETCH ? refetch(run, bucket, page) : cleanUp(bucket, page);
             // Versions that are not current are rarely read, so they are not fetched.
             Optional<KeptVersions> next = walk.cursorAfter(page).filter(at -> at.isAtCurrent()
@@ -205,7 +205,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
                     .filter(intent -> intent.movement() instanceof Movement.Recall
                             && intent.state() instanceof TransitionState.Open)
                     .isPresent()) {
-                ports.breaker().outage(ports.targets(), version.target().orElseThrow())
+                ports.breaker().describeOutage(ports.targets(), version.target().orElseThrow())
                         .ifPresentOrElse(why -> run.reportWait(why, false), () -> run.clearWait(false));
                 run.throttle().sleep(POLL);
             }

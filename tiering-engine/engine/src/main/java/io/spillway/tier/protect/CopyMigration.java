@@ -73,7 +73,7 @@ final class CopyMigration {
     private void planPage(Target target, PolicyVersion policy, Duration limit)
             throws ObjectStoreException, InterruptedException {
         Instant now = ports.clock().instant();
-        List<Candidate> page = cursor.orElseThrow().page(ports.candidates(), bucket.ref());
+        List<Candidate> page = cursor.orElseThrow().readPage(ports.candidates(), bucket.ref());
         List<Candidate> stale = page.stream()
                 .filter(version -> version.hasProtectionCopy() && !version.target().equals(Optional.of(target.name())))
                 .filter(PolicyGate.isHeld(policy, bucket, now).negate()).toList();

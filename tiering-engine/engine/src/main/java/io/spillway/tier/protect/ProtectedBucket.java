@@ -79,7 +79,7 @@ public final class ProtectedBucket {
     private volatile boolean configured;
     private volatile boolean ended;
     private volatile Optional<String> failure = Optional.empty();
-    private volatile Instant reviewed = Instant.EPOCH;
+    private volatile Instant lastReviewedAt = Instant.EPOCH;
     private long backupNanos;
     /** Whether the last round ended with its copies unfinished but advancing. */
     private volatile boolean catchingUp;
@@ -124,7 +124,7 @@ public final class ProtectedBucket {
         if (!configured || !now.policy().name().equals(policy.policy().name()) || now.number() != policy.number()) {
             policy = now;
             frozen = isFrozen;
-            reviewed = Instant.EPOCH;
+            lastReviewedAt = Instant.EPOCH;
             configured = false;
             var _ = state();
             configured = true;
@@ -321,12 +321,12 @@ public final class ProtectedBucket {
             List<Intent> planned = new ArrayList<>();
             for (int scanned = 0; scanned < MAX_PLANNED; scanned += PAGE_SIZE) {
                 List<Queued> page = queue.listQueued(ref(), Standing.WAITING, last.map(Queued::time).orElse(AFTER_SEED),
-                        last.map(ProtectedBucket::id), PAGE_SIZE);
+                        last.map(ProtectedBucket::versionIdOf), PAGE_SIZE);
                 if (page.stream().map(Queued::version).filter(version -> !version.intended())
                         .mapToLong(version -> version.generation().length()).sum() < minBytes) {
                     break;
                 }
-                planned.addAll(plan(page, target, cause));
+                planned.addAll(planProtectionCopies(page, target, cause));
                 if (page.size() < PAGE_SIZE) {
                     break;
                 }
@@ -365,24 +365,25 @@ public final class ProtectedBucket {
                 .stream()
                 .filter(queued -> queued.time().isBefore(AFTER_SEED)).toList();
         // One cause for an hour's pages, so that they share packs.
-        List<Intent> planned = plan(page, target, new Cause.ByRequest(Cause.ByRequest.FIRST_COPY,
+        List<Intent> planned = planProtectionCopies(page, target, new Cause.ByRequest(Cause.ByRequest.FIRST_COPY,
                 ports.clock().instant().truncatedTo(ChronoUnit.HOURS)));
         // The engine starts those for which no slot is free now.
         moves.start(planned, Duration.ZERO);
         initialCopyIntent = planned.stream().findFirst();
         initialCopyIntent.ifPresent(_ -> ports.wake().run());
-        initialCopyCursor = page.size() < PAGE_SIZE ? Optional.empty() : Optional.of(id(page.getLast()));
+        initialCopyCursor = page.size() < PAGE_SIZE ? Optional.empty() : Optional.of(versionIdOf(page.getLast()));
         return initialCopyCursor.isPresent();
     }
 
-    private static VersionId id(Queued queued) {
+    private static VersionId versionIdOf(Queued queued) {
         return queued.version().generation().version();
     }
 
-    private List<Intent> plan(List<Queued> page, Target target, Cause cause) throws ObjectStoreException {
+    private List<Intent> planProtectionCopies(List<Queued> page, Target target, Cause cause)
+            throws ObjectStoreException {
         Map<Standing, List<Queued>> sorted = classify(page);
         for (Standing standing : List.of(Standing.HELD, Standing.LOST)) {
-            mark(sorted, standing);
+            saveStanding(sorted, standing);
         }
         Map<Generation, Map<String, String>> waiting = new LinkedHashMap<>();
         for (Queued queued : sorted.getOrDefault(Standing.WAITING, List.of())) {
@@ -415,7 +416,7 @@ public final class ProtectedBucket {
                 .localFaults(ref(), page.stream().map(Queued::version).toList()).keySet();
         Map<Standing, List<Queued>> sorted = new EnumMap<>(Standing.class);
         for (Queued queued : page) {
-            sorted.computeIfAbsent(lost.contains(id(queued))
+            sorted.computeIfAbsent(lost.contains(versionIdOf(queued))
                     ? Standing.LOST
                     : isHeld.test(queued.version()) ? Standing.HELD : Standing.WAITING, _ -> new ArrayList<>())
                     .add(queued);
@@ -423,22 +424,23 @@ public final class ProtectedBucket {
         return sorted;
     }
 
-    private void mark(Map<Standing, List<Queued>> sorted, Standing standing) throws ObjectStoreException {
-        queue.setStanding(ref(), sorted.getOrDefault(standing, List.of()).stream().map(ProtectedBucket::id).toList(),
+    private void saveStanding(Map<Standing, List<Queued>> sorted, Standing standing) throws ObjectStoreException {
+        queue.setStanding(ref(),
+                sorted.getOrDefault(standing, List.of()).stream().map(ProtectedBucket::versionIdOf).toList(),
                 standing);
     }
 
     /** Requeues versions whose hold has ended, or whose volumes have returned. */
     private void requeueHeldAndLost() throws ObjectStoreException {
         Instant now = ports.clock().instant();
-        if (Duration.between(reviewed, now).abs().compareTo(REVIEW_EVERY) >= 0) {
-            reviewed = now;
+        if (Duration.between(lastReviewedAt, now).abs().compareTo(REVIEW_EVERY) >= 0) {
+            lastReviewedAt = now;
             for (Standing standing : List.of(Standing.HELD, Standing.LOST)) {
                 for (List<Queued> page = queue.listQueued(ref(), standing, Instant.EPOCH, Optional.empty(),
                         PAGE_SIZE); !page
                                 .isEmpty(); page = queue.listQueued(ref(), standing, page.getLast().time(),
-                                        Optional.of(id(page.getLast())), PAGE_SIZE)) {
-                    mark(classify(page), Standing.WAITING);
+                                        Optional.of(versionIdOf(page.getLast())), PAGE_SIZE)) {
+                    saveStanding(classify(page), Standing.WAITING);
                 }
             }
         }
@@ -461,7 +463,7 @@ public final class ProtectedBucket {
             namespace.backUpTo(target);
         }
         if (!isBackedUp(target)) {
-            var _ = ports.backups().renew(ref(), target);
+            var _ = ports.backups().renewBackup(ref(), target);
             ports.breaker().recordResponse(target);
         }
         try {

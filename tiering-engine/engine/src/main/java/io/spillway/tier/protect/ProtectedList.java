@@ -17,7 +17,7 @@ import io.spillway.policy.Protection;
  * The buckets whose file may say that they are protected, so that no other file has to be read to turn protection off.
  */
 record ProtectedList(StateStore stateStore) {
-    private static final RowCodec<Entry> KEY_PREFIX = RowLayout.PROTECTED_BUCKET.ofFields(
+    private static final RowCodec<Entry> ROWS = RowLayout.PROTECTED_BUCKET.ofFields(
             (_, row) -> new Entry(!row.text("protection").equals("off"), row.text("protection").equals("target"),
                     row.optional("copies-since").map(Instant::parse)),
             entry -> List.of(entry.copying ? "target" : entry.on ? "history" : "off", entry.copiesSince));
@@ -41,15 +41,15 @@ record ProtectedList(StateStore stateStore) {
 
     Map<ContainerRef, Entry> all() {
         Map<ContainerRef, Entry> all = new HashMap<>();
-        KEY_PREFIX.in(stateStore).all().forEach((id, entry) -> all.put(new ContainerRef(id), entry));
+        ROWS.in(stateStore).all().forEach((id, entry) -> all.put(new ContainerRef(id), entry));
         return all;
     }
 
     void put(ContainerRef bucket, Entry entry) throws ObjectStoreException {
         if (entry.equals(Entry.NONE)) {
-            KEY_PREFIX.in(stateStore).delete(bucket.value());
+            ROWS.in(stateStore).delete(bucket.value());
         } else {
-            KEY_PREFIX.in(stateStore).put(bucket.value(), entry);
+            ROWS.in(stateStore).put(bucket.value(), entry);
         }
     }
 }

@@ -63,7 +63,7 @@ public final class ProtectionAlarms {
     private Optional<String> describeLag(String target, ProtectionQueue.Progress progress, Instant limit,
             Optional<String> failure)
             throws ObjectStoreException {
-        Optional<String> cause = obstacle(target).or(() -> failure);
+        Optional<String> cause = describeTargetProblem(target).or(() -> failure);
         if (progress.recoveryPoint().isEmpty()) {
             return cause.map(why -> "has no recovery point: " + why);
         }
@@ -82,13 +82,13 @@ public final class ProtectionAlarms {
         return Optional.of("is at " + point.truncatedTo(ChronoUnit.SECONDS) + ": " + cause.orElse(oldest));
     }
 
-    private Optional<String> obstacle(String target) {
+    private Optional<String> describeTargetProblem(String target) {
         if (ports.targets().evacuation(target).isPresent()) {
             return Optional.of("target " + target + " is being evacuated; name another one in the policy");
         }
         return ports.targets().find(target).isEmpty()
                 ? Optional.of("target " + target + " cannot be written to")
-                : ports.breaker().outage(ports.targets(), target)
+                : ports.breaker().describeOutage(ports.targets(), target)
                         .or(() -> ports.targets().movePause(target).map(Targets.MovePause::reason));
     }
 

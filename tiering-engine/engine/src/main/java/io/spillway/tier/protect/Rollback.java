@@ -157,17 +157,19 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
                 Instant.parse(fields.next()), fields.next(), Boolean.parseBoolean(fields.next()),
                 Boolean.parseBoolean(fields.next()));
         return new Rollback(id, selection, Instant.parse(fields.next()), Long.parseLong(fields.next()),
-                JobState.valueOf(fields.next()), optional(fields), optional(fields).map(Instant::parse),
-                optional(fields).map(ObjectKey::new), parseTally(fields), parseTally(fields), remaining(fields));
+                JobState.valueOf(fields.next()), readOptionalField(fields),
+                readOptionalField(fields).map(Instant::parse),
+                readOptionalField(fields).map(ObjectKey::new), parseTally(fields), parseTally(fields),
+                readRemainingFields(fields));
     }
 
-    private static List<String> remaining(Iterator<String> fields) {
+    private static List<String> readRemainingFields(Iterator<String> fields) {
         List<String> rest = new ArrayList<>();
         fields.forEachRemaining(rest::add);
         return List.copyOf(rest);
     }
 
-    private static Optional<String> optional(Iterator<String> fields) {
+    private static Optional<String> readOptionalField(Iterator<String> fields) {
         return Optional.of(fields.next()).filter(field -> !field.isEmpty());
     }
 

@@ -47,7 +47,7 @@ final class RollbackCheck {
         for (History.Step step : steps) {
             earlierVersion(bucket, step).ifPresent(version -> versions.put(step.key(), version));
         }
-        Map<VersionId, Loss> losses = probe.losses(bucket, List.copyOf(versions.values()));
+        Map<VersionId, Loss> losses = probe.findLosses(bucket, List.copyOf(versions.values()));
         Map<ObjectKey, String> obstacles = new LinkedHashMap<>();
         for (Map.Entry<ObjectKey, Candidate> entry : versions.entrySet()) {
             Generation version = entry.getValue().generation();
@@ -126,7 +126,7 @@ final class RollbackCheck {
                     + " spillway bucket rollback " + bucket.name().localName() + " --to " + selection.moment()
                     + ", then repeat this rollback");
         }
-        Optional<String> fault = probe.losses(bucket, objects.get()).values().stream().findFirst()
+        Optional<String> fault = probe.findLosses(bucket, objects.get()).values().stream().findFirst()
                 .map(loss -> "a segment in container " + segment.container() + " " + loss.describe());
         for (Candidate object : objects.get()) {
             fault = fault.isPresent() ? fault : segmentFault(bucket, object.generation(), visited, depth + 1);

@@ -161,7 +161,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     }
 
     /** Cancels a job, and forgets it if it has changed nothing, so that plans do not fill the history. */
-    public synchronized Rollback withdraw(String id) throws JobRefusedException, ObjectStoreException {
+    public synchronized Rollback cancelOrDiscard(String id) throws JobRefusedException, ObjectStoreException {
         Rollback job = loadJob(id).state().isOver() ? loadJob(id) : control(id, JobAction.CANCEL);
         if (job.started().isEmpty()) {
             remove(id);
@@ -187,7 +187,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
         return () -> {
             Rollback.Selection selection = run.job().selection();
             if (run.state() == JobState.RUNNING && run.job().started().isEmpty()) {
-                reopen(selection);
+                reopenDeletedBucket(selection);
                 Instant before = host().clock().instant().truncatedTo(ChronoUnit.MILLIS).minusMillis(1);
                 run.checkpoint(job -> job.startedAt(before));
             }
@@ -211,7 +211,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
         };
     }
 
-    private void reopen(Rollback.Selection selection) throws JobRefusedException, ObjectStoreException {
+    private void reopenDeletedBucket(Rollback.Selection selection) throws JobRefusedException, ObjectStoreException {
         if (selection.deleted()) {
             if (candidates.container(selection.container()).isEmpty()) {
                 throw new JobRefusedException(
@@ -250,7 +250,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
         }
         if (!keys.isEmpty()) {
             for (Step step : commits.commit(keys, check)) {
-                steps.add(step.action() == Action.COPY ? copy(run.job(), step) : step);
+                steps.add(step.action() == Action.COPY ? copyVersionAsCurrent(run.job(), step) : step);
             }
         }
         Optional<ObjectKey> next = page.next().filter(_ -> !selection.exact());
@@ -265,7 +265,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
         return next.isPresent();
     }
 
-    private Step copy(Rollback job, Step step) throws ObjectStoreException {
+    private Step copyVersionAsCurrent(Rollback job, Step step) throws ObjectStoreException {
         ContainerRef bucket = job.selection().container();
         return copier.copyOnTop(bucket, step.key(), step.version().orElseThrow().version(),
                 () -> history.rollBack(bucket, job.selection().moment(), job.position(), List.of(step.key()), job.id())

@@ -84,10 +84,10 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
         for (Map.Entry<Instant, List<Activity>> period : periods.entrySet()) {
             Instant at = period.getKey();
             wave = wave.filter(open -> !open.wasMostlyUndone(activity, at));
-            Activity busiest = Collections.max(period.getValue(), Comparator.comparingLong(Wave::changes));
-            long changes = changes(period.getValue());
+            Activity busiest = Collections.max(period.getValue(), Comparator.comparingLong(Wave::countChanges));
+            long changes = countChanges(period.getValue());
             long usual = all.headMap(wave.map(Wave::start).orElse(at).minus(ONSET), false).values().stream()
-                    .mapToLong(Wave::changes).max().orElse(0);
+                    .mapToLong(Wave::countChanges).max().orElse(0);
             long held = objects + period.getValue().stream().mapToLong(Activity::deletes).sum();
             long threshold = since.plus(ONSET).isAfter(at) ? held / 5 : Math.min(MAX_THRESHOLD, held / 20);
             boolean unusual = changes >= Math.max(MIN_CHANGES, threshold) && changes > BASELINE_FACTOR * usual;
@@ -99,7 +99,7 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
             } else if (unusual) {
                 // It may have begun just before this period.
                 Optional<Activity> before = periods.getOrDefault(at.minus(PERIOD), List.of()).stream()
-                        .filter(row -> row.by().equals(busiest.by()) && changes(row) > usual).findFirst();
+                        .filter(row -> row.by().equals(busiest.by()) && countChanges(row) > usual).findFirst();
                 var begun = new Wave(before.orElse(busiest).first(), at, busiest.by(), busiest.by(), 0, 0);
                 wave = Optional.of(before.map(begun::plus).orElse(begun).plus(busiest));
             }
@@ -115,16 +115,16 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
     /** Rollbacks below format level 26 leave only counts behind. One key may have had several of the wave's changes. */
     private boolean wasMostlyUndone(List<Activity> activity, Instant before) {
         return 4 * activity.stream().filter(row -> row.by().equals(History.ROLLBACK) && !row.period().isBefore(last)
-                && row.first().isAfter(start) && row.first().isBefore(before)).mapToLong(Wave::changes)
+                && row.first().isAfter(start) && row.first().isBefore(before)).mapToLong(Wave::countChanges)
                 .sum() >= overwrites + deletes;
     }
 
-    private static long changes(Activity activity) {
+    private static long countChanges(Activity activity) {
         return activity.overwrites() + activity.deletes();
     }
 
-    private static long changes(List<Activity> period) {
-        return period.stream().mapToLong(Wave::changes).sum();
+    private static long countChanges(List<Activity> period) {
+        return period.stream().mapToLong(Wave::countChanges).sum();
     }
 
     private Wave plus(Activity more) {

@@ -145,7 +145,8 @@ public final class BatchReader {
                 int blockBytes = (int) Math.min(copy.length(), Pack.BLOCK_BYTES);
                 block = block.capacity() < blockBytes ? ByteBuffer.allocate(blockBytes) : block;
                 var clear = new ClearEntry(copy,
-                        decrypter.decrypt(PackEntry.of(copy), request.range(copy.offset(), entry.end())), decompressor,
+                        decrypter.decrypt(PackEntry.of(copy), request.openRange(copy.offset(), entry.end())),
+                        decompressor,
                         block);
                 try {
                     receiver.accept(entry.index(), clear);
@@ -185,7 +186,7 @@ public final class BatchReader {
                 if (blocks == null) {
                     blocks = new BlockStream(stored, copy.length(), copy.stored(), decompressor);
                 }
-                boolean _ = blocks.next(block.clear());
+                boolean _ = blocks.readNextBlock(block.clear());
                 return block.flip();
             } catch (IOException e) {
                 failed = true;
@@ -199,10 +200,10 @@ public final class BatchReader {
     private final class Request implements AutoCloseable {
         private final Run run;
         private final Lane.Slot slot;
-        /** Holds the bytes before {@link #received}, up to its position. */
+        /** Holds the bytes before {@link #receivedBytes}, up to its position. */
         private final ByteBuffer buffer;
-        private long received;
-        private int resumes;
+        private long receivedBytes;
+        private int resumeCount;
         private CloudContent content;
         private @Nullable CloudException failure;
 
@@ -210,31 +211,31 @@ public final class BatchReader {
             this.run = run;
             this.slot = slot;
             buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, run.end() - run.start()));
-            received = run.start();
+            receivedBytes = run.start();
             content = open();
         }
 
         private CloudContent open() throws CloudException {
-            return slot.call(() -> target.open(run.pack(), ReadRange.of(received, run.end() - received)));
+            return slot.call(() -> target.open(run.pack(), ReadRange.of(receivedBytes, run.end() - receivedBytes)));
         }
 
         /** Reads a range of the pack that lies behind all earlier ones. */
-        InputStream range(long start, long end) {
+        InputStream openRange(long start, long end) {
             return new BlockInput() {
                 private long at = start;
 
                 @Override
                 protected ByteBuffer nextBlock() throws IOException {
                     try {
-                        while (received <= at && at < end) {
+                        while (receivedBytes <= at && at < end) {
                             receive();
                         }
                     } catch (CloudException e) {
                         failure = e;
                         throw new IOException(e);
                     }
-                    ByteBuffer bytes = buffer.slice(buffer.position() - (int) (received - at),
-                            (int) (Math.min(received, end) - at));
+                    ByteBuffer bytes = buffer.slice(buffer.position() - (int) (receivedBytes - at),
+                            (int) (Math.min(receivedBytes, end) - at));
                     at += bytes.remaining();
                     return bytes;
                 }
@@ -242,20 +243,20 @@ public final class BatchReader {
         }
 
         private void receive() throws CloudException {
-            buffer.clear().limit((int) Math.min(buffer.capacity(), run.end() - received));
+            buffer.clear().limit((int) Math.min(buffer.capacity(), run.end() - receivedBytes));
             boolean reopen = slot.repeatAsStraggler();
             try {
                 if (!reopen && !content.fill(buffer)) {
                     throw new CloudException.Corrupt("pack " + run.pack().key() + " ends early");
                 }
             } catch (CloudException.Unavailable e) {
-                if (++resumes > MAX_RESUMES) {
+                if (++resumeCount > MAX_RESUMES) {
                     throw e;
                 }
                 reopen = true;
             }
-            received += buffer.position();
-            if (reopen && received < run.end()) {
+            receivedBytes += buffer.position();
+            if (reopen && receivedBytes < run.end()) {
                 content.close();
                 content = open();
             }

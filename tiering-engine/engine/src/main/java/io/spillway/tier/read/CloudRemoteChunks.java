@@ -123,7 +123,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
                 if (span == null) {
                     ReadableTarget target = target(last);
                     span = new SpanReader(target.reader(),
-                            DecryptingReader.storedRange(ref(target, last).key(), PackEntry.of(last)).end());
+                            DecryptingReader.storedRange(toCloudRef(target, last).key(), PackEntry.of(last)).end());
                 }
                 SpanReader shared = span;
                 return CloudRemoteChunks.this.open(copy, range, _ -> shared);
@@ -142,10 +142,11 @@ public final class CloudRemoteChunks implements RemoteChunks {
     public Optional<Line> line(RemoteCopy copy) {
         try {
             ReadableTarget target = target(copy);
-            return target.reader().line().isEmpty() || PackName.of(ref(target, copy).key()).flatMap(PackName::keyId)
-                    .filter(id -> target.keys().find(id).isEmpty()).isPresent()
-                            ? Optional.empty()
-                            : target.reader().line();
+            return target.reader().line().isEmpty()
+                    || PackName.of(toCloudRef(target, copy).key()).flatMap(PackName::keyId)
+                            .filter(id -> target.keys().find(id).isEmpty()).isPresent()
+                                    ? Optional.empty()
+                                    : target.reader().line();
         } catch (ObjectStoreException _) {
             // The direct read reports it.
             return Optional.empty();
@@ -158,7 +159,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
             throw new IllegalArgumentException(range + " is outside a metachunk of " + copy.length() + " bytes");
         }
         ReadableTarget target = target(copy);
-        CloudRef ref = ref(target, copy);
+        CloudRef ref = toCloudRef(target, copy);
         DecryptingReader reader = new DecryptingReader(through.apply(target.reader()), target.keys());
         StoredRangeOpener stored = part -> new ResumingBytes(reader, copy, ref, part);
         try {
@@ -177,7 +178,8 @@ public final class CloudRemoteChunks implements RemoteChunks {
     @Override
     public boolean checksRanges(RemoteCopy copy) {
         try {
-            return copy.stored() == copy.length() && DecryptingReader.isEncryptedPack(ref(target(copy), copy).key());
+            return copy.stored() == copy.length()
+                    && DecryptingReader.isEncryptedPack(toCloudRef(target(copy), copy).key());
         } catch (ObjectStoreException _) {
             return false;
         }
@@ -270,7 +272,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
                 : RemoteChunks.super.restore(copy, days, speed);
     }
 
-    private static CloudRef ref(ReadableTarget target, RemoteCopy copy) throws ObjectStoreException {
+    private static CloudRef toCloudRef(ReadableTarget target, RemoteCopy copy) throws ObjectStoreException {
         String prefix = target.identity().prefix();
         if (!copy.key().startsWith(prefix)) {
             throw new ObjectStoreException.Damaged(
@@ -311,7 +313,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
         private final CloudRef ref;
         private final long end;
         private long position;
-        private int resumes;
+        private int resumeCount;
         private @Nullable CloudContent content;
 
         /** Opens the range eagerly, so that an outage is reported before the first byte. */
@@ -342,7 +344,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
                     return read;
                 } catch (CloudException.Unavailable e) {
                     close();
-                    if (++resumes > MAX_RESUMES) {
+                    if (++resumeCount > MAX_RESUMES) {
                         throw translateException(copy, e);
                     }
                 } catch (CloudException e) {

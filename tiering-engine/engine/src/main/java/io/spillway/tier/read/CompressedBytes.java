@@ -41,7 +41,7 @@ final class CompressedBytes implements RemoteBytes {
     static BlockTable readTable(RemoteCopy copy, RemoteBytes stored) throws ObjectStoreException {
         byte[] lengths = new byte[BlockTable.tableBytes(copy.length())];
         while (true) {
-            fill(stored, ByteBuffer.wrap(lengths));
+            readFully(stored, ByteBuffer.wrap(lengths));
             try {
                 return BlockTable.of(copy.length(), copy.stored(), lengths);
             } catch (MalformedPackException e) {
@@ -95,12 +95,12 @@ final class CompressedBytes implements RemoteBytes {
         int length = table.length(block);
         if (bytes == length) {
             int limit = into.limit();
-            fill(stored, into.limit(into.position() + length));
+            readFully(stored, into.limit(into.position() + length));
             into.limit(limit);
             return;
         }
         while (true) {
-            fill(stored, ByteBuffer.wrap(decompressor.frameBuffer(bytes), 0, bytes));
+            readFully(stored, ByteBuffer.wrap(decompressor.frameBuffer(bytes), 0, bytes));
             try {
                 decompressor.decompress(bytes, length, into);
                 return;
@@ -111,7 +111,7 @@ final class CompressedBytes implements RemoteBytes {
         }
     }
 
-    private static void fill(RemoteBytes stored, ByteBuffer buffer) throws ObjectStoreException {
+    private static void readFully(RemoteBytes stored, ByteBuffer buffer) throws ObjectStoreException {
         while (buffer.hasRemaining()) {
             if (stored.read(buffer) < 0) {
                 throw new IllegalStateException("a range of a metachunk is shorter than its blocks");

@@ -54,24 +54,24 @@ public final class RecallJobs extends JobRunner<RecallJob> {
 
     private final RecallWalk walk;
     private final RequestedRecalls recalls;
-    private final Function<String, PackLimits> packs;
-    private final Function<String, Optional<String>> outage;
+    private final Function<String, PackLimits> packLimits;
+    private final Function<String, Optional<String>> targetOutage;
     private final FormatLevels levels;
     private final RandomGenerator random;
     private final AtomicLong batchesEnded = new AtomicLong();
 
     /**
-     * @param packs the pack limits by target
-     * @param outage why a target is unavailable, if it is
+     * @param packLimits the pack limits by target
+     * @param targetOutage why a target is unavailable, if it is
      */
-    public RecallJobs(RecallWalk walk, RequestedRecalls recalls, Function<String, PackLimits> packs,
-            Function<String, Optional<String>> outage, FormatLevels levels, Host host,
+    public RecallJobs(RecallWalk walk, RequestedRecalls recalls, Function<String, PackLimits> packLimits,
+            Function<String, Optional<String>> targetOutage, FormatLevels levels, Host host,
             RandomGenerator random) {
         super("recall", RecallJobCodec.ROWS, MAX_FINISHED_JOBS, host);
         this.walk = walk;
         this.recalls = recalls;
-        this.packs = packs;
-        this.outage = outage;
+        this.packLimits = packLimits;
+        this.targetOutage = targetOutage;
         this.levels = levels;
         this.random = random;
     }
@@ -128,7 +128,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
      * Cancels a job, and forgets it if it is a mere plan or has found nothing, so that dry runs do not fill the
      * history.
      */
-    public synchronized RecallJob withdraw(String id) throws ObjectStoreException, JobRefusedException {
+    public synchronized RecallJob cancelAndRemove(String id) throws ObjectStoreException, JobRefusedException {
         RecallJob job = loadJob(id);
         RecallJob last = job.state() == JobState.DONE && job.isEmpty() ? job : control(id, JobAction.CANCEL);
         if (last.state().isOver()) {
@@ -141,7 +141,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     protected Optional<String> waitingFor(JobRun<RecallJob> run) {
         return run.waitingFor()
                 .or(() -> run.job().found().keySet().stream().filter(_ -> run.state() == JobState.RUNNING)
-                        .map(outage).flatMap(Optional::stream).findFirst());
+                        .map(targetOutage).flatMap(Optional::stream).findFirst());
     }
 
     @Override
@@ -154,7 +154,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
             RecallJob job = run.job();
             boolean madeProgress = switch (run.state()) {
                 case PLANNING -> countNextPage(run, job);
-                case CANCELLING -> recalls.abandonOpenIntents(job) == 0 && advance(run,
+                case CANCELLING -> recalls.abandonOpenIntents(job) == 0 && saveCheckpoint(run,
                         job.withState(JobState.CANCELLED));
                 default -> job.cursor().at().isPresent() ? requestNextPage(run, job) : checkCompletion(run, job);
             };
@@ -182,7 +182,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
             long length = object.generation().length();
             found.merge(object.target(), object.object().local() && levels.current().isAtLeast(FormatLevel.V25)
                     ? new Amount(1, length, 0, 1, length)
-                    : new Amount(1, length, packFraction(length, packs.apply(object.target()))),
+                    : new Amount(1, length, packFraction(length, packLimits.apply(object.target()))),
                     Amount::plus);
         }
         // While the job counts, its cursor adds up the objects that cannot be read.
@@ -193,7 +193,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
             run.report(_ -> counted.withCursor(new Cursor(page.next(), 0, unreadable)));
             return true;
         }
-        return advance(run, counted.withRemaining(counted.objects()).withCursor(Cursor.startOf(0))
+        return saveCheckpoint(run, counted.withRemaining(counted.objects()).withCursor(Cursor.startOf(0))
                 .withState(counted.isEmpty() && unreadable == 0 ? JobState.DONE : JobState.READY));
     }
 
@@ -226,7 +226,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
                 || cursor.asked() % OBJECTS_PER_SCAN + coming >= OBJECTS_PER_SCAN) {
             recalls.wakeScheduler();
         }
-        return advance(run, job.withRemaining(Math.max(0, job.left() - here))
+        return saveCheckpoint(run, job.withRemaining(Math.max(0, job.left() - here))
                 .withCursor(new Cursor(page.next(), cursor.round(), cursor.asked() + coming)));
     }
 
@@ -238,16 +238,16 @@ public final class RecallJobs extends JobRunner<RecallJob> {
             return false;
         }
         if (asked > 0 && job.cursor().round() + 1 < MAX_PASSES) {
-            return advance(run, job.withRemaining(0).withCursor(Cursor.startOf(job.cursor().round() + 1)));
+            return saveCheckpoint(run, job.withRemaining(0).withCursor(Cursor.startOf(job.cursor().round() + 1)));
         }
-        return advance(run, job.withRemaining(asked).withState(JobState.DONE, asked == 0
+        return saveCheckpoint(run, job.withRemaining(asked).withState(JobState.DONE, asked == 0
                 ? Optional.empty()
                 : Optional.of(Plural.count(asked, "object")
                         + " could not be brought back; spillway status and spillway object lost name them, and"
                         + " spillway object explain shows why")));
     }
 
-    private static boolean advance(JobRun<RecallJob> run, RecallJob next) throws ObjectStoreException {
+    private static boolean saveCheckpoint(JobRun<RecallJob> run, RecallJob next) throws ObjectStoreException {
         run.checkpoint(_ -> next);
         return true;
     }

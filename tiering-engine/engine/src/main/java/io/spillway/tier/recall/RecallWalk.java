@@ -106,7 +106,7 @@ public final class RecallWalk {
         ContainerRef container = entry.get().ref();
         String bucket = entry.get().name().value();
         if (selection.filtersByMove()) {
-            List<Intent> page = transitions.listIntents(container, after(selection, from), PAGE_SIZE);
+            List<Intent> page = transitions.listIntents(container, intentCursor(selection, from), PAGE_SIZE);
             List<TieredObject> moved = new ArrayList<>();
             Optional<Policy.PolicyVersion> earlier = selection.rollbackTo()
                     .flatMap(number -> policies.version(selection.policy().orElseThrow(), number))
@@ -131,7 +131,7 @@ public final class RecallWalk {
                             page.isEmpty() ? "" : page.getLast().id().value(), false)));
         }
         if (from.former()) {
-            List<Candidate> page = new KeptVersions("v" + from.within()).page(candidates, container);
+            List<Candidate> page = new KeptVersions("v" + from.within()).readPage(candidates, container);
             List<Candidate> visible = new ArrayList<>();
             for (Candidate version : page) {
                 if (isSelected(selection, version)
@@ -162,7 +162,7 @@ public final class RecallWalk {
         Set<Generation> seen = new HashSet<>();
         for (Candidate version : selected.stream().filter(Candidate::mayBeManifest).toList()) {
             try {
-                Segments.Content content = readability.segments().content(bucket, version.generation());
+                Segments.Content content = readability.segments().resolveContent(bucket, version.generation());
                 content.objects().forEach((home, objects) -> objects.stream()
                         .filter(object -> object.tieredTo().isPresent() && seen.add(object.generation()))
                         .filter(object -> !(selection.bucket().orElse(home).equals(home) && isSelected(selection,
@@ -239,7 +239,7 @@ public final class RecallWalk {
     }
 
     /** Returns the intent ID to start after. IDs begin with their creation time. */
-    private static Optional<IntentId> after(RecallSelection selection, Position from) {
+    private static Optional<IntentId> intentCursor(RecallSelection selection, Position from) {
         if (!from.within().isEmpty()) {
             return Optional.of(new IntentId(from.within()));
         }

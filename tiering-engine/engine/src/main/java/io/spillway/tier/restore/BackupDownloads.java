@@ -35,7 +35,7 @@ final class BackupDownloads implements AutoCloseable {
     private static final int MAX_DOWNLOAD_ATTEMPTS = 3;
 
     private final SequencedMap<BackupRef, Target> expected = new LinkedHashMap<>();
-    private final Map<BackupRef, Prefetch> started = new HashMap<>();
+    private final Map<BackupRef, Prefetch> startedPrefetches = new HashMap<>();
     /** Names are reused, so that a restore overwrites what an interrupted one has left. */
     private final Queue<Path> freeFiles = new ArrayDeque<>();
 
@@ -50,7 +50,7 @@ final class BackupDownloads implements AutoCloseable {
     }
 
     /** Announces a backup that will be fetched after those announced before, or skipped. */
-    void expect(Target target, StoredBackups.Entry backup) {
+    void queuePrefetch(Target target, StoredBackups.Entry backup) {
         if (backup.length() <= ReadAheadWindow.MAX_RANGE) {
             expected.put(new BackupRef(target.name(), backup), target);
         }
@@ -58,7 +58,7 @@ final class BackupDownloads implements AutoCloseable {
 
     /** Starts no further download from a target that has failed. */
     void cancelPrefetches(String target) {
-        expected.keySet().removeIf(wanted -> wanted.target().equals(target) && !started.containsKey(wanted));
+        expected.keySet().removeIf(wanted -> wanted.target().equals(target) && !startedPrefetches.containsKey(wanted));
     }
 
     RemoteObject fetch(Target target, StoredBackups.Entry backup, Path file) throws CloudException, IOException {
@@ -81,14 +81,14 @@ final class BackupDownloads implements AutoCloseable {
     }
 
     private Prefetch start(BackupRef wanted, Target target) {
-        return started.computeIfAbsent(wanted, _ -> {
+        return startedPrefetches.computeIfAbsent(wanted, _ -> {
             Path file = freeFiles.remove();
             return new Prefetch(file, new BackgroundRequest<>(() -> download(target, wanted.backup(), file)));
         });
     }
 
     private void dropFirst() throws IOException {
-        Prefetch dropped = started.remove(expected.pollFirstEntry().getKey());
+        Prefetch dropped = startedPrefetches.remove(expected.pollFirstEntry().getKey());
         if (dropped != null) {
             dropped.download().close();
             freeFiles.add(dropped.file());

@@ -28,7 +28,7 @@ public final class BackupReader {
     private final Path scratch;
     private final Restore.PlainBackups plain;
     private final Merger merger;
-    private final Consumer<UnusableBackup> unusable;
+    private final Consumer<UnusableBackup> unusableBackupListener;
 
     /** Applies an increment to a full backup; see {@link DirectoryRebuild#merge}. */
     @FunctionalInterface
@@ -42,15 +42,15 @@ public final class BackupReader {
         RemoteObject fetch(Target target, StoredBackups.Entry backup, Path file) throws CloudException, IOException;
     }
 
-    /** @param unusable told of each backup that is skipped */
+    /** @param unusableBackupListener told of each backup that is skipped */
     BackupReader(Target target, Fetcher fetcher, Path scratch, Restore.PlainBackups plain, Merger merger,
-            Consumer<UnusableBackup> unusable) {
+            Consumer<UnusableBackup> unusableBackupListener) {
         this.target = target;
         this.fetcher = fetcher;
         this.scratch = scratch;
         this.plain = plain;
         this.merger = merger;
-        this.unusable = unusable;
+        this.unusableBackupListener = unusableBackupListener;
     }
 
     /** Receives a verified backup file, and moves it away if it accepts it. */
@@ -83,22 +83,23 @@ public final class BackupReader {
         Path file = scratch.resolve("copy.sqlite");
         Files.deleteIfExists(file);
         try {
-            consumer.accept(file, assemble(copy, new StoredBackups(backups), file), copy.name().createdAt());
+            consumer.accept(file, assembleChain(copy, new StoredBackups(backups), file), copy.name().createdAt());
             return Result.TAKEN;
         } catch (MissingKeyException e) {
-            unusable.accept(
+            unusableBackupListener.accept(
                     new UnusableBackup(target.name(), copy.toString(), String.valueOf(e.getMessage()), e.isShredded()));
             return Result.WITHOUT_KEY;
         } catch (UnusableBackupException | CloudException.Corrupt | CloudException.NotFound
                 | CloudException.PreconditionFailed e) {
-            unusable.accept(new UnusableBackup(target.name(), copy.toString(), String.valueOf(e.getMessage()), false));
+            unusableBackupListener
+                    .accept(new UnusableBackup(target.name(), copy.toString(), String.valueOf(e.getMessage()), false));
             return Result.DAMAGED;
         } finally {
             Files.deleteIfExists(file);
         }
     }
 
-    private RemoteObject assemble(StoredBackups.Entry copy, StoredBackups stored, Path file)
+    private RemoteObject assembleChain(StoredBackups.Entry copy, StoredBackups stored, Path file)
             throws RestoreException, CloudException, IOException, UnusableBackupException {
         List<StoredBackups.Entry> chain = new ArrayList<>(copy.name().parent().map(stored::chain).orElse(List.of()));
         if (chain.isEmpty() && copy.name().parent().isPresent()) {

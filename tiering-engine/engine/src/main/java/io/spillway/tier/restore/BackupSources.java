@@ -43,7 +43,7 @@ final class BackupSources {
     private final BackupDownloads downloads;
     private final BackupReader.Merger merger;
     private final Map<String, OpenTarget> open = new LinkedHashMap<>();
-    private final Map<String, String> unread = new TreeMap<>();
+    private final Map<String, String> unreadableTargets = new TreeMap<>();
 
     /**
      * An open target.
@@ -84,7 +84,7 @@ final class BackupSources {
     void syncTargets(Restore.KnownTargets known, ClusterId cluster) {
         Map<String, Restore.Opener> targets = known.list();
         open.keySet().removeIf(name -> !name.equals(namedTarget) && !targets.containsKey(name));
-        unread.clear();
+        unreadableTargets.clear();
         targets.forEach((name, opener) -> {
             try {
                 Source source = opener.open();
@@ -117,7 +117,7 @@ final class BackupSources {
     private void markUnread(String name, Exception failure) {
         open.remove(name);
         downloads.cancelPrefetches(name);
-        unread.put(name, String.valueOf(failure.getMessage()));
+        unreadableTargets.put(name, String.valueOf(failure.getMessage()));
     }
 
     /** Returns the open targets, starting with the one that the operator named. */
@@ -126,7 +126,7 @@ final class BackupSources {
     }
 
     Map<String, String> unread() {
-        return unread;
+        return unreadableTargets;
     }
 
     /** The other clusters with backups in this one's targets, the latest first. */
@@ -176,7 +176,7 @@ final class BackupSources {
     }
 
     /** Returns, for each bucket, the backup that follows the chosen one, if a fast clock has dated it. */
-    List<LocatedBackup> misdated(ClusterId cluster, Instant now) {
+    List<LocatedBackup> findMisdatedBackups(ClusterId cluster, Instant now) {
         return openTargets().stream().flatMap(target -> target.backupsOf(cluster).containers().keySet().stream())
                 .distinct()
                 .flatMap(
@@ -191,7 +191,7 @@ final class BackupSources {
     }
 
     /** When the oldest backup of a bucket was made. */
-    Optional<Instant> earliest(ClusterId cluster) {
+    Optional<Instant> earliestBackupTime(ClusterId cluster) {
         return openTargets().stream().flatMap(target -> target.backupsOf(cluster).containers().values().stream())
                 .flatMap(List::stream).map(copy -> copy.name().createdAt()).min(Comparator.naturalOrder());
     }
@@ -214,13 +214,13 @@ final class BackupSources {
     }
 
     /** Announces that the newest backups of these containers will be read, in this order. */
-    void expect(ClusterId cluster, List<ContainerRef> containers) {
+    void queuePrefetches(ClusterId cluster, List<ContainerRef> containers) {
         List<LocatedBackup> links = containers.stream().flatMap(container -> backupsOf(cluster, container).stream()
                 .limit(1))
                 .flatMap(newest -> newest.chain().stream()).toList();
         Work.setRemainingBytes(links.stream().mapToLong(link -> link.copy().length()).sum());
         links
-                .forEach(link -> downloads.expect(link.target().source().target(), link.copy()));
+                .forEach(link -> downloads.queuePrefetch(link.target().source().target(), link.copy()));
     }
 
     /** Reads the first usable backup while the owner is still running, listing again if one was pruned. */

@@ -30,7 +30,7 @@ public final class PackedVersions {
     private final Target target;
     private final Map<Id, Version> versions = new HashMap<>();
     /** Versions are read in the order of their packs, so that an encrypted one's table is fetched once. */
-    private Optional<OpenPack> open = Optional.empty();
+    private Optional<OpenPack> openPack = Optional.empty();
     private int packs;
 
     private record Id(AccountName account, ContainerName bucket, VersionId version) {}
@@ -73,7 +73,7 @@ public final class PackedVersions {
             if (item instanceof Listing.Stored stored && PackName.of(stored.key()).isPresent()) {
                 found = true;
                 try {
-                    PackReader.open(bytes(stored)).entries().forEach(entry -> add(new Piece(stored, entry)));
+                    PackReader.open(openPackBytes(stored)).entries().forEach(entry -> add(new Piece(stored, entry)));
                     packs++;
                 } catch (CloudException | IOException e) {
                     unreadable.accept("pack " + stored.key() + ": " + e.getMessage());
@@ -109,14 +109,14 @@ public final class PackedVersions {
                     + version.identity().metachunks() + " parts; name more packs");
         }
         for (Piece piece : version.pieces.values()) {
-            PackReader.copy(bytes(piece.pack()), piece.entry(), out);
+            PackReader.copy(openPackBytes(piece.pack()), piece.entry(), out);
         }
     }
 
-    private PackBytes bytes(Listing.Stored pack) throws CloudException {
-        if (open.filter(last -> last.stored().equals(pack)).isEmpty()) {
-            open = Optional.of(new OpenPack(pack, new RemotePack(target, pack.ref(), pack.length())));
+    private PackBytes openPackBytes(Listing.Stored pack) throws CloudException {
+        if (openPack.filter(last -> last.stored().equals(pack)).isEmpty()) {
+            openPack = Optional.of(new OpenPack(pack, new RemotePack(target, pack.ref(), pack.length())));
         }
-        return open.orElseThrow().bytes();
+        return openPack.orElseThrow().bytes();
     }
 }

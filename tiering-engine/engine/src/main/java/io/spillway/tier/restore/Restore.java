@@ -41,7 +41,7 @@ public final class Restore {
     private final Path scratch;
     private final Progress progress;
     private final InstantSource clock;
-    private final Set<UnusableBackup> unusable = new LinkedHashSet<>();
+    private final Set<UnusableBackup> unusableBackups = new LinkedHashSet<>();
     private final List<ContainerRef> notRestored = new ArrayList<>();
 
     /**
@@ -168,7 +168,7 @@ public final class Restore {
         }
         Files.createDirectories(scratch);
         Optional<LocatedBackup> settings = restoreNamespace(sources, cluster, rebuild, mode);
-        Optional<Instant> earliest = sources.earliest(cluster).filter(asOf::isBefore);
+        Optional<Instant> earliest = sources.earliestBackupTime(cluster).filter(asOf::isBefore);
         if (earliest.isPresent()) {
             throw new RestoreException("no bucket has a backup as of " + asOf + "; name " + earliest.get()
                     + " or a later time");
@@ -178,8 +178,8 @@ public final class Restore {
                 .filter(from -> named.plain() == PlainBackups.REFUSED && from.source().plain() == PlainBackups.TRUSTED)
                 .map(OpenTarget::name);
         restoreContainers(sources, cluster, rebuild, mode);
-        for (LocatedBackup skipped : sources.misdated(cluster, clock.instant())) {
-            unusable.add(new UnusableBackup(skipped.target().name(), skipped.copy().toString(),
+        for (LocatedBackup skipped : sources.findMisdatedBackups(cluster, clock.instant())) {
+            unusableBackups.add(new UnusableBackup(skipped.target().name(), skipped.copy().toString(),
                     "a fast clock dated it " + skipped.copy().name().createdAt()
                             + ", so it may hold writes from before "
                             + asOf + "; to include them, restore without --as-of",
@@ -187,7 +187,7 @@ public final class Restore {
         }
         List<ClusterId> formerOwners = mode == Mode.FORMER_OWNER ? List.of() : sources.formerOwners(cluster);
         for (ClusterId former : formerOwners) {
-            inherit(sources, former, rebuild);
+            readFormerOwnerBackups(sources, former, rebuild);
         }
         RebuildResult rebuilt = rebuild.assemble(
                 sources.openTargets().stream().mapToLong(each -> each.backupsOf(cluster).newestTerm()).max().orElse(0),
@@ -200,14 +200,14 @@ public final class Restore {
         requireName(target, rebuilt);
         Map<String, Owner> fenced = mode == Mode.FORMER_OWNER || mode == Mode.READ_ONLY
                 ? Map.of()
-                : fence(sources, cluster, mode);
+                : fenceTargets(sources, cluster, mode);
         Map<String, ClusterId> taken = sources.openTargets().stream()
                 .filter(each -> mode != Mode.FORMER_OWNER && !fenced.containsKey(each.name())
                         && !each.source().readOnly() && !each.owner().cluster().equals(cluster.value()))
                 .collect(Collectors.toMap(OpenTarget::name, each -> new ClusterId(each.owner().cluster())));
         rebuild.publish();
         return new RestoreReport(cluster, fenced.getOrDefault(name, owner),
-                namespace.map(StoredBackups.Entry::toString), newest, List.copyOf(unusable),
+                namespace.map(StoredBackups.Entry::toString), newest, List.copyOf(unusableBackups),
                 notRestored, otherTargets(target, rebuilt), rebuilt,
                 new RestoreReport.TargetOutcomes(fenced, sources.unread(), taken, formerOwners, plainSettings,
                         targetsWithoutBackups(sources, rebuilt)));
@@ -247,14 +247,14 @@ public final class Restore {
             Supplier<List<LocatedBackup>> backups,
             BackupReader.BackupConsumer consumer) throws RestoreException, CloudException, IOException {
         return mode == Mode.READ_ONLY || mode == Mode.REHEARSAL
-                ? sources.readFirstUsableWithRelist(backups, consumer, unusable::add)
-                : sources.readFirstUsable(backups.get(), consumer, unusable::add);
+                ? sources.readFirstUsableWithRelist(backups, consumer, unusableBackups::add)
+                : sources.readFirstUsable(backups.get(), consumer, unusableBackups::add);
     }
 
     private void restoreContainers(BackupSources sources, ClusterId cluster, DirectoryRebuild rebuild, Mode mode)
             throws RestoreException, CloudException, IOException {
         List<ContainerRef> containers = sources.containers(cluster);
-        sources.expect(cluster, containers);
+        sources.queuePrefetches(cluster, containers);
         int fetched = 0;
         for (ContainerRef container : containers) {
             progress.onFetch(++fetched, containers.size());
@@ -289,7 +289,7 @@ public final class Restore {
         }
     }
 
-    private void inherit(BackupSources sources, ClusterId owner, DirectoryRebuild rebuild)
+    private void readFormerOwnerBackups(BackupSources sources, ClusterId owner, DirectoryRebuild rebuild)
             throws RestoreException, CloudException, IOException {
         DirectoryRebuild.FormerOwner former = rebuild.formerOwner(owner);
         // Without the namespace backup, the rebuild reports each inherited bucket as uncertain.
@@ -300,7 +300,7 @@ public final class Restore {
                 .sorted(Comparator.comparingLong(each -> -sources.backupsOf(owner, each).getFirst().copy().name()
                         .millis()))
                 .toList();
-        sources.expect(owner, containers);
+        sources.queuePrefetches(owner, containers);
         for (ContainerRef container : containers) {
             List<UnusableBackup> skipped = new ArrayList<>();
             Optional<LocatedBackup> offered = sources.readFirstUsable(sources.backupsOf(owner, container),
@@ -308,12 +308,12 @@ public final class Restore {
             if (offered.isPresent()) {
                 fillInline(sources, owner, container, offered.get(), rebuild);
             }
-            skipped.stream().filter(copy -> !copy.shredded()).forEach(unusable::add);
+            skipped.stream().filter(copy -> !copy.shredded()).forEach(unusableBackups::add);
         }
     }
 
     /** Takes over every target that is still the lost cluster's, and returns their owners. A rehearsal takes none. */
-    private Map<String, Owner> fence(BackupSources sources, ClusterId cluster, Mode mode)
+    private Map<String, Owner> fenceTargets(BackupSources sources, ClusterId cluster, Mode mode)
             throws RestoreException, CloudException, IOException {
         Map<String, Owner> owners = new TreeMap<>();
         List<String> changed = new ArrayList<>();
@@ -324,7 +324,7 @@ public final class Restore {
                             mode == Mode.TAKE_OVER
                                     ? target.source().ownership().takeOver(cluster.value())
                                     : target.owner());
-                    if ((mode == Mode.TAKE_OVER || !unusable.isEmpty())
+                    if ((mode == Mode.TAKE_OVER || !unusableBackups.isEmpty())
                             && !ClusterBackups.list(target.source().target().store(),
                                     cluster).equals(target.backupsOf(cluster))) {
                         changed.add(target.name());

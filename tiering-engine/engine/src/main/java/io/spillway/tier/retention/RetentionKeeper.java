@@ -78,14 +78,14 @@ public final class RetentionKeeper {
 
     private final class Bucket {
         /** The restore sets, by target fingerprint. */
-        private final Map<String, RestoreSet> sets = new ConcurrentHashMap<>();
+        private final Map<String, RestoreSet> restoreSets = new ConcurrentHashMap<>();
         /** The targets that have refused a lock since the last walk began, by name. */
         private final Set<String> refused = ConcurrentHashMap.newKeySet();
         private Optional<ScanCoverage> lastScan = Optional.empty();
         private long nextScanNanos = System.nanoTime();
 
         RestoreSet restoreSetFor(Target target) {
-            return sets.computeIfAbsent(target.fingerprint(), _ -> new RestoreSet(locks, backups, clock));
+            return restoreSets.computeIfAbsent(target.fingerprint(), _ -> new RestoreSet(locks, backups, clock));
         }
     }
 
@@ -188,7 +188,7 @@ public final class RetentionKeeper {
         buckets.keySet().retainAll(new HashSet<>(found));
         found.forEach(container -> buckets.computeIfAbsent(container, _ -> new Bucket()));
         for (Bucket bucket : buckets.values()) {
-            bucket.sets.values().forEach(RestoreSet::recheckKeys);
+            bucket.restoreSets.values().forEach(RestoreSet::recheckKeys);
             if (!bucket.refused.isEmpty()) {
                 bucket.lastScan = Optional.empty();
             }
@@ -249,7 +249,7 @@ public final class RetentionKeeper {
             lockInAll(container, bucket, lockable, gathered, change);
             directory.candidates().container(container).ifPresent(entry -> lockable.stream()
                     .filter(target -> !bucket.refused.contains(target.name()))
-                    .forEach(target -> alarms.clear(subject(entry, target))));
+                    .forEach(target -> alarms.clear(alarmSubject(entry, target))));
             bucket.lastScan = coverageOf(change, lockable);
             bucket.nextScanNanos = System.nanoTime() + PAUSE_FACTOR * (System.nanoTime() - begun);
         } else {
@@ -292,9 +292,11 @@ public final class RetentionKeeper {
         }
         Consumer<CloudException> refused = reason -> {
             bucket.refused.add(target.name());
-            alarms.raise(subject(entry.get(), target), "cannot be set, so the target's credentials can destroy objects"
-                    + " under compliance retention. docs/reference/targets.md lists the permissions that it needs: "
-                    + reason.getMessage());
+            alarms.raise(alarmSubject(entry.get(), target),
+                    "cannot be set, so the target's credentials can destroy objects"
+                            + " under compliance retention. docs/reference/targets.md lists the permissions"
+                            + " that it needs: "
+                            + reason.getMessage());
         };
         RestoreSet set = bucket.restoreSetFor(target);
         int refusals = 0;
@@ -323,7 +325,7 @@ public final class RetentionKeeper {
         }
     }
 
-    private static String subject(ContainerEntry bucket, Target target) {
+    private static String alarmSubject(ContainerEntry bucket, Target target) {
         return "object lock of bucket " + bucket.name() + " in target " + target.name();
     }
 

@@ -35,11 +35,11 @@ import io.spillway.policy.fact.Facts;
 public final class Expirer {
     private final Expiry expiry;
     private final SiteReplicaVerifier copies;
-    private final Function<String, Optional<PolicyVersion>> newest;
+    private final Function<String, Optional<PolicyVersion>> newestPolicyVersion;
     private final InstantSource time;
     private final Consumer<ContainerEntry> brakeListener;
     private final PolicyVersion policy;
-    private final Map<ExpiryRule, List<DueVersion>> page = new LinkedHashMap<>();
+    private final Map<ExpiryRule, List<DueVersion>> dueVersionsByRule = new LinkedHashMap<>();
     /** The versions in the current bucket that the deletion brake holds. */
     private long waiting;
     private boolean attemptedExpiry;
@@ -70,15 +70,16 @@ public final class Expirer {
 
     /**
      * @param copies the site replicas that rules may require
-     * @param newest returns a policy's current version
+     * @param newestPolicyVersion returns a policy's current version
      * @param time the directory's monotonic time; nothing expires early by it
      * @param brakeListener notified of each bucket whose deletion brake may have changed
      */
-    public Expirer(Expiry expiry, SiteReplicaVerifier copies, Function<String, Optional<PolicyVersion>> newest,
+    public Expirer(Expiry expiry, SiteReplicaVerifier copies,
+            Function<String, Optional<PolicyVersion>> newestPolicyVersion,
             InstantSource time, Consumer<ContainerEntry> brakeListener, PolicyVersion policy) {
         this.expiry = expiry;
         this.copies = copies;
-        this.newest = newest;
+        this.newestPolicyVersion = newestPolicyVersion;
         this.time = time;
         this.brakeListener = brakeListener;
         this.policy = policy;
@@ -97,8 +98,9 @@ public final class Expirer {
     }
 
     void add(Candidate version, Facts facts, String rule, Action.Expire then) {
-        page.computeIfAbsent(new ExpiryRule(rule, then.requires()), _ -> new ArrayList<>()).add(new DueVersion(version,
-                facts));
+        dueVersionsByRule.computeIfAbsent(new ExpiryRule(rule, then.requires()), _ -> new ArrayList<>())
+                .add(new DueVersion(version,
+                        facts));
     }
 
     /**
@@ -109,13 +111,13 @@ public final class Expirer {
      */
     boolean expire(ContainerEntry container, BooleanSupplier shouldContinue, ExpiryListener listener)
             throws ObjectStoreException {
-        if (page.isEmpty()) {
+        if (dueVersionsByRule.isEmpty()) {
             return true;
         }
         attemptedExpiry = true;
         boolean done = isInForce();
         for (Map.Entry<ExpiryRule, List<DueVersion>> due : done
-                ? page.entrySet()
+                ? dueVersionsByRule.entrySet()
                 : Set.<Map.Entry<ExpiryRule, List<DueVersion>>>of()) {
             ExpiryRule by = due.getKey();
             if (by.site().isPresent()) {
@@ -124,7 +126,7 @@ public final class Expirer {
                 long _ = expire(container, by, Optional.empty(), due.getValue(), listener);
             }
         }
-        page.clear();
+        dueVersionsByRule.clear();
         return done && waiting == 0;
     }
 
@@ -186,12 +188,13 @@ public final class Expirer {
 
     /** Returns whether this policy version is still current. A newer one may decide differently, in the next run. */
     boolean isInForce() {
-        return newest.apply(policy.policy().name()).filter(version -> version.number() == policy.number()).isPresent();
+        return newestPolicyVersion.apply(policy.policy().name()).filter(version -> version.number() == policy.number())
+                .isPresent();
     }
 
     /** Starts a bucket, discarding anything left from a failed one. */
     void beginBucket() {
-        page.clear();
+        dueVersionsByRule.clear();
         missingReplicas.clear();
         waiting = 0;
         attemptedExpiry = false;

@@ -40,9 +40,9 @@ public final class FolderFacts {
     private final ContainerEntry container;
     private final List<Integer> depths;
     private final Folder.Query query;
-    private final Map<String, Optional<Folder>> known = new HashMap<>();
+    private final Map<String, Optional<Folder>> cachedFolders = new HashMap<>();
     /** Caches the folder totals that {@link #candidateFilter} computed, so that the walk need not recompute them. */
-    private final Map<String, Folder> surveyed = new HashMap<>();
+    private final Map<String, Folder> precomputedFolderTotals = new HashMap<>();
 
     public FolderFacts(Candidates candidates, ContainerEntry container, Policy... policies) {
         this(candidates, container, Instant.MAX, policies);
@@ -80,14 +80,14 @@ public final class FolderFacts {
             return;
         }
         Set<String> wanted = keys.flatMap(this::prefixes).collect(Collectors.toCollection(LinkedHashSet::new));
-        if (!known.keySet().containsAll(wanted)) {
-            known.keySet().retainAll(wanted);
-            wanted.forEach(prefix -> Optional.ofNullable(surveyed.remove(prefix))
-                    .ifPresent(folder -> known.put(prefix, Optional.of(folder))));
-            wanted.removeAll(known.keySet());
+        if (!cachedFolders.keySet().containsAll(wanted)) {
+            cachedFolders.keySet().retainAll(wanted);
+            wanted.forEach(prefix -> Optional.ofNullable(precomputedFolderTotals.remove(prefix))
+                    .ifPresent(folder -> cachedFolders.put(prefix, Optional.of(folder))));
+            wanted.removeAll(cachedFolders.keySet());
             candidates.folders(container.ref(), List.copyOf(wanted), query)
-                    .forEach(folder -> known.put(folder.prefix(), Optional.of(folder)));
-            wanted.forEach(prefix -> known.putIfAbsent(prefix, Optional.empty()));
+                    .forEach(folder -> cachedFolders.put(folder.prefix(), Optional.of(folder)));
+            wanted.forEach(prefix -> cachedFolders.putIfAbsent(prefix, Optional.empty()));
         }
     }
 
@@ -103,10 +103,10 @@ public final class FolderFacts {
         Map<Integer, Folder> folders = new HashMap<>();
         for (int depth : depths) {
             Optional<String> prefix = Folder.prefixOf(key, depth);
-            if (prefix.isPresent() && !known.containsKey(prefix.get())) {
+            if (prefix.isPresent() && !cachedFolders.containsKey(prefix.get())) {
                 prefetch(Stream.of(key));
             }
-            prefix.flatMap(name -> known.getOrDefault(name, Optional.empty()))
+            prefix.flatMap(name -> cachedFolders.getOrDefault(name, Optional.empty()))
                     .ifPresent(folder -> folders.put(depth, folder));
         }
         return facts.withFolders(folders);
@@ -134,7 +134,7 @@ public final class FolderFacts {
         }
         // A move is judged again at its commit. A deletion or a lock is not, and needs fresh sums.
         if (policy.retains() || policy.rules().stream().anyMatch(rule -> rule.then() instanceof Rule.Action.Expire)) {
-            surveyed.clear();
+            precomputedFolderTotals.clear();
         }
         return policy.narrowed(bounds).candidates(account, bucket).candidates();
     }
@@ -155,8 +155,8 @@ public final class FolderFacts {
         List<String> page = candidates.folderPrefixes(container.ref(), depth, Optional.empty());
         while (!page.isEmpty() && matches.size() <= MAX_QUERY_PREFIXES) {
             for (Folder folder : candidates.folders(container.ref(), page, query)) {
-                if (surveyed.size() < MAX_CACHED_FOLDERS) {
-                    surveyed.put(folder.prefix(), folder);
+                if (precomputedFolderTotals.size() < MAX_CACHED_FOLDERS) {
+                    precomputedFolderTotals.put(folder.prefix(), folder);
                 }
                 if (condition.accept(new MemoryEvaluation(any.withFolders(Map.of(depth, folder)), now)) == Truth.TRUE) {
                     matches.add(new Predicate.KeyStartsWith(folder.prefix()));

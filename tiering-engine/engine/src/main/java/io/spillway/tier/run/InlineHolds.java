@@ -27,7 +27,7 @@ public record InlineHolds(PolicyVersions policies, Targets targets, FormatLevels
             return new InlineObjects.None();
         }
         peers.awaitRoot();
-        Optional<PolicyVersion> version = policies.governing(bucket.account().value(), bucket.name().value());
+        Optional<PolicyVersion> version = policies.governingPolicy(bucket.account().value(), bucket.name().value());
         List<Rule> holds = version.stream().flatMap(found -> found.policy().rules().stream()).filter(Rule::isHold)
                 .toList();
         if (holds.isEmpty()) {

@@ -78,7 +78,7 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
                 return;
             }
             long intents = moves.intents();
-            byRule.computeIfAbsent(group.rule(), _ -> new LinkedHashMap<>()).merge(name(group.stage()), intents,
+            byRule.computeIfAbsent(group.rule(), _ -> new LinkedHashMap<>()).merge(stageName(group.stage()), intents,
                     Long::sum);
             if (group.failure().orElse(null) instanceof TierTotals.Failure(long version, var instant, String reason)
                     && version == run.policy().number() && instant.equals(run.instant())) {
@@ -95,11 +95,11 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
     }
 
     /** A state's name for people and programs. */
-    public static String name(TransitionState state) {
-        return name(TierTotals.Stage.of(state));
+    public static String stageName(TransitionState state) {
+        return stageName(TierTotals.Stage.of(state));
     }
 
-    private static String name(TierTotals.Stage stage) {
+    private static String stageName(TierTotals.Stage stage) {
         return stage.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -55,7 +55,7 @@ public final class PolicyGate {
     }
 
     /** Returns the intents of one container that must not be committed now, each with the reason. */
-    public Map<Intent, String> objections(List<Intent> intents) throws ObjectStoreException {
+    public Map<Intent, String> findRejectionReasons(List<Intent> intents) throws ObjectStoreException {
         peers.awaitRoot();
         Map<Intent, String> objections = new HashMap<>();
         Optional<ContainerEntry> container = candidates.container(intents.getFirst().container());
@@ -64,12 +64,12 @@ public final class PolicyGate {
         // The policy version for each cause. The intents of a pack share one cause.
         Map<Cause.ByRule, Optional<PolicyVersion>> policyByCause = new HashMap<>();
         Optional<PolicyVersion> holder = container.filter(_ -> intents.getFirst().cause() instanceof Cause.ByRequest)
-                .flatMap(entry -> versions.governing(entry.account().value(), entry.name().value()));
+                .flatMap(entry -> versions.governingPolicy(entry.account().value(), entry.name().value()));
         Map<Cause.ByRule, FolderFacts> folders = new HashMap<>();
         for (int i = 0; i < intents.size(); i++) {
             Intent intent = intents.get(i);
             if (intent.cause() instanceof Cause.ByRule rule) {
-                objection(container, intent, rule,
+                findRejectionReason(container, intent, rule,
                         current.get(i).filter(found -> found.generation().equals(intent.generation())),
                         policyByCause.computeIfAbsent(rule, _ -> versions.newest(rule.policy())), folders)
                         .ifPresent(reason -> objections.put(intent, reason));
@@ -142,9 +142,9 @@ public final class PolicyGate {
     /** The policy that governs the object now, if it has a rule that keeps or brings back anything. */
     private Optional<PolicyVersion> policyWithKeepRules(ContainerEntry container, Cause cause) {
         Optional<PolicyVersion> governing = switch (cause) {
-            case Cause.ByRule rule -> governing(container, rule);
+            case Cause.ByRule rule -> governingPolicy(container, rule);
             case Cause.ByRequest(String request, var _) when request.equals(RequestedMoves.REQUEST_ID) ->
-                versions.governing(container.account().value(), container.name().value());
+                versions.governingPolicy(container.account().value(), container.name().value());
             case Cause.ByRequest _ -> Optional.empty();
         };
         return governing.filter(version -> !version.policy().rules().stream().noneMatch(PolicyGate::mayKeep));
@@ -163,9 +163,9 @@ public final class PolicyGate {
     }
 
     /** Usually the policy that moved the object; another one may have taken over its bucket. */
-    private Optional<PolicyVersion> governing(ContainerEntry container, Cause.ByRule cause) {
+    private Optional<PolicyVersion> governingPolicy(ContainerEntry container, Cause.ByRule cause) {
         return versions.newest(cause.policy()).filter(version -> GovernedContainers.governs(version, container))
-                .or(() -> versions.governing(container.account().value(), container.name().value()));
+                .or(() -> versions.governingPolicy(container.account().value(), container.name().value()));
     }
 
     private static boolean mayKeep(Rule rule) {
@@ -204,7 +204,7 @@ public final class PolicyGate {
                 : target;
     }
 
-    private Optional<String> objection(Optional<ContainerEntry> container, Intent intent, Cause.ByRule cause,
+    private Optional<String> findRejectionReason(Optional<ContainerEntry> container, Intent intent, Cause.ByRule cause,
             Optional<Candidate> candidate, Optional<PolicyVersion> newest, Map<Cause.ByRule, FolderFacts> folders)
             throws ObjectStoreException {
         if (candidate.isEmpty()) {
@@ -213,7 +213,7 @@ public final class PolicyGate {
             if (former.isPresent()) {
                 Optional<Candidate> renamed = currentVersion(intent);
                 if (renamed.isPresent()) {
-                    return objection(container, intent, cause, renamed, newest, folders);
+                    return findRejectionReason(container, intent, cause, renamed, newest, folders);
                 }
                 // A move continues after its version has become noncurrent, unless a hold applies.
                 return holdReason(container, former.get(), cause);
@@ -224,7 +224,8 @@ public final class PolicyGate {
         }
         Facts facts = folders.computeIfAbsent(cause, _ -> new FolderFacts(candidates, container.get(),
                 newest.stream().map(PolicyVersion::policy).toArray(Policy[]::new))).of(candidate.get());
-        return objection(newest, container.get(), candidate.get(), facts, intent.movement(), cause, clock.instant());
+        return findRejectionReason(newest, container.get(), candidate.get(), facts, intent.movement(), cause,
+                clock.instant());
     }
 
     /**
@@ -232,7 +233,7 @@ public final class PolicyGate {
      *
      * @param version of the rule's policy that is in force, or would be after a change that is planned
      */
-    public static Optional<String> objection(Optional<PolicyVersion> version, ContainerEntry container,
+    public static Optional<String> findRejectionReason(Optional<PolicyVersion> version, ContainerEntry container,
             Candidate candidate, Facts facts, Movement movement, Cause.ByRule cause, Instant now) {
         if (version.isEmpty()) {
             return Optional.of("policy " + cause.policy() + " is no longer in force");
@@ -247,7 +248,7 @@ public final class PolicyGate {
                     + (stays.get().equals(Transitions.FOREVER) ? "for good" : "until " + stays.get()));
         }
         Verdict verdict = verdict(version.get(), facts, cause, now);
-        return verdict.action().equals(Optional.of(action(movement)))
+        return verdict.action().equals(Optional.of(toAction(movement)))
                 ? Optional.empty()
                 : Optional.of("policy " + cause.policy() + ", version " + version.get().number() + ", now says "
                         + verdict.action().map(Object::toString).orElse("that the object stays"));
@@ -289,7 +290,7 @@ public final class PolicyGate {
         return Evaluator.evaluateAtCommit(policyByCause, facts, now, cause.instant());
     }
 
-    private static Action action(Movement movement) {
+    private static Action toAction(Movement movement) {
         return switch (movement) {
             case Movement.Tier tier -> new Action.Tier(tier.target(), tier.keepLocal());
             case Movement.Recall _ -> new Action.Recall();

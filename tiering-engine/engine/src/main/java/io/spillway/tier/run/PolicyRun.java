@@ -77,8 +77,8 @@ public final class PolicyRun {
     private long skippedUnchanged;
     private long decided;
     /** The targets looked up for the current page, by name. */
-    private final Map<String, Optional<Target>> found = new HashMap<>();
-    private final Map<String, Boolean> evacuating = new HashMap<>();
+    private final Map<String, Optional<Target>> targetCache = new HashMap<>();
+    private final Map<String, Boolean> evacuatingByTarget = new HashMap<>();
     /** Whether the current container has unscanned or unplanned work that the next run must revisit. */
     private boolean needsRescan;
     private Optional<Retainer> retainer = Optional.empty();
@@ -194,13 +194,13 @@ public final class PolicyRun {
     /** Plans the due actions for current versions, and returns how many it scanned. */
     private long scanCurrentVersions(ContainerEntry container, FolderFacts folders, Optional<Review> since)
             throws ObjectStoreException {
-        VersionCursor walk = walk(container, folders, since);
+        VersionCursor walk = openVersionCursor(container, folders, since);
         long scanned = 0;
         Optional<List<Candidate>> page = walk.next(PAGE_SIZE);
         while (page.isPresent() && control.shouldContinue()) {
             scanned += page.get().size();
-            found.clear();
-            evacuating.clear();
+            targetCache.clear();
+            evacuatingByTarget.clear();
             folders.prefetch(page.get());
             List<PendingMove> wanted = new ArrayList<>();
             for (Candidate candidate : page.get()) {
@@ -321,7 +321,7 @@ public final class PolicyRun {
         }
     }
 
-    private VersionCursor walk(ContainerEntry container, FolderFacts folders, Optional<Review> since)
+    private VersionCursor openVersionCursor(ContainerEntry container, FolderFacts folders, Optional<Review> since)
             throws ObjectStoreException {
         Policy policy = request.policy().policy();
         String account = container.account().value();
@@ -340,7 +340,7 @@ public final class PolicyRun {
             public Optional<List<Candidate>> next(int limit) throws ObjectStoreException {
                 List<Candidate> page = candidates.page(container.ref(), filter, after, limit);
                 after = page.isEmpty() ? after : Optional.of(page.getLast().generation().key());
-                return Optional.of(page).filter(found -> !found.isEmpty());
+                return Optional.of(page).filter(targetCache -> !targetCache.isEmpty());
             }
         };
     }
@@ -459,7 +459,7 @@ public final class PolicyRun {
                 || candidate.stays().filter(request.instant()::isBefore).isPresent()) {
             return Optional.empty();
         }
-        if (evacuating.computeIfAbsent(tier.target(), name -> targets.evacuation(name).isPresent())) {
+        if (evacuatingByTarget.computeIfAbsent(tier.target(), name -> targets.evacuation(name).isPresent())) {
             needsRescan = true;
             reportObstacle("target " + tier.target()
                     + " is being emptied, so objects for it are not planned; name another one in the policy");
@@ -481,7 +481,7 @@ public final class PolicyRun {
     }
 
     private Optional<Target> target(String name) {
-        return found.computeIfAbsent(name, targets::find);
+        return targetCache.computeIfAbsent(name, targets::find);
     }
 
     private RuleTally tally(String rule) {

@@ -20,7 +20,7 @@ public interface PolicyVersions {
     List<PolicyVersion> inForce();
 
     /** The policy in force that governs a container; there is one at most. */
-    Optional<PolicyVersion> governing(String account, String container);
+    Optional<PolicyVersion> governingPolicy(String account, String container);
 
     /** Whether this release refuses the policy's text: then all that it governs is held until it is corrected. */
     boolean isFrozen(String policy);

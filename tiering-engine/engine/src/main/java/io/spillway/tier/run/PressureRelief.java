@@ -106,16 +106,16 @@ public final class PressureRelief {
     /**
      * A run with its active capacity rules.
      *
-     * @param shortfall why they cannot reach their low watermark
+     * @param describeShortfall why they cannot reach their low watermark
      */
-    public record AdjustedRun(RunRequest request, Optional<String> shortfall) {
+    public record AdjustedRun(RunRequest request, Optional<String> describeShortfall) {
         /** Returns the shortfall, including moves that a budget or target prevented. */
-        public Optional<String> shortfall(RunReport report) {
-            Set<String> rules = pressures(request.policy().policy()).keySet();
+        public Optional<String> describeShortfall(RunReport report) {
+            Set<String> rules = capacityTriggersByRule(request.policy().policy()).keySet();
             return report.problems().stream().map(RunReport.Problem::text).findFirst()
                     .filter(_ -> report.rules().stream()
                             .anyMatch(rule -> rules.contains(rule.rule()) && rule.planned() < rule.matched()))
-                    .or(() -> shortfall);
+                    .or(() -> describeShortfall);
         }
     }
 
@@ -125,7 +125,7 @@ public final class PressureRelief {
 
     /** Returns whether a capacity rule is active. For a bucket's own policy, only a run stores that state. */
     public boolean hasActiveRule(Policy policy) throws ObjectStoreException {
-        Map<String, CapacityTrigger> pressures = pressures(policy);
+        Map<String, CapacityTrigger> pressures = capacityTriggersByRule(policy);
         return !pressures.isEmpty()
                 && !updateActiveRules(policy, pressures, pool.use().get(), policy.applies().capacityOverlay()
                         ? stateStore
@@ -150,7 +150,7 @@ public final class PressureRelief {
         return copy;
     }
 
-    private static Map<String, CapacityTrigger> pressures(Policy policy) {
+    private static Map<String, CapacityTrigger> capacityTriggersByRule(Policy policy) {
         Map<String, CapacityTrigger> pressures = new LinkedHashMap<>();
         for (Rule rule : policy.rules()) {
             CapacityTrigger pressure = rule.pressure();
@@ -164,7 +164,7 @@ public final class PressureRelief {
     private AdjustedRun adjustForPressure(RunRequest request, LongSupplier releasedElsewhere, StateStore latches)
             throws ObjectStoreException {
         Policy policy = request.policy().policy();
-        Map<String, CapacityTrigger> pressures = pressures(policy);
+        Map<String, CapacityTrigger> pressures = capacityTriggersByRule(policy);
         if (pressures.isEmpty()) {
             return new AdjustedRun(request, Optional.empty());
         }
@@ -182,10 +182,10 @@ public final class PressureRelief {
                                 .getAsDouble()) - leaving));
             }
         });
-        if (chosen.values().stream().anyMatch(coldest -> coldest.needed > 0)) {
+        if (chosen.values().stream().anyMatch(coldest -> coldest.neededBytes > 0)) {
             selectColdest(withPolicy(request, policy.withActiveCapacityRules(activeRules)), chosen);
         }
-        long needed = chosen.values().stream().mapToLong(coldest -> coldest.needed).max().orElseThrow();
+        long neededBytes = chosen.values().stream().mapToLong(coldest -> coldest.neededBytes).max().orElseThrow();
         long moved = 0;
         Map<String, Predicate> bounds = new LinkedHashMap<>();
         for (var entry : chosen.entrySet()) {
@@ -195,14 +195,14 @@ public final class PressureRelief {
                     ElapsedFact.IDLE, Relation.GREATER_OR_EQUAL, Duration.between(start, request.instant()))));
         }
         return new AdjustedRun(withPolicy(request, policy.withActiveCapacityRules(bounds.keySet()).narrowed(bounds)),
-                moved >= needed
+                moved >= neededBytes
                         ? Optional.empty()
                         : Optional.of(
                                 ("the pool is %.0f%% full, and %s more would have to go than its rules can move."
                                         + " The rest is"
                                         + " held, matches no"
                                         + " rule, is in old versions or other buckets, or is not Spillway's")
-                                        .formatted(100 * use.used(), new DataSize(needed - moved))));
+                                        .formatted(100 * use.used(), new DataSize(neededBytes - moved))));
     }
 
     private static RunRequest withPolicy(RunRequest request, Policy policy) {
@@ -306,15 +306,15 @@ public final class PressureRelief {
         private static final int MAX_TIMESTAMPS = 10_000;
 
         private final TreeMap<Instant, Long> bytesByStart = new TreeMap<>();
-        private long needed;
+        private long neededBytes;
         private long bytes;
 
-        ColdestObjects(long needed) {
-            this.needed = needed;
+        ColdestObjects(long neededBytes) {
+            this.neededBytes = neededBytes;
         }
 
         void add(Instant start, long length) {
-            if (bytes >= needed && (bytesByStart.isEmpty() || start.isAfter(bytesByStart.lastKey()))) {
+            if (bytes >= neededBytes && (bytesByStart.isEmpty() || start.isAfter(bytesByStart.lastKey()))) {
                 return;
             }
             bytesByStart.merge(start, length, Long::sum);
@@ -327,12 +327,12 @@ public final class PressureRelief {
 
         /** Reduces the goal by the bytes that other rules free. */
         void reduceGoal(long freed) {
-            needed -= freed;
+            neededBytes -= freed;
             trim();
         }
 
         private void trim() {
-            while (!bytesByStart.isEmpty() && bytes - bytesByStart.lastEntry().getValue() >= needed) {
+            while (!bytesByStart.isEmpty() && bytes - bytesByStart.lastEntry().getValue() >= neededBytes) {
                 bytes -= bytesByStart.pollLastEntry().getValue();
             }
         }

@@ -37,7 +37,7 @@ public record ProtectedBuckets(PolicyVersions policies, Candidates candidates, T
     }
 
     private Optional<Bucket> of(ContainerEntry entry) {
-        return policies.governing(entry.account().value(), entry.name().value())
+        return policies.governingPolicy(entry.account().value(), entry.name().value())
                 .map(version -> version.policy().protect()).flatMap(protection -> protection.target()
                         .flatMap(targets::find).map(target -> new Bucket(entry, protection, target)));
     }

@@ -85,7 +85,8 @@ public record RequestedMoves(Candidates candidates, IntentJournal journal, Targe
 
     private boolean isKeptLocal(ContainerEntry container, Candidate candidate, Instant now)
             throws ObjectStoreException {
-        Optional<PolicyVersion> policy = policies.governing(container.account().value(), container.name().value());
+        Optional<PolicyVersion> policy = policies.governingPolicy(container.account().value(),
+                container.name().value());
         return policy.isPresent() && Evaluator
                 .evaluate(policy.get(), new FolderFacts(candidates, container, policy.get().policy()).of(candidate),
                         now)

@@ -27,7 +27,7 @@ public final class Retainer {
     private final ContainerEntry container;
     private final InstantSource time;
     private final BooleanSupplier inForce;
-    private final Map<RuleTally, List<Expiry.Retaining>> page = new LinkedHashMap<>();
+    private final Map<RuleTally, List<Expiry.Retaining>> pendingByRule = new LinkedHashMap<>();
     private boolean lockable = true;
     private long missed;
     private long conflicts;
@@ -48,8 +48,9 @@ public final class Retainer {
             tally.addMatched(version.generation().length());
             if (isDue(version, wanted, now)) {
                 tally.addDue(version.generation().length());
-                page.computeIfAbsent(tally, _ -> new ArrayList<>()).add(new Expiry.Retaining(version.generation().key(),
-                        version.generation().version(), version.touched(), retention(wanted)));
+                pendingByRule.computeIfAbsent(tally, _ -> new ArrayList<>())
+                        .add(new Expiry.Retaining(version.generation().key(),
+                                version.generation().version(), version.touched(), retention(wanted)));
             } else if (!version.retention().orElseThrow().covers(retention(wanted))) {
                 conflicts++;
             }
@@ -82,7 +83,7 @@ public final class Retainer {
 
     /** Locks the queued versions. */
     void applyLocks() throws ObjectStoreException {
-        for (Map.Entry<RuleTally, List<Expiry.Retaining>> due : page.entrySet()) {
+        for (Map.Entry<RuleTally, List<Expiry.Retaining>> due : pendingByRule.entrySet()) {
             OptionalLong locked = lockable && inForce.getAsBoolean()
                     ? expiry.retain(container.ref(), due.getValue())
                     : OptionalLong.of(0);
@@ -90,7 +91,7 @@ public final class Retainer {
             due.getKey().addPlanned(locked.orElse(0));
             missed += due.getValue().size() - locked.orElse(0);
         }
-        page.clear();
+        pendingByRule.clear();
     }
 
     /** The versions that did not get their locks, which the next run has to look at again. */

@@ -172,7 +172,7 @@ public final class Spending {
     private final class BudgetAllowance implements Allowance {
         private final Policy policy;
         private final List<LimitUsage> used;
-        private final Map<String, Optional<MovePrice>> known = new HashMap<>();
+        private final Map<String, Optional<MovePrice>> cachedPrices = new HashMap<>();
         private boolean changed;
 
         BudgetAllowance(Policy policy, List<LimitUsage> used) {
@@ -208,7 +208,7 @@ public final class Spending {
         }
 
         private @Nullable Money price(String target, long bytes, Limit limit) {
-            return Spending.price(target, bytes, limit, name -> known.computeIfAbsent(name, prices::price))
+            return Spending.price(target, bytes, limit, name -> cachedPrices.computeIfAbsent(name, prices::price))
                     .orElse(null);
         }
 

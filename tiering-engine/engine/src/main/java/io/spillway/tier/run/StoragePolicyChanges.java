@@ -22,7 +22,7 @@ import io.spillway.tier.journal.IntentJournal;
 final class StoragePolicyChanges {
     private final IntentJournal journal;
     private final BooleanSupplier inForce;
-    private final Map<ChangeGroup, List<Candidate>> page = new LinkedHashMap<>();
+    private final Map<ChangeGroup, List<Candidate>> pendingChanges = new LinkedHashMap<>();
 
     private record ChangeGroup(String rule, StoragePolicyName storagePolicy) {}
 
@@ -39,7 +39,9 @@ final class StoragePolicyChanges {
     }
 
     void add(Candidate version, String rule, Action.Store then) {
-        page.computeIfAbsent(new ChangeGroup(rule, new StoragePolicyName(then.storagePolicy())), _ -> new ArrayList<>())
+        pendingChanges
+                .computeIfAbsent(new ChangeGroup(rule, new StoragePolicyName(then.storagePolicy())),
+                        _ -> new ArrayList<>())
                 .add(version);
     }
 
@@ -50,19 +52,19 @@ final class StoragePolicyChanges {
      * @return whether nothing was left for a later run
      */
     boolean applyChanges(ContainerRef container, ObjLongConsumer<String> listener) throws ObjectStoreException {
-        boolean done = page.isEmpty() || inForce.getAsBoolean();
+        boolean done = pendingChanges.isEmpty() || inForce.getAsBoolean();
         if (done) {
-            for (Map.Entry<ChangeGroup, List<Candidate>> wanted : page.entrySet()) {
+            for (Map.Entry<ChangeGroup, List<Candidate>> wanted : pendingChanges.entrySet()) {
                 listener.accept(wanted.getKey().rule(),
                         journal.setStoragePolicy(container, wanted.getKey().storagePolicy(), wanted.getValue()));
             }
         }
-        page.clear();
+        pendingChanges.clear();
         return done;
     }
 
     /** Starts a bucket, discarding anything left from a failed one. */
     void beginBucket() {
-        page.clear();
+        pendingChanges.clear();
     }
 }

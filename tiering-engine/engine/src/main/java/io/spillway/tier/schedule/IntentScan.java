@@ -122,8 +122,9 @@ final class IntentScan implements OpenIntents.Visitor {
                     release(intent, committed);
                 }
             }
-            case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,
-                    TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _ -> {
+            // spotless:off
+            case TransitionState.Planned _, TransitionState.Uploading _, TransitionState.Uploaded _,
+                    TransitionState.Verified _, TransitionState.Fetching _, TransitionState.Fetched _ -> {
                 // An intent that waits for its window is not counted. A later scan finds it again.
                 if (mustWait(intent)) {
                     return;
@@ -142,6 +143,7 @@ final class IntentScan implements OpenIntents.Visitor {
                     start(batch.get());
                 }
             }
+            // spotless:on
             case TransitionState.Released _,TransitionState.Recalled _,TransitionState.Abandoned _ -> {
             }
         }

@@ -27,7 +27,7 @@ final class MoveBatcher {
     /** The cached pack limits, by target. */
     private final Map<String, PackLimits> limitsByTarget = new HashMap<>();
     private final Map<String, Boolean> usesPacksByTarget = new HashMap<>();
-    private final Map<BatchKey, Batch> open = new LinkedHashMap<>();
+    private final Map<BatchKey, Batch> openBatches = new LinkedHashMap<>();
 
     /**
      * @param limits returns a target's pack limits
@@ -67,35 +67,36 @@ final class MoveBatcher {
             case Movement.Recall(String from) -> from;
         }, limits);
         Optional<BatchKey> batchKey = length < packLimits.bytes() && intent.state() instanceof TransitionState.Planned
-                ? key(intent)
+                ? batchKeyOf(intent)
                 : Optional.empty();
         if (batchKey.isEmpty()) {
             return Optional.of(List.of(intent));
         }
         BatchKey key = batchKey.get();
-        Batch batch = open.computeIfAbsent(key, _ -> new Batch(packLimits));
+        Batch batch = openBatches.computeIfAbsent(key, _ -> new Batch(packLimits));
         Optional<List<Intent>> full = Optional.empty();
         if (!batch.hasSpaceFor(length, 1)) {
             full = Optional.of(batch.intents);
             batch = new Batch(packLimits);
-            open.put(key, batch);
+            openBatches.put(key, batch);
         }
         batch.intents.add(intent);
         batch.bytes += length;
         return full;
     }
 
-    private Optional<BatchKey> key(Intent intent) {
+    private Optional<BatchKey> batchKeyOf(Intent intent) {
         return switch (intent.movement()) {
             case Movement.Tier tier when usesPacksByTarget.computeIfAbsent(tier.target(), usesPacks::test) ->
                 // Objects from another target are already grouped, so their age is ignored.
-                Optional.of(new BatchKey(Optional.of(intent.cause()), tier, tier.from().isPresent() ? 0 : age(intent)));
+                Optional.of(new BatchKey(Optional.of(intent.cause()), tier,
+                        tier.from().isPresent() ? 0 : ageClassOf(intent)));
             case Movement.Tier _ -> Optional.empty();
             case Movement.Recall recall -> Optional.of(new BatchKey(Optional.empty(), recall, 0));
         };
     }
 
-    private static int age(Intent intent) {
+    private static int ageClassOf(Intent intent) {
         return AgeClass.between(intent.generation().version().writtenAt(), intent.planned()) * AgeClass.COUNT
                 + AgeClass.fromIntentId(intent.id());
     }
@@ -104,7 +105,7 @@ final class MoveBatcher {
     List<List<Intent>> drainPartialBatches() {
         List<List<Intent>> rest = new ArrayList<>();
         Map<BatchKey, Batch> joined = new HashMap<>();
-        open.entrySet().stream().sorted(Comparator.comparingInt(each -> each.getKey().age())).forEach(each -> {
+        openBatches.entrySet().stream().sorted(Comparator.comparingInt(each -> each.getKey().age())).forEach(each -> {
             BatchKey anyAge = new BatchKey(each.getKey().cause(), each.getKey().movement(), 0);
             Batch more = each.getValue();
             Batch batch = joined.get(anyAge);
@@ -116,7 +117,7 @@ final class MoveBatcher {
                 batch.bytes += more.bytes;
             }
         });
-        open.clear();
+        openBatches.clear();
         return rest;
     }
 }

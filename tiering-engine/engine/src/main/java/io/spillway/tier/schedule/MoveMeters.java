@@ -30,7 +30,7 @@ public final class MoveMeters {
                 case Movement.Recall(String from) ->
                     new TransferId(Kind.RECALL, from, JOB_ID.matcher(request).matches() ? request : "");
                 case Movement.Tier tier -> Evacuation.isRequest(request)
-                        ? new TransferId(Kind.EVACUATION, Evacuation.source(request), "")
+                        ? new TransferId(Kind.EVACUATION, Evacuation.sourceTargetOfRequest(request), "")
                         : new TransferId(Kind.MOVE, tier.target(), "");
             };
         };

@@ -36,7 +36,7 @@ final class MoveWorkers {
     private volatile boolean skippedTarget;
     /** When the first batch started after a target was skipped. */
     private volatile OptionalLong firstStartAfterSkip = OptionalLong.empty();
-    private final Set<IntentId> running = ConcurrentHashMap.newKeySet();
+    private final Set<IntentId> runningIntents = ConcurrentHashMap.newKeySet();
     /** The intents that were running when the scan began, whose rows it may read in a stale state. */
     private volatile Set<IntentId> runningAtScanStart = Set.of();
     private final ToIntFunction<List<Intent>> toFillLine;
@@ -93,12 +93,12 @@ final class MoveWorkers {
 
     /** Must be called before a scan reads any intent. */
     void beginScan() {
-        runningAtScanStart = Set.copyOf(running);
+        runningAtScanStart = Set.copyOf(runningIntents);
     }
 
     /** Starts a batch if a slot frees up in time, leaving out intents that are running or were when the scan began. */
     void start(List<Intent> batch, Duration limit) throws InterruptedException {
-        if (batch.stream().allMatch(intent -> running.contains(intent.id())
+        if (batch.stream().allMatch(intent -> runningIntents.contains(intent.id())
                 || runningAtScanStart.contains(intent.id()))) {
             return;
         }
@@ -110,7 +110,8 @@ final class MoveWorkers {
             return;
         }
         List<Intent> free = batch.stream()
-                .filter(intent -> !runningAtScanStart.contains(intent.id()) && running.add(intent.id())).toList();
+                .filter(intent -> !runningAtScanStart.contains(intent.id()) && runningIntents.add(intent.id()))
+                .toList();
         if (free.isEmpty()) {
             boolean _ = target.release(0);
             return;
@@ -165,8 +166,8 @@ final class MoveWorkers {
                     first.generation().key(),
                     first.id(), batch.size() - 1, e);
         } finally {
-            batch.forEach(intent -> running.remove(intent.id()));
-            if (work > 0 && running.isEmpty() && drained.availablePermits() == 0) {
+            batch.forEach(intent -> runningIntents.remove(intent.id()));
+            if (work > 0 && runningIntents.isEmpty() && drained.availablePermits() == 0) {
                 drained.release();
             }
             if (target.release(work)) {

@@ -69,7 +69,7 @@ final class OpenIntents {
         private final Deque<Position> unfinished = new ArrayDeque<>();
 
         /** All containers that needed several scans. They are not restarted, so that the round ends. */
-        private final Set<ContainerRef> large = new HashSet<>();
+        private final Set<ContainerRef> largeContainers = new HashSet<>();
 
         /** Rescans the other containers for new work, because a large one may take hours. */
         void rescanOtherContainers() {
@@ -98,7 +98,7 @@ final class OpenIntents {
                         : where;
             }
             middle.ifPresent(unfinished::addLast);
-            middle.flatMap(Position::container).ifPresent(large::add);
+            middle.flatMap(Position::container).ifPresent(largeContainers::add);
         }
     }
 
@@ -119,7 +119,7 @@ final class OpenIntents {
                 if (!visitor.shouldContinue()) {
                     return Optional.of(new Position(last, Optional.empty()));
                 }
-                if (!round.large.contains(container) && !visitor.shouldSkip(container)) {
+                if (!round.largeContainers.contains(container) && !visitor.shouldSkip(container)) {
                     Position at = tryScanContainer(container, Optional.empty(), visitor);
                     if (at.intent().isPresent()) {
                         return Optional.of(at);

@@ -41,11 +41,11 @@ public final class ReleaseWorkers {
     private final TargetCircuitBreaker breaker;
     private final Runnable wake;
     /** One release slot per target. */
-    private final Map<String, ConcurrencyLimit> releasing = new ConcurrentHashMap<>();
+    private final Map<String, ConcurrencyLimit> releaseLimitsByTarget = new ConcurrentHashMap<>();
     private final Map<String, ConcurrencyLimit> backingUp = new ConcurrentHashMap<>();
     /** The targets that still need a namespace backup. */
     private final Set<String> pendingBackups = ConcurrentHashMap.newKeySet();
-    private final Set<Thread> running = ConcurrentHashMap.newKeySet();
+    private final Set<Thread> runningThreads = ConcurrentHashMap.newKeySet();
     private final ThreadFactory threads = Thread.ofPlatform().daemon().name("releases-", 0).factory();
     private volatile boolean closed;
 
@@ -63,7 +63,7 @@ public final class ReleaseWorkers {
     /** Releases as many intents as possible. Those of a stalled target count as waiting. */
     ReleaseCount release(ContainerRef container, String target, List<Intent> due) throws InterruptedException {
         var count = new AtomicReference<>(new ReleaseCount(0, 0, due.size(), 0));
-        runInSlot(target, releasing, slot -> {
+        runInSlot(target, releaseLimitsByTarget, slot -> {
             ReleaseCount done = releaser.release(container, target, due, slot::recordProgress);
             count.set(done);
             if (done.backups() > 0) {
@@ -125,38 +125,38 @@ public final class ReleaseWorkers {
             } catch (RuntimeException e) {
                 LOG.error("releases to target {} failed because of an internal error", target, e);
             } finally {
-                running.remove(Thread.currentThread());
+                runningThreads.remove(Thread.currentThread());
                 if (slot.release(done)) {
                     wake.run();
                 }
             }
         });
-        running.add(thread);
+        runningThreads.add(thread);
         thread.start();
         boolean _ = slot.awaitIdleUnlessStalled();
     }
 
     /** Returns whether releases to any target have stalled. */
     boolean isStalled() {
-        return releasing.values().stream().anyMatch(ConcurrencyLimit::isStalled);
+        return releaseLimitsByTarget.values().stream().anyMatch(ConcurrencyLimit::isStalled);
     }
 
     /** Returns whether releases to this target have stalled. */
     boolean isStalled(String target) {
-        ConcurrencyLimit slot = releasing.get(target);
+        ConcurrencyLimit slot = releaseLimitsByTarget.get(target);
         return slot != null && slot.isStalled();
     }
 
     /** Starts no more work, and interrupts the running threads. */
     void stop() {
         closed = true;
-        running.forEach(Thread::interrupt);
+        runningThreads.forEach(Thread::interrupt);
     }
 
     /** Waits until no work runs. Returns false on a timeout. */
     boolean awaitIdle(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
-        for (Map<String, ConcurrencyLimit> slots : List.of(releasing, backingUp)) {
+        for (Map<String, ConcurrencyLimit> slots : List.of(releaseLimitsByTarget, backingUp)) {
             for (ConcurrencyLimit slot : slots.values()) {
                 if (!slot.awaitIdle(Duration.ofNanos(Math.max(0, end - System.nanoTime())))) {
                     return false;

@@ -140,7 +140,7 @@ public final class TransitionScheduler {
 
     /** Starts planned moves now, instead of when a scan meets them. It waits for their slots, but not for their end. */
     public void start(List<Intent> planned, Duration limit) throws InterruptedException {
-        var batcher = new MoveBatcher(moves.admission()::limits, moves.admission()::usesPacks);
+        var batcher = new MoveBatcher(moves.admission()::packLimits, moves.admission()::usesPacks);
         List<List<Intent>> batches = new ArrayList<>();
         planned.forEach(intent -> batcher.add(intent).ifPresent(batches::add));
         batches.addAll(batcher.drainPartialBatches());
@@ -173,7 +173,7 @@ public final class TransitionScheduler {
     }
 
     /** Runs rounds until the policy's moves and due releases are done; returns false on timeout. */
-    public boolean settle(String policy, Instant instant, Duration limit)
+    public boolean awaitRunMoves(String policy, Instant instant, Duration limit)
             throws ObjectStoreException, InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         int pauses = 1;
@@ -234,7 +234,8 @@ public final class TransitionScheduler {
             Instant now = time.instant();
             Instant horizon = asOf.isAfter(now) ? asOf : now;
             Function<Cause, Instant> dueAt = cause -> runsAhead.test(cause) ? horizon : now;
-            var scan = new IntentScan(workers, new MoveBatcher(moves.admission()::limits, moves.admission()::usesPacks),
+            var scan = new IntentScan(workers,
+                    new MoveBatcher(moves.admission()::packLimits, moves.admission()::usesPacks),
                     releases,
                     gate, idle, restores, evacuator.pausedTargets(), dueAt, awaited, scanLimit);
             result = new ScanResult(new OpenIntents(transitions, horizon).walk(scan, round), scan.remainingWork());

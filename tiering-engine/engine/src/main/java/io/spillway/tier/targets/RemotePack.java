@@ -34,11 +34,11 @@ public final class RemotePack implements PackBytes {
     @Override
     public InputStream open(long offset, long length) throws IOException {
         if (length > READ_WINDOW_BYTES) {
-            return request(offset, length);
+            return openRange(offset, length);
         }
         if (offset < windowAt || offset + length > windowAt + window.length) {
             long from = Math.clamp(length() - READ_WINDOW_BYTES, 0, offset);
-            try (InputStream in = request(from, Math.min(READ_WINDOW_BYTES, length() - from))) {
+            try (InputStream in = openRange(from, Math.min(READ_WINDOW_BYTES, length() - from))) {
                 window = in.readAllBytes();
                 windowAt = from;
             }
@@ -46,7 +46,7 @@ public final class RemotePack implements PackBytes {
         return new ByteArrayInputStream(window, (int) (offset - windowAt), (int) length);
     }
 
-    private InputStream request(long offset, long length) throws IOException {
+    private InputStream openRange(long offset, long length) throws IOException {
         try {
             return StoredSource.stream(pack.ranges().open(new ReadRange.Part(offset, length)));
         } catch (CloudException e) {

@@ -124,7 +124,7 @@ public final class TargetCircuitBreaker {
     public void recordUpload(Target target) {
         State before = states.put(target.name(), State.HEALTHY);
         if (before != null && !before.equals(State.HEALTHY)) {
-            alarms.clear(subject(target));
+            alarms.clear(alarmSubject(target));
         }
     }
 
@@ -144,7 +144,7 @@ public final class TargetCircuitBreaker {
     }
 
     /** The alarm of a target that is out of service. A pair is out of service only if both of its targets are. */
-    public Optional<String> outage(Targets targets, String name) {
+    public Optional<String> describeOutage(Targets targets, String name) {
         List<Optional<Alarm>> standing = targets.find(name).map(target -> target.members().stream().map(Target::name))
                 .orElseGet(() -> Stream.of(name)).map(member -> alarms.find("target " + member)).toList();
         return standing.getFirst().filter(_ -> standing.stream().allMatch(Optional::isPresent))
@@ -181,7 +181,7 @@ public final class TargetCircuitBreaker {
             states.put(target.name(), probing.denied()
                     ? new State(0, probing.pause(), true, Optional.empty())
                     : State.HEALTHY);
-            alarms.clear(subject(target));
+            alarms.clear(alarmSubject(target));
             return true;
         } catch (CloudException e) {
             raiseAlarm(target, e);
@@ -199,16 +199,16 @@ public final class TargetCircuitBreaker {
 
     private void pause(Target target, CloudException why, Duration atLeast, boolean denied) {
         State _ = states.compute(target.name(),
-                (_, old) -> paused(old == null ? State.HEALTHY : old, atLeast, denied));
+                (_, old) -> toPausedState(old == null ? State.HEALTHY : old, atLeast, denied));
         raiseAlarm(target, why);
     }
 
-    private State paused(State old, Duration atLeast, boolean denied) {
+    private State toPausedState(State old, Duration atLeast, boolean denied) {
         Duration pause = old.pause().compareTo(atLeast) < 0 ? atLeast : old.pause();
         return new State(old.failures() + 1, pause, denied || old.denied(), Optional.of(clock.instant()));
     }
 
-    private static String subject(Target target) {
+    private static String alarmSubject(Target target) {
         return "target " + target.name();
     }
 
@@ -217,15 +217,15 @@ public final class TargetCircuitBreaker {
         return nodeLabel.get().map(" at node "::concat).orElse("");
     }
 
-    private String message(CloudException why) {
+    private String alarmMessage(CloudException why) {
         return "paused" + nodeSuffix() + ": " + why.getMessage() + "; retrying automatically; moves are queued";
     }
 
     private void raiseAlarm(Target target, CloudException failure) {
         if (isUnreachable(failure)) {
-            alarms.raiseUnreachable(subject(target), message(failure));
+            alarms.raiseUnreachable(alarmSubject(target), alarmMessage(failure));
         } else {
-            alarms.raise(subject(target), message(failure));
+            alarms.raise(alarmSubject(target), alarmMessage(failure));
         }
     }
 

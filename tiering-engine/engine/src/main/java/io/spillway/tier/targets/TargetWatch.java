@@ -57,12 +57,12 @@ public final class TargetWatch {
     private final LongSupplier nanos;
     /** The running checks, at most one per target. */
     private final Map<String, RunningCheck> runningChecks = new ConcurrentHashMap<>();
-    private final MissingObjects missing;
+    private final MissingObjects missingObjects;
     private final Semaphore checkRequests = new Semaphore(0);
     /** The mirrors that reads found missing or damaged, by target. */
     private final Map<String, Set<CloudKey>> badMirrors = new ConcurrentHashMap<>();
     /** The reads that got no response since the last check, by target. */
-    private final Map<String, Integer> unanswered = new ConcurrentHashMap<>();
+    private final Map<String, Integer> unansweredCounts = new ConcurrentHashMap<>();
 
     private record RunningCheck(Thread thread, Instant since, long begun) {}
 
@@ -77,7 +77,7 @@ public final class TargetWatch {
         this.targets = targets;
         this.breaker = breaker;
         this.alarms = alarms;
-        this.missing = new MissingObjects(targets, breaker, alarms, directory, clock);
+        this.missingObjects = new MissingObjects(targets, breaker, alarms, directory, clock);
         this.clock = clock;
     }
 
@@ -112,7 +112,7 @@ public final class TargetWatch {
     public void checkAll() throws ObjectStoreException {
         Set<String> names = new TreeSet<>(targets.names());
         names.addAll(breaker.usedTargets());
-        names.addAll(missing.targetNames());
+        names.addAll(missingObjects.targetNames());
         try {
             // Let running checks finish first, because they may have begun before a repair.
             awaitRunningChecks();
@@ -132,7 +132,7 @@ public final class TargetWatch {
             }
             return check;
         }));
-        missing.clearAlarmsOfDeletedVersions();
+        missingObjects.clearAlarmsOfDeletedVersions();
     }
 
     private void awaitRunningChecks() throws InterruptedException {
@@ -150,7 +150,7 @@ public final class TargetWatch {
         Thread thread = Thread.ofPlatform().daemon().name("tiering-watch-" + name).unstarted(() -> {
             try {
                 targets.find(name).ifPresentOrElse(this::checkTarget, () -> breaker.remove(name));
-                missing.recheck(name);
+                missingObjects.recheck(name);
             } catch (RuntimeException e) {
                 LOG.error("a check of target {} failed because of an internal error", name, e);
             } finally {
@@ -176,7 +176,7 @@ public final class TargetWatch {
      * each call to a hung target takes minutes.
      */
     private void checkTarget(Target target) {
-        int reads = Objects.requireNonNullElse(unanswered.remove(target.name()), 0);
+        int reads = Objects.requireNonNullElse(unansweredCounts.remove(target.name()), 0);
         for (int tried = 0; tried < TargetCircuitBreaker.FAILURE_THRESHOLD && breaker.admits(target); tried++) {
             try {
                 target.ownership().verify();
@@ -234,12 +234,12 @@ public final class TargetWatch {
 
     /** The objects that reads have found missing or replaced, by target. */
     public Map<String, Set<CloudKey>> failedReads() {
-        return missing.keysByTarget();
+        return missingObjects.keysByTarget();
     }
 
     /** Clears an object's failed reads after an audit has verified it. */
     public void onVerified(String target, CloudKey key) {
-        missing.remove(target, key);
+        missingObjects.remove(target, key);
     }
 
     /** Clears a target's bad mirrors after an audit, which reports any that remain. */
@@ -255,12 +255,12 @@ public final class TargetWatch {
     private void recordFailedRead(String target, CloudRef ref, CloudException why) {
         switch (why) {
             case CloudException.NotFound _,CloudException.PreconditionFailed _,CloudException.Corrupt _ -> {
-                missing.add(target, ref);
+                missingObjects.add(target, ref);
             }
             case CloudException.Archived _ -> {
                 return;
             }
-            case CloudException.Unavailable _ -> unanswered.merge(target, 1, Integer::sum);
+            case CloudException.Unavailable _ -> unansweredCounts.merge(target, 1, Integer::sum);
             case CloudException.AccessDenied _,CloudException.Refused _,CloudException.OutcomeUnknown _ -> {
                 // The health check diagnoses these failures.
             }

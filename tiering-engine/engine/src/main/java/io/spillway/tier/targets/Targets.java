@@ -50,7 +50,7 @@ public interface Targets {
         }
 
         /** Extracts the source target from an evacuation's request ID. */
-        public static String source(String request) {
+        public static String sourceTargetOfRequest(String request) {
             return request.substring(REQUEST_PREFIX.length(), request.indexOf(' ', REQUEST_PREFIX.length()));
         }
 

@@ -15,8 +15,8 @@ public final class UndeleteLookup {
     private static final int MAX_LOOKUPS = 100;
 
     private final Targets targets;
-    private final Map<RemoteObject, Optional<String>> answers = new HashMap<>();
-    private final Set<String> unreachable = new HashSet<>();
+    private final Map<RemoteObject, Optional<String>> cachedResults = new HashMap<>();
+    private final Set<String> unreachableTargets = new HashSet<>();
     private final Set<String> withSoftDelete = new HashSet<>();
 
     public UndeleteLookup(Targets targets) {
@@ -25,8 +25,8 @@ public final class UndeleteLookup {
 
     /** Returns how to get the pack back; empty if its target keeps no deleted copy, or does not answer. */
     public Optional<String> find(RemoteObject pack) {
-        if (answers.size() < MAX_LOOKUPS || answers.containsKey(pack)) {
-            return answers.computeIfAbsent(pack, this::queryTarget);
+        if (cachedResults.size() < MAX_LOOKUPS || cachedResults.containsKey(pack)) {
+            return cachedResults.computeIfAbsent(pack, this::queryTarget);
         }
         return withSoftDelete.contains(pack.target())
                 ? Optional.of("other packs there are soft-deleted, so try to undelete " + pack.key() + " too")
@@ -35,7 +35,7 @@ public final class UndeleteLookup {
 
     private Optional<String> queryTarget(RemoteObject pack) {
         Optional<Target> target = targets.find(pack.target()).or(() -> targets.findReadOnly(pack.target()))
-                .filter(found -> found.resolve(pack).isPresent() && !unreachable.contains(pack.target()));
+                .filter(found -> found.resolve(pack).isPresent() && !unreachableTargets.contains(pack.target()));
         try {
             Optional<String> advice = target.isEmpty()
                     ? Optional.empty()
@@ -44,7 +44,7 @@ public final class UndeleteLookup {
             return advice;
         } catch (CloudException _) {
             // The loss must be reported even while the target is down, which has an alarm of its own.
-            unreachable.add(pack.target());
+            unreachableTargets.add(pack.target());
             return Optional.empty();
         }
     }

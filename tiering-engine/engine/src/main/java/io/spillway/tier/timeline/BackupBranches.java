@@ -69,14 +69,15 @@ public final class BackupBranches {
         Contents contents = folder.list();
         List<Branch> branches = new ArrayList<>();
         long after = OwnershipCheck.NO_TERM;
-        for (BranchEnd end : contents.all(BranchEnd.class).sorted(Comparator.comparingLong(BranchEnd::lastTerm))
+        for (BranchEnd end : contents.entriesOfType(BranchEnd.class)
+                .sorted(Comparator.comparingLong(BranchEnd::lastTerm))
                 .toList()) {
             branches.add(new Branch("epoch-" + end.epoch(), after, end.lastTerm(), Instant.MAX,
                     Optional.of(end.time())));
             after = end.lastTerm();
         }
-        long epoch = contents.all(Head.class).mapToLong(Head::epoch).max().orElse(0);
-        for (Dispute dispute : contents.all(Dispute.class).filter(any -> any.epoch() == epoch).toList()) {
+        long epoch = contents.entriesOfType(Head.class).mapToLong(Head::epoch).max().orElse(0);
+        for (Dispute dispute : contents.entriesOfType(Dispute.class).filter(any -> any.epoch() == epoch).toList()) {
             branches.add(new Branch("fenced-" + dispute.sequence(), after, Long.MAX_VALUE, dispute.time(),
                     Optional.empty()));
         }
@@ -100,7 +101,7 @@ public final class BackupBranches {
     }
 
     /** Returns this target's backups of the copy whose branch was chosen in another target. */
-    public Branch matching(Summary chosen) throws CloudException {
+    public Branch findMatchingBranch(Summary chosen) throws CloudException {
         List<Branch> all = all();
         if (chosen.branch().isCurrent()) {
             return all.getLast();
@@ -113,7 +114,7 @@ public final class BackupBranches {
     }
 
     /** Returns a store whose listings show only one branch's backups. */
-    public CloudStore view(Branch branch) {
+    public CloudStore storeViewOf(Branch branch) {
         return new ForwardingCloudStore(folder.store()) {
             @Override
             public Listing list(String keys, Listing.ListCursor after, int limit) throws CloudException {

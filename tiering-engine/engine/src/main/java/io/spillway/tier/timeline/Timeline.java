@@ -62,12 +62,12 @@ public final class Timeline {
     private final ReentrantLock advancing = new ReentrantLock();
     private final AtomicLong attempts = new AtomicLong();
     private volatile TimelineFolder folder;
-    private volatile Optional<Contents> observed = Optional.empty();
+    private volatile Optional<Contents> observedContents = Optional.empty();
     private volatile OptionalLong lastCheck = OptionalLong.empty();
     private volatile OptionalLong firstAdvance = OptionalLong.empty();
     private volatile OptionalLong lastAdvance = OptionalLong.empty();
     /** The last head that this process has listed without a rival. Written under {@link #advancing}. */
-    private volatile Optional<Head> uncontested = Optional.empty();
+    private volatile Optional<Head> uncontestedHead = Optional.empty();
     /** Why the last attempt to advance failed. Written under {@link #advancing}. */
     private volatile Optional<CloudException> failure = Optional.empty();
 
@@ -198,7 +198,7 @@ public final class Timeline {
     private void appendHead() throws CloudException, ObjectStoreException {
         host.barrier().await();
         Optional<Head> last = lastOwnHead();
-        if (last.isPresent() && !last.equals(uncontested)) {
+        if (last.isPresent() && !last.equals(uncontestedHead)) {
             // A crash may have interrupted that step. Skipping its number could overtake a rival unseen.
             var _ = publish(last.get());
         }
@@ -215,7 +215,7 @@ public final class Timeline {
     }
 
     private Contents publish(Head head) throws CloudException, ObjectStoreException {
-        if (observed.filter(seen -> seen.entries().containsValue(head)).isEmpty()) {
+        if (observedContents.filter(seen -> seen.entries().containsValue(head)).isEmpty()) {
             folder.put(head);
         }
         Contents contents = observe();
@@ -224,13 +224,13 @@ public final class Timeline {
         try {
             detectDivergence(contents, rival);
         } catch (CloudException.Refused e) {
-            if (uncontested.filter(before -> before.sequence() + 1 == head.sequence()).isPresent()) {
+            if (uncontestedHead.filter(before -> before.sequence() + 1 == head.sequence()).isPresent()) {
                 // After its next restart, the other copy would take this abandoned head for a rival.
                 deleteIfPossible(contents.refs(head::equals));
             }
             throw e;
         }
-        uncontested = Optional.of(head);
+        uncontestedHead = Optional.of(head);
         return contents;
     }
 
@@ -268,12 +268,12 @@ public final class Timeline {
 
     private Contents observe() throws CloudException {
         Contents contents = folder.list();
-        observed = Optional.of(contents);
+        observedContents = Optional.of(contents);
         return contents;
     }
 
     private void detectDivergence(Contents contents, Optional<Head> rival) throws CloudException, ObjectStoreException {
-        if (contents.all(Head.class).anyMatch(head -> head.epoch() > epoch)) {
+        if (contents.entriesOfType(Head.class).anyMatch(head -> head.epoch() > epoch)) {
             noteTakeover();
             throw new CloudException.Refused("using target " + target, "another node has taken it over; if this node"
                     + " is the right one, take it back: spillway target take-over " + NamespaceName.local(target));
@@ -312,20 +312,20 @@ public final class Timeline {
     }
 
     private Stream<Head> heads(Contents contents) {
-        return contents.all(Head.class).filter(head -> head.epoch() == epoch);
+        return contents.entriesOfType(Head.class).filter(head -> head.epoch() == epoch);
     }
 
     /** Returns the last head that this appliance wrote there, also under another name or address of the target. */
     Optional<Head> lastOwnHead() {
         return host.stateStore().list(StateKind.TIMELINES.prefix()).entrySet().stream()
                 .flatMap(row -> Entry.parse(row.getValue()).filter(head -> row.getKey().equals(headRow)
-                        || observed.filter(seen -> seen.entries().containsValue(head)).isPresent()).stream())
+                        || observedContents.filter(seen -> seen.entries().containsValue(head)).isPresent()).stream())
                 .map(Head.class::cast).filter(head -> head.epoch() == epoch)
                 .max(Comparator.comparingLong(Head::sequence));
     }
 
     private Optional<Dispute> ownDispute() {
-        return uncontested.or(this::lastOwnHead).map(head -> new Dispute(epoch, head.sequence(), head.time()));
+        return uncontestedHead.or(this::lastOwnHead).map(head -> new Dispute(epoch, head.sequence(), head.time()));
     }
 
     /** Returns a time by which another copy had written to the target or taken it over. */
@@ -346,7 +346,7 @@ public final class Timeline {
         Optional<Head> own = lastOwnHead();
         return heads(contents).anyMatch(head -> head.sequence() >= own.map(Head::sequence).orElse(0L)
                 && !own.equals(Optional.of(head)))
-                || contents.all(Head.class).anyMatch(head -> head.epoch() > epoch);
+                || contents.entriesOfType(Head.class).anyMatch(head -> head.epoch() > epoch);
     }
 
     /** Lets the other copy delete again. */
@@ -360,7 +360,7 @@ public final class Timeline {
     }
 
     boolean isDisputed() {
-        return observed.stream().flatMap(seen -> seen.all(Dispute.class))
+        return observedContents.stream().flatMap(seen -> seen.entriesOfType(Dispute.class))
                 .anyMatch(dispute -> dispute.epoch() == epoch);
     }
 
@@ -381,7 +381,7 @@ public final class Timeline {
 
     /** Returns the highest backup term of any abandoned branch. */
     public long lastAbandonedTerm() throws CloudException {
-        Optional<Contents> last = observed;
+        Optional<Contents> last = observedContents;
         return (last.isPresent() ? last.get() : observe()).lastAbandonedTerm();
     }
 

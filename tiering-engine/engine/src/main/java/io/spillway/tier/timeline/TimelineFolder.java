@@ -79,7 +79,7 @@ record TimelineFolder(CloudStore store, ClusterId cluster) {
 
     /** All branches and disputes, and the newest heads, in the order of the listing. */
     record Contents(Map<ExactRef, Entry> entries) {
-        <T extends Entry> Stream<T> all(Class<T> kind) {
+        <T extends Entry> Stream<T> entriesOfType(Class<T> kind) {
             return entries.values().stream().filter(kind::isInstance).map(kind::cast).distinct();
         }
 
@@ -89,7 +89,7 @@ record TimelineFolder(CloudStore store, ClusterId cluster) {
         }
 
         long lastAbandonedTerm() {
-            return all(BranchEnd.class).mapToLong(BranchEnd::lastTerm).max().orElse(OwnershipCheck.NO_TERM);
+            return entriesOfType(BranchEnd.class).mapToLong(BranchEnd::lastTerm).max().orElse(OwnershipCheck.NO_TERM);
         }
     }
 
@@ -98,7 +98,7 @@ record TimelineFolder(CloudStore store, ClusterId cluster) {
         Contents contents = new Contents(entries);
         Optional<Listing.ListCursor> next = Optional.of(Listing.ListCursor.START);
         // The second head shows whether the newest has a rival of the same number.
-        while (next.isPresent() && contents.all(Head.class).count() < 2) {
+        while (next.isPresent() && contents.entriesOfType(Head.class).count() < 2) {
             Listing page = store.list(prefix(), next.get(), PAGE_SIZE);
             for (Listing.Item item : page.items()) {
                 if (item instanceof Listing.Stored stored) {

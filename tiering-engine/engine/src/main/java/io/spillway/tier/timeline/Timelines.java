@@ -42,12 +42,12 @@ public final class Timelines {
     private static final Logger LOG = LoggerFactory.getLogger(Timelines.class);
 
     private final Host host;
-    private final Supplier<List<TargetRecord>> writable;
+    private final Supplier<List<TargetRecord>> writableTargets;
     private final Function<String, Optional<Timeline>> opener;
     private final Peers.Service<TimelineCalls> leader;
     /** One timeline per target and ownership epoch seen since startup. */
     private final Map<Key, Timeline> timelines = new ConcurrentHashMap<>();
-    private final Set<NamespaceName> checked = ConcurrentHashMap.newKeySet();
+    private final Set<NamespaceName> checkedNamespaces = ConcurrentHashMap.newKeySet();
 
     private record Key(String target, String fingerprint, long epoch) {}
 
@@ -75,15 +75,17 @@ public final class Timelines {
     }
 
     /**
-     * @param writable lists the targets that this appliance does not just read
+     * @param writableTargets lists the targets that this appliance does not just read
      * @param opener opens a target by its name, and returns its timeline
      */
-    public Timelines(Host host, Supplier<List<TargetRecord>> writable, Function<String, Optional<Timeline>> opener) {
+    public Timelines(Host host, Supplier<List<TargetRecord>> writableTargets,
+            Function<String, Optional<Timeline>> opener) {
         this.host = host;
-        this.writable = writable;
+        this.writableTargets = writableTargets;
         this.opener = opener;
         this.leader = host.peers().register(TimelineCalls.class, (target, epoch) -> host.peers().runForPeer(() -> {
-            writable.get().stream().filter(record -> record.name().equals(target) && record.ownerEpoch() == epoch)
+            writableTargets.get().stream()
+                    .filter(record -> record.name().equals(target) && record.ownerEpoch() == epoch)
                     .findFirst().flatMap(_ -> opener.apply(target))
                     .orElseThrow(() -> new IOException("the target was removed or taken over meanwhile")).advance();
             return true;
@@ -105,15 +107,15 @@ public final class Timelines {
 
     /** Keeps a clone from claiming an idle target before it has noticed that it is behind in a busy one. */
     void checkAllIfCopied(NamespaceName namespace) {
-        if (host.machine().isCopy() && !checked.contains(namespace)) {
+        if (host.machine().isCopy() && !checkedNamespaces.contains(namespace)) {
             checkAll(namespace);
-            checked.add(namespace);
+            checkedNamespaces.add(namespace);
         }
     }
 
     /** Lists the timelines of a namespace's targets now, so that {@link #diverged} is complete. */
     public void checkAll(NamespaceName namespace) {
-        for (Timeline timeline : writable.get().stream().map(TargetRecord::name).filter(namespace::contains)
+        for (Timeline timeline : writableTargets.get().stream().map(TargetRecord::name).filter(namespace::contains)
                 .flatMap(name -> opener.apply(name).stream()).toList()) {
             try {
                 timeline.check();
@@ -126,7 +128,7 @@ public final class Timelines {
     /** Returns the targets in which this appliance has found another copy's writes. Makes no request. */
     public List<String> diverged() {
         List<String> rows = DIVERGENCES.in(host.stateStore()).ids();
-        return writable.get().stream().filter(target -> rows.contains(stateKey(target)))
+        return writableTargets.get().stream().filter(target -> rows.contains(stateKey(target)))
                 .map(TargetRecord::name).toList();
     }
 
@@ -144,7 +146,8 @@ public final class Timelines {
 
     /** Returns whether anything suggests that another copy of this appliance uses a namespace's targets. */
     public boolean hasRival(NamespaceName namespace) {
-        return host.machine().isCopy() || writable.get().stream().map(TargetRecord::name).filter(namespace::contains)
+        return host.machine().isCopy() || writableTargets.get().stream().map(TargetRecord::name)
+                .filter(namespace::contains)
                 .anyMatch(name -> isFenced(name) || opener.apply(name).filter(Timeline::isDisputed).isPresent());
     }
 
@@ -160,7 +163,7 @@ public final class Timelines {
     /** Returns an alarm for each diverged or disputed target. Makes no request. */
     public List<Alarm> alarms() {
         List<Alarm> alarms = new ArrayList<>();
-        for (TargetRecord target : writable.get()) {
+        for (TargetRecord target : writableTargets.get()) {
             String name = NamespaceName.local(target.name());
             Optional<Instant> diverged = DIVERGENCES.in(host.stateStore()).find(stateKey(target));
             Timeline timeline = timelines.get(new Key(target.name(), target.fingerprint(), target.ownerEpoch()));

@@ -503,7 +503,7 @@ class BetweenTargetsTest extends EngineScenario {
         try {
             var _ = node.engine().evacuate();
             for (int i = 0; i < 600 && dead.get() == 0; i++) {
-                node.engine().settle("archive", now(), Duration.ofMillis(300));
+                node.engine().awaitRunMoves("archive", now(), Duration.ofMillis(300));
                 node.clock().advance(TestNode.GARBAGE_GRACE);
                 if (i > 2) {
                     node.engine().collect();

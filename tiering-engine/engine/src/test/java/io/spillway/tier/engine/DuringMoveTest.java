@@ -105,7 +105,7 @@ class DuringMoveTest extends EngineScenario {
         }
 
         faults.none();
-        node.engine().retry("cold");
+        node.engine().retryTarget("cold");
         node.workUntil(monthAhead(), () -> !node.candidate("a").local());
         assertThat(node.settle(monthAhead())).isTrue();
         for (int day = 0; day < 2; day++) {

@@ -266,7 +266,7 @@ class EncryptedTargetTest extends EngineScenario {
             return store.put(key, source, condition, journal);
         });
         node.workUntilAlarm(monthAhead(), "was destroyed");
-        assertThat(node.engine().settle("archive", monthAhead(), Duration.ofMillis(500))).isFalse();
+        assertThat(node.engine().awaitRunMoves("archive", monthAhead(), Duration.ofMillis(500))).isFalse();
         assertThat(node.engine().alarms()).as("one for all")
                 .filteredOn(alarm -> !alarm.subject().equals("target cold")).singleElement()
                 .satisfies(alarm -> assertThat(alarm.message()).contains("was destroyed", "moved again"));

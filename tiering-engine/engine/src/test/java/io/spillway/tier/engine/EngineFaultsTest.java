@@ -69,8 +69,8 @@ class EngineFaultsTest extends EngineScenario {
         });
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
 
-        assertThat(node.engine().settle("archive", now(), Duration.ofMillis(50))).isFalse();
-        assertThat(node.engine().settle("another", now(), Duration.ofMinutes(1))).isTrue();
+        assertThat(node.engine().awaitRunMoves("archive", now(), Duration.ofMillis(50))).isFalse();
+        assertThat(node.engine().awaitRunMoves("another", now(), Duration.ofMinutes(1))).isTrue();
     }
 
     @Test
@@ -358,7 +358,7 @@ class EngineFaultsTest extends EngineScenario {
     @Test
     void aRunAheadOfTheClockReleasesNothingOfAnotherPolicy() throws Exception {
         tier();
-        assertThat(node.engine().settle("other", monthAhead(), Duration.ofMinutes(1))).isTrue();
+        assertThat(node.engine().awaitRunMoves("other", monthAhead(), Duration.ofMinutes(1))).isTrue();
         assertThat(location()).isInstanceOf(Location.Both.class);
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(location()).isInstanceOf(Location.Remote.class);

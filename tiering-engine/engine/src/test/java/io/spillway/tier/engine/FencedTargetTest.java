@@ -36,7 +36,7 @@ class FencedTargetTest extends EngineScenario {
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
         TargetOwnership.of(node.cloud()).takeOver(owner);
         node.workUntilAlarm(now(), owner.toString());
-        assertThat(node.engine().settle("archive", now(), A_WHILE)).isFalse();
+        assertThat(node.engine().awaitRunMoves("archive", now(), A_WHILE)).isFalse();
         assertThat(remoteKeys()).isEmpty();
         assertThat(location()).isInstanceOf(Location.Local.class);
         assertThat(node.candidate("k").intended()).isTrue();
@@ -48,7 +48,7 @@ class FencedTargetTest extends EngineScenario {
     void nothingIsReleasedIntoATargetThatWasTakenOver() throws Exception {
         tier();
         TargetOwnership.of(node.cloud()).takeOver(THEIRS);
-        assertThat(node.engine().settle("archive", monthAhead(), A_WHILE)).isFalse();
+        assertThat(node.engine().awaitRunMoves("archive", monthAhead(), A_WHILE)).isFalse();
         assertThat(location()).isInstanceOf(Location.Both.class);
         assertThat(node.cloud().list(TestNode.CLUSTER + "/backups/", ListCursor.START, 10).items()).isEmpty();
     }
@@ -72,7 +72,7 @@ class FencedTargetTest extends EngineScenario {
         remove(TargetOwnership.MARKER);
         remove(new CloudKey(remoteKeys().getFirst()));
         node.workUntilAlarm(monthAhead(), TargetOwnership.MARKER.value());
-        assertThat(node.engine().settle("archive", monthAhead(), A_WHILE)).isFalse();
+        assertThat(node.engine().awaitRunMoves("archive", monthAhead(), A_WHILE)).isFalse();
         assertThat(location()).isInstanceOf(Location.Both.class);
         assertThat(node.engine().alarms())
                 .anySatisfy(alarm -> assertThat(alarm.message()).contains(TargetOwnership.MARKER.value(), "gone"));

@@ -685,7 +685,7 @@ class PacksTest extends EngineScenario {
         try {
             run(monthAhead(), RunRequest.Reach.EVERYTHING);
             for (int i = 0; i < 120 && dead.get() == 0; i++) {
-                node.engine().settle("archive", monthAhead(), Duration.ofSeconds(2));
+                node.engine().awaitRunMoves("archive", monthAhead(), Duration.ofSeconds(2));
             }
         } catch (Ended _) {
             // In the run itself.

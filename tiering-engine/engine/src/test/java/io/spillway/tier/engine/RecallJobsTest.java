@@ -237,13 +237,13 @@ class RecallJobsTest extends EngineScenario {
     @Test
     void aCancelledJobLeavesTheRestWhereItIs() throws Exception {
         archived();
-        jobs().withdraw(planned(prefix("2026/")).id());
+        jobs().cancelAndRemove(planned(prefix("2026/")).id());
         assertThat(jobs().list()).as("nobody misses a plan").isEmpty();
         RecallJob job = planned(prefix("2026/"));
         jobs().control(job.id(), JobAction.RESUME);
         await(job, _ -> cloud.requests().size() == MANY);
 
-        jobs().withdraw(job.id());
+        jobs().cancelAndRemove(job.id());
 
         await(job, now -> now.state() == JobState.CANCELLED);
         restored();
@@ -283,7 +283,7 @@ class RecallJobsTest extends EngineScenario {
         await(job, _ -> cloud.requests().size() == MANY);
         assertThat(node.candidate("2026/3").stays()).contains(Transitions.FOREVER);
 
-        jobs().withdraw(job.id());
+        jobs().cancelAndRemove(job.id());
 
         await(job, now -> now.state() == JobState.CANCELLED);
         assertThat(node.candidate("2026/3").stays().orElseThrow()).isBeforeOrEqualTo(now());

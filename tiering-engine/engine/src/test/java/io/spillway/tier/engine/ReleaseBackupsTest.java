@@ -51,9 +51,9 @@ class ReleaseBackupsTest extends EngineScenario {
             node.put("many/" + i, bytes(i, 10));
         }
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
-        assertThat(node.engine().settle("archive", now(), Duration.ofMinutes(5))).isTrue();
+        assertThat(node.engine().awaitRunMoves("archive", now(), Duration.ofMinutes(5))).isTrue();
         assertThat(sent).hasValue(0);
-        assertThat(node.engine().settle("archive", monthAhead(), Duration.ofMinutes(5))).isTrue();
+        assertThat(node.engine().awaitRunMoves("archive", monthAhead(), Duration.ofMinutes(5))).isTrue();
         assertThat(sent).hasValue(1);
     }
 
@@ -110,7 +110,7 @@ class ReleaseBackupsTest extends EngineScenario {
     void aReleaseWaitsWithAnAlarmWhileThereIsNoRoomForItsBackup() throws Exception {
         node.put("k", bytes(1, 300_000));
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
-        assertThat(node.engine().settle("archive", now(), Duration.ofMinutes(1))).isTrue();
+        assertThat(node.engine().awaitRunMoves("archive", now(), Duration.ofMinutes(1))).isTrue();
         node.withoutRoomForCopies(true);
         node.workUntil(monthAhead(), () -> !node.engine().alarms().isEmpty());
         assertThat(node.engine().alarms()).singleElement().satisfies(alarm -> {
@@ -120,7 +120,7 @@ class ReleaseBackupsTest extends EngineScenario {
         assertThat(node.candidate("k").local()).isTrue();
 
         node.withoutRoomForCopies(false);
-        assertThat(node.engine().settle("archive", monthAhead(), Duration.ofMinutes(1))).isTrue();
+        assertThat(node.engine().awaitRunMoves("archive", monthAhead(), Duration.ofMinutes(1))).isTrue();
         assertThat(node.engine().alarms()).isEmpty();
         assertThat(node.candidate("k").local()).isFalse();
     }

@@ -131,7 +131,7 @@ class RemoteGarbageTest extends EngineScenario {
         faults.onStat((_, _) -> {
             throw fault;
         });
-        assertThat(node.engine().settle("archive", monthAhead(), A_WHILE)).isFalse();
+        assertThat(node.engine().awaitRunMoves("archive", monthAhead(), A_WHILE)).isFalse();
         assertThat(location()).isInstanceOf(Location.Both.class);
         assertThat(notes()).isEmpty();
         faults.none();
@@ -272,7 +272,7 @@ class RemoteGarbageTest extends EngineScenario {
         faults.onStat((store, ref) -> ref.key().value().endsWith(".pack") ? lying(store.stat(ref)) : store.stat(ref));
 
         node.workUntilAlarm(monthAhead(), "both are kept");
-        assertThat(node.engine().settle("archive", monthAhead(), A_WHILE)).isFalse();
+        assertThat(node.engine().awaitRunMoves("archive", monthAhead(), A_WHILE)).isFalse();
 
         assertThat(location()).as("nothing is pointed away from either copy").isInstanceOf(Location.Both.class);
         assertThat(notes()).isEmpty();

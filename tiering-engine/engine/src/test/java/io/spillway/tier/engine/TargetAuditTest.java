@@ -247,7 +247,7 @@ class TargetAuditTest extends EngineScenario {
         });
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
         for (int i = 0; i < 120 && known.isEmpty(); i++) {
-            assertThat(node.engine().settle("archive", now(), Duration.ofSeconds(2))).isFalse();
+            assertThat(node.engine().awaitRunMoves("archive", now(), Duration.ofSeconds(2))).isFalse();
         }
         CloudKey unknown = new CloudKey(known.getFirst().value().replace("-1.pack", "-9.pack"));
         assertThatExceptionOfType(IOException.class).isThrownBy(() -> node.cloud().put(unknown,

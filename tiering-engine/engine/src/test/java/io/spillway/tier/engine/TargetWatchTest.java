@@ -182,7 +182,8 @@ class TargetWatchTest extends EngineScenario {
             throw new CloudException.Unavailable("no answer", Duration.ofSeconds(1));
         });
         node.engine().recall(node.bucket().ref(), new ObjectKey("k"), "r");
-        assertThat(node.engine().settle("other", now(), Duration.ofMillis(50))).as("it may be a moment").isFalse();
+        assertThat(node.engine().awaitRunMoves("other", now(), Duration.ofMillis(50))).as("it may be a moment")
+                .isFalse();
         timedOut.countDown();
         // Not earlier: any background call that meets the empty folder pauses the target at once.
         Path target = folder.resolve("target");
@@ -191,7 +192,7 @@ class TargetWatchTest extends EngineScenario {
 
         node.engine().checkTargets();
 
-        assertThat(node.engine().settle("other", now(), Duration.ofMinutes(1))).isTrue();
+        assertThat(node.engine().awaitRunMoves("other", now(), Duration.ofMinutes(1))).isTrue();
         Files.delete(target);
         Files.move(elsewhere, target);
         faults.none();

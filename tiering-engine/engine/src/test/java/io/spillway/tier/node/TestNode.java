@@ -208,7 +208,7 @@ public final class TestNode implements AutoCloseable {
         }
 
         @Override
-        public Optional<PolicyVersion> governing(String account, String container) {
+        public Optional<PolicyVersion> governingPolicy(String account, String container) {
             return policy.filter(version -> version.policy().applies().covers(account, container));
         }
 
@@ -571,7 +571,7 @@ public final class TestNode implements AutoCloseable {
     }
 
     public boolean settle(Instant instant, Duration limit) throws ObjectStoreException, InterruptedException {
-        return engine.settle("archive", instant, limit);
+        return engine.awaitRunMoves("archive", instant, limit);
     }
 
     /** What a test waits for. */

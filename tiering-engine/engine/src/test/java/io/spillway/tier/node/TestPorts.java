@@ -55,7 +55,7 @@ final class TestPorts {
     private static Transitions counted(Transitions whole, AtomicInteger reads) {
         return (Transitions) Proxy.newProxyInstance(Transitions.class.getClassLoader(),
                 new Class<?>[]{Transitions.class}, (_, method, arguments) -> {
-                    if (method.getName().equals("open") || method.getName().equals("due")) {
+                    if (method.getName().equals("openIntents") || method.getName().equals("dueIntents")) {
                         reads.incrementAndGet();
                     }
                     return invoke(whole, method, arguments);

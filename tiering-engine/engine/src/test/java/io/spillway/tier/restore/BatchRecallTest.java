@@ -130,7 +130,7 @@ class BatchRecallTest extends RestoreScenario {
         for (String key : List.of("k0", "k1")) {
             assertThat(location(node, key)).isInstanceOf(Location.Remote.class);
             assertThat(node.directory().transitions().latest(node.bucket().ref(), node.candidate(key).generation())
-                    .flatMap(RecallWriter::failure)).isPresent();
+                    .flatMap(RecallWriter::failureReason)).isPresent();
         }
         node.workUntil(() -> node.engine().alarmBook().versionsWithAlarms().size() == 2);
         assertThat(node.engine().alarms()).anyMatch(alarm -> alarm.message().contains("cannot be recalled"));

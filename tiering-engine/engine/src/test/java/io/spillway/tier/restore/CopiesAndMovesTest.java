@@ -55,7 +55,7 @@ class CopiesAndMovesTest extends ProtectedScenario {
     void aRunMovesWhatWasBeingCopied() throws Exception {
         RunReport report = runDuringCopy(protect(BOTH, ALL), () -> assertDoesNotThrow(() -> node.settle(now())));
 
-        assertThat(node.engine().settle("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         assertThat(node.candidate("k").local()).isFalse();
         assertThat(report.problems()).isEmpty();
         assertThat(files("target", ".pack.object")).hasSize(1);
@@ -128,7 +128,7 @@ class CopiesAndMovesTest extends ProtectedScenario {
 
         clock.advance(Duration.ofHours(6));
         var _ = node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.CHANGED));
-        assertThat(node.engine().settle("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         assertThat(node.candidate("k").local()).isFalse();
     }
 }

@@ -236,7 +236,7 @@ class ProtectionTest extends ProtectedScenario {
                         && alarm.message().contains("no backups here"));
 
         faults.none();
-        node.engine().retry("cold");
+        node.engine().retryTarget("cold");
         round();
         isCurrent();
         assertThat(node.engine().alarms()).noneMatch(alarm -> alarm.subject().startsWith("protection"));
@@ -252,7 +252,7 @@ class ProtectionTest extends ProtectedScenario {
         var _ = node.engine().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
         assertThat(node.engine().recall(bucket, new ObjectKey("small"), "before its release"))
                 .isEqualTo(RecallRequests.Answer.LOCAL);
-        assertThat(node.engine().settle("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         assertThat(node.candidate("large").local()).isFalse();
 
         var _ = node.engine().recall(bucket, new ObjectKey("large"), "after its release");
@@ -272,7 +272,7 @@ class ProtectionTest extends ProtectedScenario {
         node.put("k", bytes(1, SMALL));
         round();
         var _ = node.engine().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
-        assertThat(node.engine().settle("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         assertThat(node.candidate("k").tieredTo()).contains("deep");
         clock.advance(MONTH);
         var _ = node.engine().collect();

@@ -164,6 +164,6 @@ class RecalledObjectsTest extends RestoreScenario {
     private void recall(TestNode node, String key) throws Exception {
         assertThat(node.engine().recall(node.bucket().ref(), new ObjectKey(key), "test"))
                 .isIn(Answer.PLANNED, Answer.LOCAL);
-        assertThat(node.engine().settle("archive", now(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.engine().awaitRunMoves("archive", now(), Duration.ofMinutes(2))).isTrue();
     }
 }

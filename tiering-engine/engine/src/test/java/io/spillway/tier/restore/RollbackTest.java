@@ -263,7 +263,7 @@ class RollbackTest extends ProtectedScenario {
         }
         PolicyVersion policy = protect(HISTORY, "{ name: all, when: 'object.size > 0', then: { tier: cold } }");
         var _ = node.engine().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
-        assertThat(node.engine().settle("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         Instant good = moment();
         for (String key : keys) {
             store().changeLock(node.context(), node.put(key, bytes(2, 10)).ref(),

@@ -217,7 +217,7 @@ class SalvageTest extends RestoreScenario {
             directory.propose(new FileCommand.LockContainer(into, locking)).applied();
             salvage(node);
             assertThat(node.cluster().store().stat(node.context(), salvaged("gaps")).lock()).isEqualTo(ObjectLock.NONE);
-            assertThat(directory.locking(into)).contains(locking);
+            assertThat(directory.objectLockSettings(into)).contains(locking);
 
             salvages.start(unreachable());
             salvages.discard(TestNode.BUCKET, true);

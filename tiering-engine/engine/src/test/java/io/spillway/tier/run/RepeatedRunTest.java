@@ -95,7 +95,7 @@ class RepeatedRunTest {
                         }
                     }
                     try {
-                        return writes || !method.getName().equals("stay") ? method.invoke(real, arguments) : null;
+                        return writes || !method.getName().equals("pinLocal") ? method.invoke(real, arguments) : null;
                     } catch (InvocationTargetException e) {
                         throw e.getCause();
                     }

@@ -44,7 +44,7 @@ class SpendingTest {
         }
 
         @Override
-        public Optional<PolicyVersion> governing(String account, String container) {
+        public Optional<PolicyVersion> governingPolicy(String account, String container) {
             return Optional.empty();
         }
 

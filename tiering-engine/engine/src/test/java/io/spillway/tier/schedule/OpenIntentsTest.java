@@ -50,7 +50,7 @@ class OpenIntentsTest {
                             .filter(ref -> ((Optional<?>) arguments[0])
                                     .map(last -> ref.value().compareTo(((ContainerRef) last).value()) > 0).orElse(true))
                             .limit((Integer) arguments[1]).toList();
-                    case "due" -> page(open.get(((ContainerRef) arguments[0]).value().substring(0, 1)).stream()
+                    case "dueIntents" -> page(open.get(((ContainerRef) arguments[0]).value().substring(0, 1)).stream()
                             .filter(intent -> ((Optional<?>) arguments[1])
                                     .map(last -> intent.id().value().compareTo(((IntentId) last).value()) > 0)
                                     .orElse(true))

@@ -330,7 +330,8 @@ class TimelineTest {
 
         assertThat(original.backsUp("cold")).isFalse();
         assertThat(reverted.fenced("cold").listAll(BackupKeys.clusterPrefix(CLUSTER), 1)).hasSize(1);
-        assertThat(branches.view(branches.all().getFirst()).listAll(BackupKeys.clusterPrefix(CLUSTER), 1)).hasSize(2);
+        assertThat(branches.storeViewOf(branches.all().getFirst()).listAll(BackupKeys.clusterPrefix(CLUSTER), 1))
+                .hasSize(2);
         branches.delete(branches.all().getFirst());
         assertThat(branches.summarise()).singleElement().satisfies(left -> assertThat(left.bytes()).isOne());
     }

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 public final class BackupSchedule {
     /** The delay after a failed backup, unless the backup interval is shorter. */
     private static final Duration RETRY_DELAY = Duration.ofHours(1);
-    private static final RowCodec<Instant> LAST_BACKUP_PREFIX = RowLayout.LAST_BACKUP.ofTime();
-    private static final RowCodec<Instant> FIRST_SEEN_PREFIX = RowLayout.TARGET_SEEN.ofTime();
+    private static final RowCodec<Instant> LAST_BACKUP_ROWS = RowLayout.LAST_BACKUP.ofTime();
+    private static final RowCodec<Instant> FIRST_SEEN_ROWS = RowLayout.TARGET_SEEN.ofTime();
     private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
 
     private final StateStore stateStore;
@@ -47,12 +47,12 @@ public final class BackupSchedule {
     }
 
     private Optional<Instant> lastBackup(String target) {
-        return LAST_BACKUP_PREFIX.in(stateStore).find(target);
+        return LAST_BACKUP_ROWS.in(stateStore).find(target);
     }
 
     synchronized Instant firstSeen(String target) {
-        return FIRST_SEEN_PREFIX.in(stateStore).find(target).orElseGet(() -> seen.computeIfAbsent(target, _ -> {
-            saveTime(FIRST_SEEN_PREFIX, target, now());
+        return FIRST_SEEN_ROWS.in(stateStore).find(target).orElseGet(() -> seen.computeIfAbsent(target, _ -> {
+            saveTime(FIRST_SEEN_ROWS, target, now());
             return now();
         }));
     }
@@ -75,7 +75,7 @@ public final class BackupSchedule {
 
     /** Makes a backup due at once, because the target's backups so far belong to another branch. */
     public synchronized void makeDue(String target) {
-        saveTime(lastBackup(target).isPresent() ? LAST_BACKUP_PREFIX : FIRST_SEEN_PREFIX, target,
+        saveTime(lastBackup(target).isPresent() ? LAST_BACKUP_ROWS : FIRST_SEEN_ROWS, target,
                 now().minus(interval));
     }
 
@@ -86,7 +86,7 @@ public final class BackupSchedule {
     /** Records a complete backup, whether scheduled or manual. */
     synchronized void recordSuccess(String target, Instant begun) {
         retries.remove(target);
-        saveTime(LAST_BACKUP_PREFIX, target, begun.truncatedTo(ChronoUnit.SECONDS));
+        saveTime(LAST_BACKUP_ROWS, target, begun.truncatedTo(ChronoUnit.SECONDS));
     }
 
     synchronized void recordFailure(String target) {

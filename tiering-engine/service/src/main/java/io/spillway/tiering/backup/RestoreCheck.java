@@ -24,7 +24,7 @@ import io.spillway.tiering.targets.OpenTargets;
  * which has verified or replaced each bucket's backup, and relies on the audit's listings for the packs.
  */
 public final class RestoreCheck {
-    private static final RowCodec<Instant> LAST_PASSED_PREFIX = RowLayout.RESTORE_CHECK.ofTime();
+    private static final RowCodec<Instant> LAST_PASSED_ROWS = RowLayout.RESTORE_CHECK.ofTime();
 
     private final TieringEngine engine;
     private final OpenTargets targets;
@@ -51,7 +51,7 @@ public final class RestoreCheck {
             repairKeys(target);
             problem = findProblem(target);
             if (problem.isEmpty()) {
-                LAST_PASSED_PREFIX.in(levels.current().isAtLeast(FormatLevel.V25) ? stateStore : unstored).put(target,
+                LAST_PASSED_ROWS.in(levels.current().isAtLeast(FormatLevel.V25) ? stateStore : unstored).put(target,
                         begun.truncatedTo(ChronoUnit.SECONDS));
             }
         } catch (CloudException | IOException | ObjectStoreException e) {
@@ -93,7 +93,7 @@ public final class RestoreCheck {
 
     /** When the last check began that the target passed. */
     Optional<Instant> lastPassedAt(String target) {
-        return LAST_PASSED_PREFIX.in(stateStore).find(target).or(() -> LAST_PASSED_PREFIX.in(unstored).find(target));
+        return LAST_PASSED_ROWS.in(stateStore).find(target).or(() -> LAST_PASSED_ROWS.in(unstored).find(target));
     }
 
     /** Ends the alarms of targets that this node no longer backs up to. */

@@ -207,7 +207,7 @@ public final class BucketLifecycles {
         if (stored.isEmpty()) {
             return Optional.empty();
         }
-        Optional<PolicyVersion> beside = policies.governing(bucket.account().value(), bucket.name().value());
+        Optional<PolicyVersion> beside = policies.governingPolicy(bucket.account().value(), bucket.name().value());
         String besides = beside.map(version -> version.policy().name() + " " + version.number()).orElse("");
         Set<String> closed = policies.targetsDeniedTo(bucket.account().value());
         Instant midnight = LifecyclePolicy.midnight(now);

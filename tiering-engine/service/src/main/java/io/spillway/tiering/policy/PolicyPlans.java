@@ -143,7 +143,7 @@ public final class PolicyPlans implements AutoCloseable {
     }
 
     /** Returns the stored forecasts of applied plans. */
-    public Promises promises() {
+    public Promises costPromises() {
         return promises;
     }
 

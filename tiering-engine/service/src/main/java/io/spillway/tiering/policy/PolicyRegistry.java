@@ -231,13 +231,13 @@ public final class PolicyRegistry implements PolicyVersions {
 
     /** Whether the bucket's policy replicates it to the site. */
     public boolean isReplicated(String account, String container, String site) {
-        return governing(account, container).filter(version -> replicatesTo(version.policy(), site))
+        return governingPolicy(account, container).filter(version -> replicatesTo(version.policy(), site))
                 .isPresent();
     }
 
     /** Whether the bucket's policy replicates every change to the site in order. */
     public boolean isStrict(String account, String container, String site) {
-        return governing(account, container).map(PolicyVersion::policy)
+        return governingPolicy(account, container).map(PolicyVersion::policy)
                 .filter(policy -> policy.strict() && replicatesTo(policy, site)).isPresent();
     }
 
@@ -340,7 +340,7 @@ public final class PolicyRegistry implements PolicyVersions {
     }
 
     @Override
-    public Optional<PolicyVersion> governing(String account, String container) {
+    public Optional<PolicyVersion> governingPolicy(String account, String container) {
         return records.list().stream().map(PolicyRecord::policy).flatMap(policy -> asWritten(policy).stream())
                 .filter(version -> !version.policy().applies().capacityOverlay()
                         && version.policy().applies().covers(account, container))

@@ -29,12 +29,12 @@ public final class RunProgress {
      */
     public boolean settle(PolicyRunRecord run, Duration limit) throws ObjectStoreException, InterruptedException {
         // A run that is still scanning has not planned all of its moves.
-        if (!engine.settle(run.policy(), run.instant(), limit) || run.state().isOpen()) {
+        if (!engine.awaitRunMoves(run.policy(), run.instant(), limit) || run.state().isOpen()) {
             return false;
         }
         // An operator is waiting, so the last releases do not wait for tomorrow's backup.
         engine.expediteReleases();
-        return engine.settle(run.policy(), run.instant(), limit);
+        return engine.awaitRunMoves(run.policy(), run.instant(), limit);
     }
 
     /** Counts the policy's intents by state. */

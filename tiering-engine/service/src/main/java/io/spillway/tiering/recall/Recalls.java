@@ -121,7 +121,7 @@ public final class Recalls {
                 .orElseThrow(() -> new ObjectStoreException.NoSuchKey(bucket, key));
         Segments.Content content;
         try {
-            content = engine.readability().segments().content(entry, manifest.generation());
+            content = engine.readability().segments().resolveContent(entry, manifest.generation());
         } catch (ObjectStoreException e) {
             if (answers.contains(Answer.LOCAL)) {
                 throw e;
@@ -153,7 +153,7 @@ public final class Recalls {
             return Optional.empty();
         }
         return transitions.latest(container, candidate.get().generation())
-                .flatMap(RecallWriter::failure);
+                .flatMap(RecallWriter::failureReason);
     }
 
     /** The next keys that begin with the prefix; fewer than {@link #PAGE_SIZE} are the last. */

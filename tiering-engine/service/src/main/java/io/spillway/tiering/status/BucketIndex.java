@@ -156,7 +156,7 @@ public final class BucketIndex {
 
     /** A listing carries no tags. Both parts of a tag may contain an equals sign, so the pair is compared whole. */
     private boolean hasTag(ObjectKey key, String wanted) throws ObjectStoreException {
-        return directory.current(bucket.ref(), key).stream()
+        return directory.findCurrentVersion(bucket.ref(), key).stream()
                 .flatMap(version -> version.head().tags().pairs().entrySet().stream())
                 .anyMatch(tag -> wanted.equals(tag.getKey()) || wanted.equals(tag.getKey() + "=" + tag.getValue()));
     }

@@ -19,13 +19,15 @@ public record LocalCapacity(Conscience conscience, StoragePolicies policies) {
 
     /** Returns the bytes on the disks for each byte of an object, under the default storage policy. */
     public double overhead() {
-        DataSecurity security = policies.find(policies.standard(conscience.nodeCount())).orElseThrow().security();
+        DataSecurity security = policies.find(policies.defaultForNodeCount(conscience.nodeCount())).orElseThrow()
+                .security();
         return (double) security.volumes() / security.minFilesToRead();
     }
 
     /** Returns the object bytes that fit under the default storage policy. */
     public PoolUse usable() {
-        DataSecurity security = policies.find(policies.standard(conscience.nodeCount())).orElseThrow().security();
+        DataSecurity security = policies.find(policies.defaultForNodeCount(conscience.nodeCount())).orElseThrow()
+                .security();
         PoolUse raw = raw();
         return new PoolUse(raw.total() / security.volumes() * security.minFilesToRead(),
                 raw.free() / security.volumes() * security.minFilesToRead());

@@ -190,10 +190,12 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
                 case Movement.Tier tier -> tier.target();
                 case Movement.Recall _ -> RECALLS_KEY;
             }, new Moves(0, 0, 0, 0, 1));
-            case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,
-                    TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _ ->
+            // spotless:off
+            case TransitionState.Planned _, TransitionState.Uploading _, TransitionState.Uploaded _,
+                    TransitionState.Verified _, TransitionState.Fetching _, TransitionState.Fetched _ ->
                 {
                 }
+            // spotless:on
         }
     }
 

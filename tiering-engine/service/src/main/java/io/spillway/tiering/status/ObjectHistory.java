@@ -153,7 +153,7 @@ public final class ObjectHistory {
         ContainerRef ref = find(bucket);
         ContainerEntry container = candidates.container(ref)
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket));
-        Optional<PolicyVersion> policy = policies.governing(container.account().value(), bucket.value());
+        Optional<PolicyVersion> policy = policies.governingPolicy(container.account().value(), bucket.value());
         Instant now = clock.instant();
         var filter = new CandidateFilter.Matching(new Predicate.KeyStartsWith(prefix), now);
         List<Candidate> found = new ArrayList<>();
@@ -226,7 +226,8 @@ public final class ObjectHistory {
     /** The location and next step of a current object; empty if it has been deleted. */
     public Optional<ListedObject> locate(BucketIndex index, ObjectKey key) throws ObjectStoreException {
         var container = new ContainerEntry(index.bucket().ref(), index.bucket().account(), index.bucket().name());
-        Optional<PolicyVersion> policy = policies.governing(container.account().value(), container.name().value());
+        Optional<PolicyVersion> policy = policies.governingPolicy(container.account().value(),
+                container.name().value());
         return listed(container, policy, candidates.current(container.ref(), key).stream().toList(), clock.instant())
                 .stream().findFirst();
     }
@@ -251,7 +252,7 @@ public final class ObjectHistory {
                     deletion, expired, siteHoldingExpired(ref, key, expired, deletion.flatMap(Deletion::behind)),
                     Optional.empty());
         }
-        Optional<PolicyVersion> governing = policies.governing(container.get().account().value(), bucket.value());
+        Optional<PolicyVersion> governing = policies.governingPolicy(container.get().account().value(), bucket.value());
         Facts facts = folders(container.get(), governing).of(candidate.get()).withPlace(place.get());
         Optional<Intent> latest = transitions.latest(ref, candidate.get().generation());
         Optional<PolicyVersion> capacity = policies.capacityPolicyFor(container.get().account().value(),
@@ -287,7 +288,7 @@ public final class ObjectHistory {
 
     private Optional<Deletion> deletion(ContainerRef ref, ObjectKey key, Optional<VersionId> version)
             throws ObjectStoreException {
-        Optional<DeleteMarker> marker = directory.marker(ref, key, version);
+        Optional<DeleteMarker> marker = directory.findDeleteMarker(ref, key, version);
         if (marker.isEmpty()) {
             return Optional.empty();
         }

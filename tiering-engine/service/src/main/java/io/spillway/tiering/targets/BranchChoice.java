@@ -41,7 +41,7 @@ final class BranchChoice {
         BackupBranches branches = new BackupBranches(store, cluster);
         targets.put(target, branches);
         if (chosen.isPresent()) {
-            return branches.view(branches.matching(chosen.get()));
+            return branches.storeViewOf(branches.findMatchingBranch(chosen.get()));
         }
         if (wanted.isEmpty() && branches.all().size() == 1) {
             return store;
@@ -58,7 +58,7 @@ final class BranchChoice {
                         + found.stream().map(any -> "  " + describe(any)).collect(Collectors.joining("\n"))));
         chosen = Optional.of(named);
         others = found.stream().filter(any -> !any.equals(named)).toList();
-        return branches.view(named.branch());
+        return branches.storeViewOf(named.branch());
     }
 
     private static String describe(BackupBranches.Summary summary) {

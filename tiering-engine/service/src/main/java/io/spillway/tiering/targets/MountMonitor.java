@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class MountMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MountMonitor.class);
     private static final String ALARM = "folder targets";
-    private static final RowCodec<Long> MISSING_MOUNTS_PREFIX = RowLayout.MISSING_MOUNTS.ofNumber();
-    private static final RowCodec<Boolean> ACCESS_DENIED_PREFIX = RowLayout.DENIED_MOUNTS.of((_,
+    private static final RowCodec<Long> MISSING_MOUNTS_ROWS = RowLayout.MISSING_MOUNTS.ofNumber();
+    private static final RowCodec<Boolean> ACCESS_DENIED_ROWS = RowLayout.DENIED_MOUNTS.of((_,
             text) -> Boolean.valueOf(text),
             Object::toString);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
@@ -85,11 +85,11 @@ public final class MountMonitor implements AutoCloseable {
             throw new InterruptedException("the node is stopping");
         }
         if (lacks != missingMountsOf(self)) {
-            MISSING_MOUNTS_PREFIX.in(directory.stateStore()).put(self.toString(), lacks);
+            MISSING_MOUNTS_ROWS.in(directory.stateStore()).put(self.toString(), lacks);
         }
         boolean denied = mounts.contains(TargetProvider.Mount.ACCESS_DENIED);
         if (denied != isDenied(self) && directory.levels().current().isAtLeast(FormatLevel.V25)) {
-            ACCESS_DENIED_PREFIX.in(directory.stateStore()).put(self.toString(), denied);
+            ACCESS_DENIED_ROWS.in(directory.stateStore()).put(self.toString(), denied);
         }
         updateAlarm(folders);
         consecutiveFailures = lacks > 0 ? consecutiveFailures + 1 : 0;
@@ -97,7 +97,7 @@ public final class MountMonitor implements AutoCloseable {
         List<NodeId> better = consecutiveFailures < CHECKS_BEFORE_HANDOVER
                 ? List.of()
                 : directory.members().stream().map(member -> GroupMember.nodeOf(member.name()))
-                        .filter(node -> conscience.isReachable(node) && conscience.mark(node).isEmpty()
+                        .filter(node -> conscience.isReachable(node) && conscience.findMark(node).isEmpty()
                                 && missingMountsOf(node) < lacks)
                         .toList();
         directory.groups().mayLead(better.isEmpty());
@@ -118,7 +118,7 @@ public final class MountMonitor implements AutoCloseable {
     }
 
     private boolean isDenied(NodeId node) {
-        return ACCESS_DENIED_PREFIX.in(directory.stateStore()).find(node.toString()).orElse(false);
+        return ACCESS_DENIED_ROWS.in(directory.stateStore()).find(node.toString()).orElse(false);
     }
 
     private void updateAlarm(List<TargetRecord> folders) {
@@ -143,7 +143,7 @@ public final class MountMonitor implements AutoCloseable {
     }
 
     private long missingMountsOf(NodeId node) {
-        return MISSING_MOUNTS_PREFIX.in(directory.stateStore()).find(node.toString()).orElse(0L);
+        return MISSING_MOUNTS_ROWS.in(directory.stateStore()).find(node.toString()).orElse(0L);
     }
 
     @Override

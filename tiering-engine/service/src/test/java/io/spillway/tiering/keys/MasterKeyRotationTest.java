@@ -168,7 +168,8 @@ class MasterKeyRotationTest {
     }
 
     private void open() throws IOException {
-        directory = DirectoryEngine.open(DirectorySettings.in(folder.resolve("directory")), Clock.systemUTC(),
+        directory = DirectoryEngine.open(DirectorySettings.defaultsForFolder(folder.resolve("directory")),
+                Clock.systemUTC(),
                 new Random(3));
         master = MasterKey.load(file, !directory.holdsSecrets(), MasterKeySource.LOCAL, dice);
         accessKeys = SealedAccessKeys.open(directory, directory::accessKeys, master, Clock.systemUTC(), "none");

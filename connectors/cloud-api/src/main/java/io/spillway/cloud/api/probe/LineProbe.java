@@ -46,7 +46,7 @@ final class LineProbe {
     private final CloudKey folder;
     private final LongSupplier nanos;
     private final List<StoredObject> objects = new CopyOnWriteArrayList<>();
-    private final Direction uploads = new Direction(this::put);
+    private final Direction uploads = new Direction(this::uploadProbeObject);
     private final Direction downloads = new Direction(this::get);
     private CloudSource body = random(MIN_OBJECT_BYTES);
 
@@ -101,7 +101,7 @@ final class LineProbe {
         return new CloudSource.BytesSource(bytes);
     }
 
-    private void put(int number) throws CloudException {
+    private void uploadProbeObject(int number) throws CloudException {
         try {
             objects.add(
                     store.put(folder.child("line-" + number), body, PutCondition.ALWAYS, new InMemoryUploadJournal()));

@@ -83,10 +83,10 @@ public final class AccessSettings {
     }
 
     /** Stores the documents of a new bucket. It stays private if this fails. */
-    public void initialise(S3Call call, Map<String, String> documents) throws ObjectStoreException {
+    public void storeInitialDocuments(S3Call call, Map<String, String> documents) throws ObjectStoreException {
         try {
             for (Map.Entry<String, String> document : documents.entrySet()) {
-                store(call, document.getKey(), document.getValue());
+                storeDocument(call, document.getKey(), document.getValue());
             }
         } catch (ObjectStoreException.UpgradeUnfinished e) {
             // Format 23 accepts any ownership, which means nothing while only the owner has access.
@@ -103,14 +103,14 @@ public final class AccessSettings {
 
     public S3Response getPolicy(S3Call call) throws S3Exception, ObjectStoreException {
         String policy = containers.setting(call.context(), call.bucket(), BucketAccess.POLICY)
-                .orElseThrow(() -> missing(call, S3ErrorCode.NO_SUCH_BUCKET_POLICY, "policy"));
+                .orElseThrow(() -> missingSettingError(call, S3ErrorCode.NO_SUCH_BUCKET_POLICY, "policy"));
         return new S3Response(200, Map.of("content-type", "application/json"),
                 new S3Response.Xml(policy.getBytes(StandardCharsets.UTF_8)));
     }
 
     public S3Response putPolicy(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         try {
-            String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body(call))).toString()
+            String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(readOptionalBody(call))).toString()
                     .replaceFirst("^\uFEFF", "");
             AccessPolicy policy = BucketAccess.parse(text);
             policy.requireResourcesIn(call.bucket().localName());
@@ -118,7 +118,7 @@ public final class AccessSettings {
             if (policy.isPublic() && read(call).isBlockEnabled(Block.BlockPublicPolicy)) {
                 throw new ObjectStoreException.PublicAccessBlocked(Block.BlockPublicPolicy);
             }
-            store(call, BucketAccess.POLICY, text);
+            storeDocument(call, BucketAccess.POLICY, text);
             return S3Response.of(204);
         } catch (CharacterCodingException _) {
             throw new S3Exception(S3ErrorCode.MALFORMED_POLICY, "The policy is not UTF-8; save it in that encoding");
@@ -161,21 +161,22 @@ public final class AccessSettings {
 
     public S3Response policyStatus(S3Call call) throws S3Exception, ObjectStoreException {
         AccessPolicy policy = read(call).policy()
-                .orElseThrow(() -> missing(call, S3ErrorCode.NO_SUCH_BUCKET_POLICY, "policy"));
-        return S3Response.xml(XmlOutput.result("PolicyStatus").element("IsPublic", policy.isPublic()));
+                .orElseThrow(() -> missingSettingError(call, S3ErrorCode.NO_SUCH_BUCKET_POLICY, "policy"));
+        return S3Response.xml(XmlOutput.inS3Namespace("PolicyStatus").element("IsPublic", policy.isPublic()));
     }
 
     public S3Response getBlocks(S3Call call) throws S3Exception, ObjectStoreException {
         Set<Block> blocks = read(call).blocks()
-                .orElseThrow(() -> missing(call, S3ErrorCode.NO_SUCH_PUBLIC_ACCESS_BLOCK, "public access block"));
-        XmlOutput xml = XmlOutput.result("PublicAccessBlockConfiguration");
+                .orElseThrow(() -> missingSettingError(call, S3ErrorCode.NO_SUCH_PUBLIC_ACCESS_BLOCK,
+                        "public access block"));
+        XmlOutput xml = XmlOutput.inS3Namespace("PublicAccessBlockConfiguration");
         Stream.of(Block.values()).forEach(block -> xml.element(block.name(), blocks.contains(block)));
         return S3Response.xml(xml);
     }
 
     public S3Response putBlocks(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         Set<Block> blocks = EnumSet.noneOf(Block.class);
-        XmlInput xml = XmlInput.open(body(call), "PublicAccessBlockConfiguration");
+        XmlInput xml = XmlInput.open(readOptionalBody(call), "PublicAccessBlockConfiguration");
         if (!xml.nextChild()) {
             throw S3Exception.invalidRequest("Must specify at least one configuration.");
         }
@@ -187,24 +188,25 @@ public final class AccessSettings {
                 default -> throw XmlInput.malformed(block + " is true or false");
             }
         } while (xml.nextChild());
-        store(call, BucketAccess.PUBLIC_ACCESS, BucketAccess.encode(blocks));
+        storeDocument(call, BucketAccess.PUBLIC_ACCESS, BucketAccess.encode(blocks));
         return S3Response.of(200);
     }
 
     public S3Response deleteBlocks(S3Call call) throws ObjectStoreException {
-        store(call, BucketAccess.PUBLIC_ACCESS, BucketAccess.DELETED);
+        storeDocument(call, BucketAccess.PUBLIC_ACCESS, BucketAccess.DELETED);
         return S3Response.of(204);
     }
 
     public S3Response getOwnership(S3Call call) throws S3Exception, ObjectStoreException {
         Ownership ownership = read(call).ownership()
-                .orElseThrow(() -> missing(call, S3ErrorCode.NO_SUCH_OWNERSHIP_CONTROLS, "ownership controls"));
-        return S3Response.xml(XmlOutput.result("OwnershipControls").open("Rule")
+                .orElseThrow(
+                        () -> missingSettingError(call, S3ErrorCode.NO_SUCH_OWNERSHIP_CONTROLS, "ownership controls"));
+        return S3Response.xml(XmlOutput.inS3Namespace("OwnershipControls").open("Rule")
                 .element("ObjectOwnership", ownership.name()).close());
     }
 
     public S3Response putOwnership(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        XmlInput xml = XmlInput.open(body(call), "OwnershipControls");
+        XmlInput xml = XmlInput.open(readOptionalBody(call), "OwnershipControls");
         for (String element : List.of("Rule", "ObjectOwnership")) {
             if (!xml.nextChild() || !xml.name().equals(element)) {
                 throw XmlInput.malformed("expected " + element);
@@ -220,12 +222,12 @@ public final class AccessSettings {
                 && access.effectiveAcl(access.storedAcl(), call.owner()).grantsToOthers()) {
             throw aclWithOwnership();
         }
-        store(call, BucketAccess.OWNERSHIP, ownership.name());
+        storeDocument(call, BucketAccess.OWNERSHIP, ownership.name());
         return S3Response.of(200);
     }
 
     public S3Response deleteOwnership(S3Call call) throws ObjectStoreException {
-        store(call, BucketAccess.OWNERSHIP, BucketAccess.DELETED);
+        storeDocument(call, BucketAccess.OWNERSHIP, BucketAccess.DELETED);
         return S3Response.of(204);
     }
 
@@ -234,15 +236,15 @@ public final class AccessSettings {
         return containers.configuration(call.bucket()).access();
     }
 
-    private void store(S3Call call, String kind, String document) throws ObjectStoreException {
+    private void storeDocument(S3Call call, String kind, String document) throws ObjectStoreException {
         containers.configure(call.context(), call.bucket(), kind, Optional.of(document));
     }
 
-    private static S3Exception missing(S3Call call, S3ErrorCode code, String what) {
-        return new S3Exception(code, "The bucket has no " + what).detail("BucketName", call.bucket().localName());
+    private static S3Exception missingSettingError(S3Call call, S3ErrorCode code, String what) {
+        return new S3Exception(code, "The bucket has no " + what).withDetail("BucketName", call.bucket().localName());
     }
 
-    static byte[] body(S3Call call) throws S3Exception, IOException {
+    static byte[] readOptionalBody(S3Call call) throws S3Exception, IOException {
         return call.headers().has("content-length") || call.headers().has("transfer-encoding")
                 ? call.body().readSmall(ContainerDocuments.MAX_DOCUMENT_BYTES, call.heap())
                 : new byte[0];

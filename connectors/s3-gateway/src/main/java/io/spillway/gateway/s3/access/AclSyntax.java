@@ -30,17 +30,17 @@ public final class AclSyntax {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    private static String uri(String group) {
+    private static String groupUri(String group) {
         return GROUPS + (group.equals(Acl.LOG_DELIVERY) ? "s3/" : "global/") + group;
     }
 
     static Optional<Acl.Request> ofHeaders(Headers headers) throws S3Exception {
-        Optional<String> canned = headers.single("x-amz-acl").filter(text -> !text.isEmpty());
+        Optional<String> canned = headers.getSingleValue("x-amz-acl").filter(text -> !text.isEmpty());
         if (!headers.names().subSet(GRANT, GRANT + "~").isEmpty()) {
             if (canned.isPresent()) {
                 throw S3Exception.invalidRequest("Specifying both Canned ACLs and Header Grants is not allowed");
             }
-            return Optional.of(grants(headers));
+            return Optional.of(parseGrantHeaders(headers));
         }
         if (canned.isEmpty()) {
             return Optional.empty();
@@ -52,14 +52,14 @@ public final class AclSyntax {
                                 .toList())));
     }
 
-    private static Acl.Request grants(Headers headers) throws S3Exception {
+    private static Acl.Request parseGrantHeaders(Headers headers) throws S3Exception {
         List<Acl.Grant> grants = new ArrayList<>();
         for (Acl.Permission permission : Acl.Permission.values()) {
             for (String item : headers.get(GRANT + headerSpelling(permission)).map(text -> text.split(",", -1))
                     .orElse(new String[0])) {
                 String[] pair = item.split("=", 2);
                 grants.add(new Acl.Grant(
-                        grantee(pair[0].strip(), pair.length == 2 ? pair[1].replace("\"", "").strip() : ""),
+                        parseGrantee(pair[0].strip(), pair.length == 2 ? pair[1].replace("\"", "").strip() : ""),
                         permission));
             }
         }
@@ -68,7 +68,7 @@ public final class AclSyntax {
 
     private static Acl.Request requireGrantLimit(List<Acl.Grant> grants) throws S3Exception {
         if (grants.size() > MAX_GRANTS) {
-            throw malformed("an ACL has at most " + MAX_GRANTS + " grants");
+            throw malformedAclError("an ACL has at most " + MAX_GRANTS + " grants");
         }
         return new Acl.Explicit(grants);
     }
@@ -82,18 +82,18 @@ public final class AclSyntax {
             if (names.size() != 1) {
                 throw XmlInput.malformed("a Grantee needs one ID or URI");
             }
-            grants.add(new Acl.Grant(grantee(names.getFirst().name(), names.getFirst().text()),
-                    Acl.Permission.valueOf(grant.required("Permission"))));
+            grants.add(new Acl.Grant(parseGrantee(names.getFirst().name(), names.getFirst().text()),
+                    Acl.Permission.valueOf(grant.requireText("Permission"))));
         }
         return requireGrantLimit(grants);
     }
 
-    private static String grantee(String type, String value) throws S3Exception {
+    private static String parseGrantee(String type, String value) throws S3Exception {
         try {
             return switch (type.toLowerCase(Locale.ROOT)) {
                 case "id" -> new AccountName(value).value();
                 case "uri" -> Stream.of(Acl.EVERYONE, Acl.AUTHENTICATED, Acl.LOG_DELIVERY)
-                        .filter(group -> uri(group).equals(value)).findFirst()
+                        .filter(group -> groupUri(group).equals(value)).findFirst()
                         .orElseThrow(() -> S3Exception.invalidArgument(type, value, "Invalid group uri"));
                 case "emailaddress" -> throw new S3Exception(S3ErrorCode.UNRESOLVABLE_GRANT,
                         "Accounts have no email address; give the account's name as the ID");
@@ -119,24 +119,24 @@ public final class AclSyntax {
                     }
                     case "AccessControlList" -> {
                         while (xml.nextChild()) {
-                            grants.add(grant(xml));
+                            grants.add(readGrant(xml));
                         }
                     }
-                    default -> throw malformed("unknown element " + xml.name());
+                    default -> throw malformedAclError("unknown element " + xml.name());
                 }
             }
         } catch (S3Exception e) {
             throw e.code() == S3ErrorCode.MALFORMED_XML ? new S3Exception(S3ErrorCode.MALFORMED_ACL, e.text()) : e;
         }
         if (!missing.isEmpty()) {
-            throw malformed("it lacks " + String.join(" and ", missing));
+            throw malformedAclError("it lacks " + String.join(" and ", missing));
         }
         return requireGrantLimit(grants);
     }
 
-    private static Acl.Grant grant(XmlInput xml) throws S3Exception {
+    private static Acl.Grant readGrant(XmlInput xml) throws S3Exception {
         if (!xml.name().equals("Grant")) {
-            throw malformed("unknown element " + xml.name());
+            throw malformedAclError("unknown element " + xml.name());
         }
         String grantee = "";
         String permission = "";
@@ -144,11 +144,11 @@ public final class AclSyntax {
             switch (xml.name()) {
                 case "Grantee" -> grantee = readOwnerOrGrantee(xml);
                 case "Permission" -> permission = xml.text().strip();
-                default -> throw malformed("unknown element " + xml.name());
+                default -> throw malformedAclError("unknown element " + xml.name());
             }
         }
         if (grantee.isEmpty()) {
-            throw malformed("a Grant needs a Grantee");
+            throw malformedAclError("a Grant needs a Grantee");
         }
         return new Acl.Grant(grantee, AccessSettings.parseEnum(Acl.Permission.class, permission));
     }
@@ -159,26 +159,26 @@ public final class AclSyntax {
             String type = xml.name();
             String value = xml.text().strip();
             if (!type.equals("DisplayName") && !value.isEmpty()) {
-                named.add(grantee(type, value));
+                named.add(parseGrantee(type, value));
             }
         }
         if (named.size() != 1) {
-            throw malformed("an Owner or Grantee needs one ID or URI");
+            throw malformedAclError("an Owner or Grantee needs one ID or URI");
         }
         return named.getFirst();
     }
 
-    private static S3Exception malformed(String reason) {
+    private static S3Exception malformedAclError(String reason) {
         return new S3Exception(S3ErrorCode.MALFORMED_ACL, "The ACL is not valid: " + reason);
     }
 
     static XmlOutput write(Acl acl) {
-        XmlOutput xml = XmlOutput.result("AccessControlPolicy").open("Owner").element("ID", acl.owner().value())
+        XmlOutput xml = XmlOutput.inS3Namespace("AccessControlPolicy").open("Owner").element("ID", acl.owner().value())
                 .element("DisplayName", acl.owner().value()).close().open("AccessControlList");
         for (Acl.Grant grant : acl.grants()) {
             xml.open("Grant");
             if (grant.isGroup()) {
-                xml.openTyped("Grantee", "Group").element("URI", uri(grant.grantee()));
+                xml.openTyped("Grantee", "Group").element("URI", groupUri(grant.grantee()));
             } else {
                 xml.openTyped("Grantee", "CanonicalUser").element("ID", grant.grantee()).element("DisplayName",
                         grant.grantee());

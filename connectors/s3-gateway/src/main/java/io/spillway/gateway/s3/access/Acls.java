@@ -38,17 +38,17 @@ public final class Acls {
 
     public S3Response getObjectAcl(S3Call call) throws S3Exception, ObjectStoreException {
         ObjectStat object = store.stat(call.context(), call.object());
-        return S3Response.xml(AclSyntax.write(call.aclOf(object))).of(object.publicId());
+        return S3Response.xml(AclSyntax.write(call.effectiveObjectAcl(object))).of(object.publicId());
     }
 
     public S3Response putObjectAcl(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         ObjectStat object = store.stat(call.context(), call.object());
-        store.setAcl(call.context(), object.ref(), readRequestedAcl(call, call.aclOf(object).owner()));
+        store.setAcl(call.context(), object.ref(), readRequestedAcl(call, call.effectiveObjectAcl(object).owner()));
         return S3Response.of(200).of(object.publicId());
     }
 
     private Acl readRequestedAcl(S3Call call, AccountName owner) throws S3Exception, ObjectStoreException, IOException {
-        byte[] body = AccessSettings.body(call);
+        byte[] body = AccessSettings.readOptionalBody(call);
         Optional<Acl.Request> inHeaders = call.context().access().acl();
         if (inHeaders.isPresent() == body.length > 0) {
             throw new S3Exception(

@@ -42,7 +42,7 @@ public final class EarlyChecks {
         }
         boolean readsObject = call.path().objectKey().isPresent() && call.operation().method().equals("GET");
         for (String selector : call.operation().selectors()) {
-            if (!call.request().signs(selector) && !readsObject && !UNSIGNED_SELECTORS.contains(selector)) {
+            if (!call.request().isParameterSigned(selector) && !readsObject && !UNSIGNED_SELECTORS.contains(selector)) {
                 throw new S3Exception(S3ErrorCode.ACCESS_DENIED,
                         "Signature Version 2 does not sign ?" + selector + "; use AWS4-HMAC-SHA256");
             }
@@ -69,7 +69,8 @@ public final class EarlyChecks {
     private static void requireOwner(S3Call call, String header, AccountName owner) throws S3Exception {
         if (!call.header(header).equals(Optional.of(owner.value()))) {
             throw new S3Exception(S3ErrorCode.ACCESS_DENIED,
-                    header + " names another owner; give the name of the bucket's account").detail("Header", header);
+                    header + " names another owner; give the name of the bucket's account")
+                    .withDetail("Header", header);
         }
     }
 }

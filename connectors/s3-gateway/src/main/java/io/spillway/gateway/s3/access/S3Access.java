@@ -98,7 +98,7 @@ public final class S3Access {
         if (operation != S3Operation.COPY_OBJECT && operation != S3Operation.UPLOAD_PART_COPY) {
             return new AccessRequest(needed, Optional.empty(), keys, acl);
         }
-        ObjectRef source = CopySource.parse(headers.single("x-amz-copy-source").orElse(""));
+        ObjectRef source = CopySource.parse(headers.getSingleValue("x-amz-copy-source").orElse(""));
         // Decoded, so that another spelling does not get past a Deny.
         return new AccessRequest(needed,
                 Optional.of(source.version().isPresent() ? "s3:GetObjectVersion" : "s3:GetObject"),

@@ -36,7 +36,7 @@ public final class ChunkSignatures {
 
     private void verify(String kind, String hashes, String signature) throws S3Exception {
         String toSign = kind + "\n" + timestamp + "\n" + scope + "\n" + previous + "\n" + hashes;
-        if (!key.verifies(toSign, signature)) {
+        if (!key.isSignatureValid(toSign, signature)) {
             throw new S3Exception(S3ErrorCode.SIGNATURE_DOES_NOT_MATCH,
                     "A chunk's or trailer's signature does not match the bytes received and the signature before it");
         }

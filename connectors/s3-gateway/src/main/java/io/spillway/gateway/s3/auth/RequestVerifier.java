@@ -68,19 +68,20 @@ public final class RequestVerifier {
         AccessKey key = findAccessKey(head, claim.scope().keyId());
         String region = endpoints.regionOf(key.account().namespace());
         if (!claim.scope().region().equals(region)) {
-            throw malformed(claim, "the region '" + claim.scope().region() + "' is wrong; expecting '" + region + "'")
-                    .detail("Region", region);
+            throw malformedCredentialError(claim,
+                    "the region '" + claim.scope().region() + "' is wrong; expecting '" + region + "'")
+                    .withDetail("Region", region);
         }
         SigningKey signing = signingKeys.of(key, claim.scope());
-        if (!signing.verifies(claim.stringToSign(head), claim.signature())) {
-            throw signatureMismatch(key.id()).detail("StringToSign", claim.stringToSign(head))
-                    .detail("CanonicalRequest", claim.canonicalRequest(head));
+        if (!signing.isSignatureValid(claim.stringToSign(head), claim.signature())) {
+            throw signatureMismatch(key.id()).withDetail("StringToSign", claim.stringToSign(head))
+                    .withDetail("CanonicalRequest", claim.canonicalRequest(head));
         }
         signingKeys.put(key, claim.scope(), signing);
         Payload payload = Payload.parse(claim.payload());
         RequestHead effective = claim.expires().isPresent() ? head.withHeadersOfQuery() : head;
         return new VerifiedRequest(effective, key.principal(), payload,
-                chunks(payload, signing, claim));
+                chunkSignaturesFor(payload, signing, claim));
     }
 
     /**
@@ -93,12 +94,12 @@ public final class RequestVerifier {
         if (!v4 && Stream.of("policy", "awsaccesskeyid", "signature").noneMatch(fields::containsKey)) {
             return VerifiedRequest.anonymous(head);
         }
-        String policy = field(fields, "policy");
-        String signature = field(fields, v4 ? "x-amz-signature" : "signature");
+        String policy = requireFormField(fields, "policy");
+        String signature = requireFormField(fields, v4 ? "x-amz-signature" : "signature");
         if (v4) {
             SignatureClaim.Scope scope = formScope(head, fields);
             AccessKey key = findAccessKey(head, scope.keyId());
-            if (!signingKeys.of(key, scope).verifies(policy, signature)) {
+            if (!signingKeys.of(key, scope).isSignatureValid(policy, signature)) {
                 throw signatureMismatch(key.id());
             }
             return new VerifiedRequest(head, key.principal(), new Payload.Unsigned(), Optional.empty());
@@ -106,36 +107,36 @@ public final class RequestVerifier {
         if (!presignedV2) {
             throw S3Exception.invalidRequest("Signature Version 2 is disabled (s3.presigned-v2); use AWS4-HMAC-SHA256");
         }
-        AccessKey key = findAccessKey(head, field(fields, "awsaccesskeyid"));
+        AccessKey key = findAccessKey(head, requireFormField(fields, "awsaccesskeyid"));
         if (!MessageDigest.isEqual(SignatureV2.sign(key.secret(), policy),
                 signature.getBytes(StandardCharsets.UTF_8))) {
             throw signatureMismatch(key.id());
         }
         return new VerifiedRequest(
                 new RequestHead(head.method(), head.path(), head.query(),
-                        head.headers().with(Map.of(VerifiedRequest.FORM_V2, ""))),
+                        head.headers().withOverrides(Map.of(VerifiedRequest.FORM_V2, ""))),
                 key.principal(), new Payload.Unsigned(), Optional.empty());
     }
 
     private SignatureClaim.Scope formScope(RequestHead head, Map<String, String> fields) throws S3Exception {
-        String algorithm = field(fields, "x-amz-algorithm");
+        String algorithm = requireFormField(fields, "x-amz-algorithm");
         if (!algorithm.equals(SignatureClaim.ALGORITHM)) {
             throw S3Exception.invalidArgument("x-amz-algorithm", algorithm, "Only AWS4-HMAC-SHA256 is supported");
         }
-        String date = field(fields, "x-amz-date");
+        String date = requireFormField(fields, "x-amz-date");
         try {
             var _ = LocalDateTime.parse(date, TIMESTAMP);
         } catch (DateTimeException _) {
             throw S3Exception.invalidArgument("x-amz-date", date, "The date must have the form yyyyMMdd'T'HHmmss'Z'");
         }
-        String credential = field(fields, "x-amz-credential");
+        String credential = requireFormField(fields, "x-amz-credential");
         String region = endpoints.regionOf(claimedNamespace(head, credential.split("/", 2)[0]));
         String expected = date.substring(0, date.indexOf('T')) + "/" + region + "/s3/aws4_request";
         return SignatureClaim.Scope.parse(credential).filter(scope -> scope.text().equals(expected)).orElseThrow(
                 () -> S3Exception.invalidArgument("x-amz-credential", credential, "Expecting <YOUR-AKID>/" + expected));
     }
 
-    private static String field(Map<String, String> fields, String name) throws S3Exception {
+    private static String requireFormField(Map<String, String> fields, String name) throws S3Exception {
         return Optional.ofNullable(fields.get(name)).orElseThrow(() -> S3Exception.invalidArgument(name, "",
                 "Bucket POST must contain a field named '" + name + "' before the file."));
     }
@@ -157,8 +158,8 @@ public final class RequestVerifier {
         }
         AccessKey key = findAccessKey(head, head.query().get(SignatureV2.KEY_ID).orElse(""));
         String host = ResourcePath.virtualHost(head, endpoints.domainOf(head)).map(bucket -> "/" + bucket).orElse("");
-        if (!SignatureV2.verifies(key.secret(), head, host)) {
-            throw signatureMismatch(key.id()).detail("StringToSign", SignatureV2.stringToSign(head, host));
+        if (!SignatureV2.isSignatureValid(key.secret(), head, host)) {
+            throw signatureMismatch(key.id()).withDetail("StringToSign", SignatureV2.stringToSign(head, host));
         }
         for (String name : head.headers().names()) {
             if (name.startsWith("x-spillway-")) {
@@ -167,14 +168,15 @@ public final class RequestVerifier {
         }
         Instant end = Instant.ofEpochSecond(Long.parseLong(expires));
         if (!clock.instant().isBefore(end)) {
-            throw expired(end);
+            throw requestExpiredError(end);
         }
         return withoutSignedChunks(head, key.principal());
     }
 
     private static VerifiedRequest withoutSignedChunks(RequestHead head, Principal.AccountPrincipal principal)
             throws S3Exception {
-        Payload payload = Payload.parse(head.headers().single("x-amz-content-sha256").orElse("UNSIGNED-PAYLOAD"));
+        Payload payload = Payload
+                .parse(head.headers().getSingleValue("x-amz-content-sha256").orElse("UNSIGNED-PAYLOAD"));
         return switch (payload) {
             case Payload.SignedChunks _,Payload.SignedChunksAndTrailer _ -> throw S3Exception
                     .invalidRequest("A body with signed chunks needs a request that is signed by AWS4-HMAC-SHA256");
@@ -194,16 +196,16 @@ public final class RequestVerifier {
         }
         String hash = HexFormat.of().formatHex(Digests.sha256().digest(body));
         SignatureClaim claim = SignatureClaim.read(new RequestHead(head.method(), head.path(), head.query(),
-                head.headers().with(Map.of("x-amz-content-sha256", hash))));
+                head.headers().withOverrides(Map.of("x-amz-content-sha256", hash))));
         SignatureClaim.Scope scope = claim.scope();
         requireScope(claim, scope.service().equals("sts") ? "sts" : "iam");
         requireTime(claim);
         requireSignedHeaders(head, claim);
-        Optional<Secret> token = token(head).filter(text -> !text.isEmpty()).map(Secret::new);
+        Optional<Secret> token = sessionToken(head).filter(text -> !text.isEmpty()).map(Secret::new);
         AccessKey key = keys.find(scope.keyId(), token)
                 .orElseThrow(() -> new IamException(IamException.Code.INVALID_TOKEN,
                         "The access key does not exist, is disabled or has expired."));
-        if (!SigningKey.derive(key.secret(), scope).verifies(claim.stringToSign(head), claim.signature())) {
+        if (!SigningKey.derive(key.secret(), scope).isSignatureValid(claim.stringToSign(head), claim.signature())) {
             throw signatureMismatch(scope.keyId());
         }
         return Optional.of(new IamApi.Signer(scope.keyId(), token));
@@ -232,12 +234,12 @@ public final class RequestVerifier {
         return endpoints.namespaceOf(Principal.AccountPrincipal.ANONYMOUS, head);
     }
 
-    private static Optional<String> token(RequestHead head) throws S3Exception {
-        return head.headers().single("x-amz-security-token").or(() -> head.query().get("X-Amz-Security-Token"));
+    private static Optional<String> sessionToken(RequestHead head) throws S3Exception {
+        return head.headers().getSingleValue("x-amz-security-token").or(() -> head.query().get("X-Amz-Security-Token"));
     }
 
     private AccessKey findAccessKey(RequestHead head, String id) throws S3Exception {
-        return findAccessKey(id, token(head));
+        return findAccessKey(id, sessionToken(head));
     }
 
     private AccessKey findAccessKey(String id, Optional<String> token) throws S3Exception {
@@ -246,7 +248,7 @@ public final class RequestVerifier {
                     .orElseThrow(() -> new S3Exception(S3ErrorCode.INVALID_ACCESS_KEY_ID,
                             "The AWS Access Key Id you provided does not exist in our records, or it is disabled or"
                                     + " has expired.")
-                            .detail("AWSAccessKeyId", id));
+                            .withDetail("AWSAccessKeyId", id));
         } catch (IamException e) {
             if (e.code() == IamException.Code.UNAVAILABLE) {
                 throw new S3Exception(S3ErrorCode.SERVICE_UNAVAILABLE, e.text());
@@ -257,7 +259,8 @@ public final class RequestVerifier {
         }
     }
 
-    private static Optional<ChunkSignatures> chunks(Payload payload, SigningKey signing, SignatureClaim claim) {
+    private static Optional<ChunkSignatures> chunkSignaturesFor(Payload payload, SigningKey signing,
+            SignatureClaim claim) {
         return switch (payload) {
             case Payload.SignedChunks _,Payload.SignedChunksAndTrailer _ -> Optional
                     .of(new ChunkSignatures(signing, claim.timestamp(), claim.scope().text(), claim.signature()));
@@ -268,13 +271,14 @@ public final class RequestVerifier {
     private static void requireScope(SignatureClaim claim, String service) throws S3Exception {
         SignatureClaim.Scope scope = claim.scope();
         if (!scope.terminator().equals("aws4_request")) {
-            throw malformed(claim, "the terminal of the credential is wrong; expecting 'aws4_request'");
+            throw malformedCredentialError(claim, "the terminal of the credential is wrong; expecting 'aws4_request'");
         }
         if (!scope.service().equals(service)) {
-            throw malformed(claim, "the service '" + scope.service() + "' is wrong; expecting '" + service + "'");
+            throw malformedCredentialError(claim,
+                    "the service '" + scope.service() + "' is wrong; expecting '" + service + "'");
         }
         if (!claim.timestamp().startsWith(scope.date() + "T")) {
-            throw malformed(claim, "the date of the credential is not that of the request");
+            throw malformedCredentialError(claim, "the date of the credential is not that of the request");
         }
     }
 
@@ -288,13 +292,13 @@ public final class RequestVerifier {
             }
             Instant end = signed.plus(claim.expires().get());
             if (!now.isBefore(end)) {
-                throw expired(end);
+                throw requestExpiredError(end);
             }
         } else if (early || signed.isBefore(now.minus(MAX_SKEW))) {
             throw new S3Exception(S3ErrorCode.REQUEST_TIME_TOO_SKEWED,
                     "The difference between the request time and the current time is too large.")
-                    .detail("RequestTime", claim.timestamp()).detail("ServerTime", now.toString())
-                    .detail("MaxAllowedSkewMilliseconds", Long.toString(MAX_SKEW.toMillis()));
+                    .withDetail("RequestTime", claim.timestamp()).withDetail("ServerTime", now.toString())
+                    .withDetail("MaxAllowedSkewMilliseconds", Long.toString(MAX_SKEW.toMillis()));
         }
     }
 
@@ -308,14 +312,14 @@ public final class RequestVerifier {
             }
             return parsed.getValue();
         } catch (DateTimeException _) {
-            throw malformed(claim, "the date must be in the ISO8601 long format yyyyMMdd'T'HHmmss'Z'");
+            throw malformedCredentialError(claim, "the date must be in the ISO8601 long format yyyyMMdd'T'HHmmss'Z'");
         }
     }
 
     /** The host and all x-amz- and x-spillway- headers must be signed, or a third party could add them. */
     private static void requireSignedHeaders(RequestHead head, SignatureClaim claim) throws S3Exception {
         if (!claim.signedHeaders().contains("host")) {
-            throw malformed(claim, "the header host must be signed");
+            throw malformedCredentialError(claim, "the header host must be signed");
         }
         for (String name : head.headers().names()) {
             boolean mustBeSigned = name.startsWith("x-amz-") || name.startsWith("x-spillway-");
@@ -328,24 +332,25 @@ public final class RequestVerifier {
 
     private static S3Exception unsignedHeaderError(String header) {
         return new S3Exception(S3ErrorCode.ACCESS_DENIED,
-                "There were headers present in the request which were not signed").detail("HeadersNotSigned", header);
+                "There were headers present in the request which were not signed")
+                .withDetail("HeadersNotSigned", header);
     }
 
-    private static S3Exception malformed(SignatureClaim claim, String reason) {
+    private static S3Exception malformedCredentialError(SignatureClaim claim, String reason) {
         return claim.expires().isPresent()
                 ? SignatureClaim.malformedQuery("Error parsing the X-Amz-Credential parameter; " + reason)
                 : SignatureClaim.malformedHeader("The authorization header is malformed; " + reason);
     }
 
-    private S3Exception expired(Instant end) {
-        return new S3Exception(S3ErrorCode.ACCESS_DENIED, "Request has expired").detail("Expires", end.toString())
-                .detail("ServerTime", clock.instant().toString());
+    private S3Exception requestExpiredError(Instant end) {
+        return new S3Exception(S3ErrorCode.ACCESS_DENIED, "Request has expired").withDetail("Expires", end.toString())
+                .withDetail("ServerTime", clock.instant().toString());
     }
 
     private static S3Exception signatureMismatch(String keyId) {
         return new S3Exception(S3ErrorCode.SIGNATURE_DOES_NOT_MATCH,
                 "The request signature we calculated does not match the signature you provided."
                         + " Check your key and signing method.")
-                .detail("AWSAccessKeyId", keyId);
+                .withDetail("AWSAccessKeyId", keyId);
     }
 }

@@ -56,7 +56,7 @@ record SignatureClaim(Scope scope, List<String> signedHeaders, String signature,
 
     /** Parses the Authorization header or the presigned query; a request must have exactly one. */
     static SignatureClaim read(RequestHead head) throws S3Exception {
-        Optional<String> authorization = head.headers().single("authorization");
+        Optional<String> authorization = head.headers().getSingleValue("authorization");
         boolean presigned = isPresigned(head);
         long signatures = Stream.of(authorization.isPresent(), presigned, head.query().has(SignatureV2.KEY_ID))
                 .filter(present -> present).count();
@@ -92,22 +92,22 @@ record SignatureClaim(Scope scope, List<String> signedHeaders, String signature,
                     : S3Exception.invalidArgument("Authorization", "",
                             "Unsupported Authorization Type; use AWS4-HMAC-SHA256");
         }
-        Map<String, String> fields = fields(authorization.substring(space + 1));
+        Map<String, String> fields = parseAuthorizationFields(authorization.substring(space + 1));
         Scope scope = Scope.parse(fields.getOrDefault("Credential", ""))
                 .orElseThrow(() -> malformedHeader("The Credential is mal-formed; expecting"
                         + " \"<YOUR-AKID>/YYYYMMDD/REGION/SERVICE/aws4_request\"."));
-        String timestamp = head.headers().single("x-amz-date")
+        String timestamp = head.headers().getSingleValue("x-amz-date")
                 .or(() -> head.headers().get("date").map(date -> HttpDates.parse(date)
                         .map(time -> RequestVerifier.TIMESTAMP.format(time.atOffset(ZoneOffset.UTC))).orElse(date)))
                 .filter(TIMESTAMP.asMatchPredicate()).orElseThrow(() -> new S3Exception(
                         S3ErrorCode.ACCESS_DENIED, "AWS authentication requires a valid Date or x-amz-date header"));
-        String payload = head.headers().single("x-amz-content-sha256").orElseThrow(() -> S3Exception
+        String payload = head.headers().getSingleValue("x-amz-content-sha256").orElseThrow(() -> S3Exception
                 .invalidRequest("Missing required header for this request: x-amz-content-sha256"));
-        return new SignatureClaim(scope, names(fields.getOrDefault("SignedHeaders", "")),
+        return new SignatureClaim(scope, splitSignedHeaders(fields.getOrDefault("SignedHeaders", "")),
                 fields.getOrDefault("Signature", ""), timestamp, payload, Optional.empty());
     }
 
-    private static Map<String, String> fields(String text) throws S3Exception {
+    private static Map<String, String> parseAuthorizationFields(String text) throws S3Exception {
         Map<String, String> fields = new HashMap<>();
         for (String field : text.split(",", HEADER_FIELDS.size() + 2)) {
             int equals = field.indexOf('=');
@@ -126,23 +126,24 @@ record SignatureClaim(Scope scope, List<String> signedHeaders, String signature,
 
     private static SignatureClaim fromQuery(RequestHead head) throws S3Exception {
         Query query = head.query();
-        if (!required(query, "X-Amz-Algorithm").equals(ALGORITHM)) {
+        if (!requireParameter(query, "X-Amz-Algorithm").equals(ALGORITHM)) {
             throw malformedQuery("X-Amz-Algorithm only supports \"AWS4-HMAC-SHA256\"");
         }
-        Scope scope = Scope.parse(required(query, "X-Amz-Credential"))
+        Scope scope = Scope.parse(requireParameter(query, "X-Amz-Credential"))
                 .orElseThrow(() -> malformedQuery("Error parsing the X-Amz-Credential parameter; the Credential is"
                         + " mal-formed; expecting \"<YOUR-AKID>/YYYYMMDD/REGION/SERVICE/aws4_request\"."));
         if (query.has("X-Amz-Content-Sha256") && head.headers().has("x-amz-content-sha256")) {
             throw malformedQuery("X-Amz-Content-Sha256 is both in the query and in the headers; give it once");
         }
-        String payload = head.headers().single("x-amz-content-sha256").or(() -> query.get("X-Amz-Content-Sha256"))
+        String payload = head.headers().getSingleValue("x-amz-content-sha256")
+                .or(() -> query.get("X-Amz-Content-Sha256"))
                 .orElse("UNSIGNED-PAYLOAD");
-        return new SignatureClaim(scope, names(required(query, "X-Amz-SignedHeaders")),
-                required(query, QUERY_SIGNATURE), required(query, "X-Amz-Date"), payload,
-                Optional.of(expires(required(query, "X-Amz-Expires"))));
+        return new SignatureClaim(scope, splitSignedHeaders(requireParameter(query, "X-Amz-SignedHeaders")),
+                requireParameter(query, QUERY_SIGNATURE), requireParameter(query, "X-Amz-Date"), payload,
+                Optional.of(parseExpires(requireParameter(query, "X-Amz-Expires"))));
     }
 
-    private static Duration expires(String seconds) throws S3Exception {
+    private static Duration parseExpires(String seconds) throws S3Exception {
         if (!seconds.matches("[0-9]{1,6}") || Long.parseLong(seconds) > MAX_EXPIRES_SECONDS
                 || Long.parseLong(seconds) < 1) {
             throw malformedQuery("X-Amz-Expires must be a number of seconds from 1 to " + MAX_EXPIRES_SECONDS);
@@ -150,14 +151,14 @@ record SignatureClaim(Scope scope, List<String> signedHeaders, String signature,
         return Duration.ofSeconds(Long.parseLong(seconds));
     }
 
-    private static String required(Query query, String name) throws S3Exception {
+    private static String requireParameter(Query query, String name) throws S3Exception {
         return query.get(name).filter(value -> !value.isEmpty()).orElseThrow(() -> malformedQuery(
                 "Query-string authentication version 4 requires the X-Amz-Algorithm, X-Amz-Credential,"
                         + " X-Amz-Signature, X-Amz-Date, X-Amz-SignedHeaders, and X-Amz-Expires parameters; " + name
                         + " is missing."));
     }
 
-    private static List<String> names(String signedHeaders) {
+    private static List<String> splitSignedHeaders(String signedHeaders) {
         return List.of(signedHeaders.split(";", -1));
     }
 

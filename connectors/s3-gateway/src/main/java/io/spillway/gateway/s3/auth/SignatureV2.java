@@ -31,7 +31,7 @@ final class SignatureV2 {
     private SignatureV2() {}
 
     /** @param host {@code /BUCKET} for a virtual-hosted request, or empty in path style */
-    static boolean verifies(Secret secret, RequestHead head, String host) {
+    static boolean isSignatureValid(Secret secret, RequestHead head, String host) {
         byte[] signature = head.query().get("Signature").orElse("").getBytes(StandardCharsets.ISO_8859_1);
         String resource = host + head.canonicalPath();
         // boto3 signs /BUCKET/ and asks for /BUCKET.

@@ -23,11 +23,11 @@ final class SigningKey {
 
     static SigningKey derive(Secret secret, SignatureClaim.Scope scope) {
         SigningKey date = new SigningKey(("AWS4" + secret.reveal()).getBytes(StandardCharsets.UTF_8))
-                .next(scope.date());
-        return date.next(scope.region()).next(scope.service()).next(scope.terminator());
+                .deriveNextKey(scope.date());
+        return date.deriveNextKey(scope.region()).deriveNextKey(scope.service()).deriveNextKey(scope.terminator());
     }
 
-    private SigningKey next(String text) {
+    private SigningKey deriveNextKey(String text) {
         return new SigningKey(Digests.hmac(key).doFinal(text.getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -37,7 +37,7 @@ final class SigningKey {
     }
 
     /** Checks the text's signature in constant time. */
-    boolean verifies(String stringToSign, String signature) {
+    boolean isSignatureValid(String stringToSign, String signature) {
         return MessageDigest.isEqual(sign(stringToSign).getBytes(StandardCharsets.ISO_8859_1),
                 signature.getBytes(StandardCharsets.ISO_8859_1));
     }

@@ -34,7 +34,7 @@ public record UrlPresigner(URI endpoint, String region) {
     public record Request(String method, String resource, String query, Map<String, String> headers) {}
 
     /** A URL by which a browser saves the object as a file, whatever its content type is. */
-    public URI download(AccessKey key, ObjectRef object, Instant now, Duration valid) {
+    public URI presignDownload(AccessKey key, ObjectRef object, Instant now, Duration valid) {
         return sign(key, new Request("GET", object.container() + "/" + object.key().value(),
                 "response-content-disposition=attachment", Map.of()), now, valid);
     }
@@ -46,7 +46,7 @@ public record UrlPresigner(URI endpoint, String region) {
         String time = TIMESTAMP.format(now);
         // Clients leave the default port out of the Host header.
         String host = endpoint.getAuthority().replaceFirst("https".equals(endpoint.getScheme()) ? ":443$" : ":80$", "");
-        Headers headers = new Headers(request.headers().entrySet()).with(Map.of("host", host));
+        Headers headers = new Headers(request.headers().entrySet()).withOverrides(Map.of("host", host));
         try {
             Query query = Query
                     .parse(request.query() + "&X-Amz-Algorithm=" + SignatureClaim.ALGORITHM + "&X-Amz-Credential="
@@ -54,7 +54,7 @@ public record UrlPresigner(URI endpoint, String region) {
                                     String.join("/", key.id(), time.substring(0, 8), region, "s3", "aws4_request"))
                             + "&X-Amz-Date=" + time + "&X-Amz-Expires=" + valid.toSeconds()
                             + "&X-Amz-SignedHeaders=" + String.join(";", headers.names()));
-            String target = path(request.resource()) + "?" + query.canonical(SignatureClaim.QUERY_SIGNATURE) + "&"
+            String target = encodePath(request.resource()) + "?" + query.canonical(SignatureClaim.QUERY_SIGNATURE) + "&"
                     + SignatureClaim.QUERY_SIGNATURE + "=";
             // Read back as the gateway will read it, so that both sign the same.
             RequestHead head = RequestHead.parse(request.method(), target + "unsigned", headers);
@@ -67,7 +67,7 @@ public record UrlPresigner(URI endpoint, String region) {
     }
 
     /** Browsers remove dot segments from a path, unless the slashes around them are encoded. */
-    private static String path(String resource) {
+    private static String encodePath(String resource) {
         boolean dots = (resource + "/").contains("/./") || (resource + "/").contains("/../");
         return "/" + (dots ? PercentCoding.encode(resource) : PercentCoding.encodeKey(resource));
     }

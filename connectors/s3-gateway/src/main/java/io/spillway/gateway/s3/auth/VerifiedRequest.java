@@ -29,7 +29,7 @@ public record VerifiedRequest(RequestHead head, Principal.AccountPrincipal princ
     }
 
     /** Whether the signature covers a query parameter. Version 2 leaves out those of newer operations. */
-    public boolean signs(String parameter) {
+    public boolean isParameterSigned(String parameter) {
         return !isPresignedV2() || SignatureV2.SIGNED_PARAMETERS.contains(parameter);
     }
 }

@@ -73,7 +73,9 @@ final class AwsChunkedReader implements BodyReader {
 
     private void nextChunk() throws IOException {
         String line = in.readLine();
-        ChunkHeader header = framing.signatures().isPresent() ? ChunkHeader.signed(line) : ChunkHeader.unsigned(line);
+        ChunkHeader header = framing.signatures().isPresent()
+                ? ChunkHeader.parseSigned(line)
+                : ChunkHeader.parseUnsigned(line);
         signature = header.signature();
         if (header.size() > unannounced) {
             throw new BodyException(S3ErrorCode.INCOMPLETE_BODY,
@@ -131,11 +133,11 @@ final class AwsChunkedReader implements BodyReader {
         private static final Pattern SIGNED = Pattern.compile("([0-9a-fA-F]{1,9});chunk-signature=([0-9a-f]{64})");
         private static final Pattern UNSIGNED = Pattern.compile("([0-9a-fA-F]{1,9})()");
 
-        static ChunkHeader signed(String line) throws BodyException {
+        static ChunkHeader parseSigned(String line) throws BodyException {
             return parse(SIGNED, line);
         }
 
-        static ChunkHeader unsigned(String line) throws BodyException {
+        static ChunkHeader parseUnsigned(String line) throws BodyException {
             return parse(UNSIGNED, line);
         }
 

@@ -31,7 +31,7 @@ public final class ClientBody implements ObjectSource {
     private final Optional<AwsChunkedReader> chunked;
     private final OptionalLong length;
     private final ExpectedChecksums checksums;
-    private boolean form;
+    private boolean isFormUpload;
 
     private ClientBody(BodyReader reader, Optional<AwsChunkedReader> chunked, OptionalLong length,
             ExpectedChecksums checksums) {
@@ -57,42 +57,43 @@ public final class ClientBody implements ObjectSource {
 
     /** Marks this body as the file of a form upload. */
     public ClientBody inForm() {
-        form = true;
+        isFormUpload = true;
         return this;
     }
 
     @Override
     public boolean isForm() {
-        return form;
+        return isFormUpload;
     }
 
     private static ClientBody open(VerifiedRequest request, BodyReader raw, ExpectedChecksums checksums)
             throws S3Exception {
         Headers headers = request.head().headers();
         return switch (request.payload()) {
-            case Payload.Hashed hashed -> plain(new HashedReader(raw, hashed.sha256()), headers, checksums);
-            case Payload.Unsigned _ -> plain(raw, headers, checksums);
-            case Payload.SignedChunks _ -> chunked(request, raw, checksums, false);
+            case Payload.Hashed hashed -> openPlain(new HashedReader(raw, hashed.sha256()), headers, checksums);
+            case Payload.Unsigned _ -> openPlain(raw, headers, checksums);
+            case Payload.SignedChunks _ -> openChunked(request, raw, checksums, false);
             case Payload.SignedChunksAndTrailer _,Payload.UnsignedChunksAndTrailer _ ->
-                chunked(request, raw, checksums, true);
+                openChunked(request, raw, checksums, true);
         };
     }
 
-    private static ClientBody plain(BodyReader reader, Headers headers, ExpectedChecksums checksums)
+    private static ClientBody openPlain(BodyReader reader, Headers headers, ExpectedChecksums checksums)
             throws S3Exception {
         requireNoTrailer(checksums);
         boolean streamed = !headers.has("content-length")
                 && headers.get("transfer-encoding").orElse("").equalsIgnoreCase("chunked");
         return new ClientBody(reader, Optional.empty(),
-                streamed ? OptionalLong.empty() : OptionalLong.of(length(headers, "content-length")), checksums);
+                streamed ? OptionalLong.empty() : OptionalLong.of(parseLengthHeader(headers, "content-length")),
+                checksums);
     }
 
-    private static ClientBody chunked(VerifiedRequest request, BodyReader raw, ExpectedChecksums checksums,
+    private static ClientBody openChunked(VerifiedRequest request, BodyReader raw, ExpectedChecksums checksums,
             boolean trailer) throws S3Exception {
         if (!trailer) {
             requireNoTrailer(checksums);
         }
-        long length = length(request.head().headers(), "x-amz-decoded-content-length");
+        long length = parseLengthHeader(request.head().headers(), "x-amz-decoded-content-length");
         AwsChunkedReader reader = new AwsChunkedReader(raw, length,
                 new AwsChunkedReader.Framing(request.chunks(), trailer, checksums.inTrailer()));
         return new ClientBody(reader, Optional.of(reader), OptionalLong.of(length), checksums);
@@ -105,8 +106,8 @@ public final class ClientBody implements ObjectSource {
         }
     }
 
-    private static long length(Headers headers, String name) throws S3Exception {
-        String text = headers.single(name).orElseThrow(() -> new S3Exception(S3ErrorCode.MISSING_CONTENT_LENGTH,
+    private static long parseLengthHeader(Headers headers, String name) throws S3Exception {
+        String text = headers.getSingleValue(name).orElseThrow(() -> new S3Exception(S3ErrorCode.MISSING_CONTENT_LENGTH,
                 "You must provide the " + name + " HTTP header."));
         if (!text.matches("[0-9]{1,15}")) {
             throw S3Exception.invalidArgument(name, text, name + " is not a number of bytes");
@@ -114,8 +115,8 @@ public final class ClientBody implements ObjectSource {
         long length = Long.parseLong(text);
         if (length > ObjectWriter.MAX_PUT_BYTES) {
             throw new S3Exception(S3ErrorCode.ENTITY_TOO_LARGE,
-                    "Your proposed upload exceeds the maximum allowed size").detail("ProposedSize", text)
-                    .detail("MaxSizeAllowed", Long.toString(ObjectWriter.MAX_PUT_BYTES));
+                    "Your proposed upload exceeds the maximum allowed size").withDetail("ProposedSize", text)
+                    .withDetail("MaxSizeAllowed", Long.toString(ObjectWriter.MAX_PUT_BYTES));
         }
         return length;
     }
@@ -160,7 +161,7 @@ public final class ClientBody implements ObjectSource {
     private static void requireAtMost(long bytes, int limit) throws S3Exception {
         if (bytes > limit) {
             throw new S3Exception(S3ErrorCode.MAX_MESSAGE_LENGTH_EXCEEDED, "Your request was too big.")
-                    .detail("MaxMessageLengthBytes", Integer.toString(limit));
+                    .withDetail("MaxMessageLengthBytes", Integer.toString(limit));
         }
     }
 

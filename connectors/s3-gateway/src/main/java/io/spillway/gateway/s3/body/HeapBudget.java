@@ -30,7 +30,7 @@ public final class HeapBudget {
     /** The memory reserved by one request. It is not thread-safe. */
     public final class Share implements AutoCloseable {
         private final AccountName account;
-        private int held;
+        private int heldUnits;
 
         public Share(AccountName account) {
             this.account = account;
@@ -42,23 +42,23 @@ public final class HeapBudget {
          * @throws S3Exception if the memory does not become free in time
          */
         public void reserve(long bytes) throws S3Exception, IOException {
-            int wanted = units(bytes);
-            if (wanted > held) {
-                acquireUnits(wanted - held);
-                held = wanted;
+            int wanted = bytesToUnits(bytes);
+            if (wanted > heldUnits) {
+                acquireUnits(wanted - heldUnits);
+                heldUnits = wanted;
             }
         }
 
         /** Shrinks the reservation to at most this many bytes. */
         public void shrinkTo(long bytes) {
-            int wanted = units(bytes);
-            if (wanted < held) {
-                units.release(account, held - wanted);
-                held = wanted;
+            int wanted = bytesToUnits(bytes);
+            if (wanted < heldUnits) {
+                units.release(account, heldUnits - wanted);
+                heldUnits = wanted;
             }
         }
 
-        private int units(long bytes) {
+        private int bytesToUnits(long bytes) {
             return (int) Math.min(units.maxPerAccount(), Math.ceilDiv(bytes, UNIT_BYTES));
         }
 

@@ -22,13 +22,13 @@ final class Trailer {
         Optional<byte[]> value = Optional.empty();
         String canonical = "";
         if (announced.isPresent()) {
-            String name = ChecksumNames.header(announced.get());
-            String text = value(lines.readLine(), name);
+            String name = ChecksumNames.headerName(announced.get());
+            String text = parseHeaderValue(lines.readLine(), name);
             canonical = name + ":" + text + "\n";
             value = Optional.of(decode(announced.get(), name, text));
         }
         if (signatures.isPresent()) {
-            verify(signatures.get(), canonical, value(lines.readLine(), SIGNATURE));
+            verify(signatures.get(), canonical, parseHeaderValue(lines.readLine(), SIGNATURE));
         }
         if (!lines.readLine().isEmpty()) {
             throw malformed("it contains undeclared headers");
@@ -36,7 +36,7 @@ final class Trailer {
         return value;
     }
 
-    private static String value(String line, String name) throws BodyException {
+    private static String parseHeaderValue(String line, String name) throws BodyException {
         int colon = line.indexOf(':');
         if (colon < 0 || !line.substring(0, colon).strip().toLowerCase(Locale.ROOT).equals(name)) {
             throw malformed("expected " + name);

@@ -48,13 +48,13 @@ public final class Buckets {
 
     public S3Response create(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         NewBucket wanted = readCreateConfiguration(call);
-        return create(call.with(wanted::addKeys), wanted.tags());
+        return create(call.withConditionKeys(wanted::addKeys), wanted.tags());
     }
 
-    private record NewBucket(String location, Tags tags) {
+    private record NewBucket(String getLocation, Tags tags) {
         void addKeys(ConditionKeys keys) {
-            if (!location.isEmpty()) {
-                keys.add("s3:LocationConstraint", location);
+            if (!getLocation.isEmpty()) {
+                keys.add("s3:LocationConstraint", getLocation);
             }
             tags.pairs().forEach((name, value) -> {
                 keys.add("aws:RequestTag/" + name, value);
@@ -78,13 +78,13 @@ public final class Buckets {
                     || wouldChange(call)) {
                 throw e;
             }
-            return withArn(call).with("location", "/" + call.bucket().localName());
+            return withArn(call).withHeader("location", "/" + call.bucket().localName());
         }
-        access.initialise(call, documents);
+        access.storeInitialDocuments(call, documents);
         if (!tags.equals(Tags.NONE)) {
             containers.tagContainer(call.context(), call.bucket(), tags);
         }
-        return withArn(call).with("location", "/" + call.bucket().localName());
+        return withArn(call).withHeader("location", "/" + call.bucket().localName());
     }
 
     /**
@@ -101,11 +101,11 @@ public final class Buckets {
 
     public S3Response head(S3Call call) throws ObjectStoreException {
         containers.statContainer(call.context(), call.bucket());
-        return withArn(call).with("x-amz-bucket-region", region(call));
+        return withArn(call).withHeader("x-amz-bucket-region", region(call));
     }
 
     private static S3Response withArn(S3Call call) {
-        return S3Response.of(200).with("x-amz-bucket-arn", "arn:aws:s3:::" + call.bucket().localName());
+        return S3Response.of(200).withHeader("x-amz-bucket-arn", "arn:aws:s3:::" + call.bucket().localName());
     }
 
     public S3Response delete(S3Call call) throws ObjectStoreException {
@@ -113,21 +113,21 @@ public final class Buckets {
         return S3Response.of(204);
     }
 
-    public S3Response location(S3Call call) throws ObjectStoreException {
+    public S3Response getLocation(S3Call call) throws ObjectStoreException {
         String region = region(call);
         containers.statContainer(call.context(), call.bucket());
-        return S3Response.xml(XmlOutput.result("LocationConstraint")
-                .characters(region.equals(UNNAMED_REGION) ? "" : region));
+        return S3Response.xml(XmlOutput.inS3Namespace("LocationConstraint")
+                .appendText(region.equals(UNNAMED_REGION) ? "" : region));
     }
 
     /** A bucket that never had versions has no status, as in S3. */
-    public S3Response versioning(S3Call call) throws ObjectStoreException {
+    public S3Response getVersioning(S3Call call) throws ObjectStoreException {
         Optional<String> status = switch (containers.versioning(call.context(), call.bucket())) {
             case OFF -> Optional.empty();
             case ENABLED -> Optional.of(ENABLED);
             case SUSPENDED -> Optional.of(SUSPENDED);
         };
-        return S3Response.xml(XmlOutput.result("VersioningConfiguration").element("Status", status));
+        return S3Response.xml(XmlOutput.inS3Namespace("VersioningConfiguration").element("Status", status));
     }
 
     public S3Response setVersioning(S3Call call) throws S3Exception, ObjectStoreException, IOException {
@@ -161,18 +161,19 @@ public final class Buckets {
         String region = region(call);
         Optional<String> prefix = call.query().get("prefix");
         String after = call.query().get("continuation-token").orElse("");
-        int limit = limit(call.query().get("max-buckets"));
+        int limit = parseMaxBuckets(call.query().get("max-buckets"));
         List<ContainerStat> matching = containers.listContainers(call.context()).stream()
                 .filter(stat -> stat.name().localName().startsWith(prefix.orElse("")))
                 .filter(_ -> call.query().get("bucket-region").orElse(region).equals(region))
                 .filter(stat -> stat.name().localName().compareTo(after) > 0).toList();
         List<ContainerStat> page = matching.subList(0, Math.min(limit, matching.size()));
-        XmlOutput xml = XmlOutput.result("ListAllMyBucketsResult");
+        XmlOutput xml = XmlOutput.inS3Namespace("ListAllMyBucketsResult");
         String account = call.account().value();
         xml.open("Owner").element("ID", account).element("DisplayName", account).close().open("Buckets");
         for (ContainerStat stat : page) {
             xml.open("Bucket").element("Name", stat.name().localName())
-                    .element("CreationDate", HttpDates.xml(stat.created())).element("BucketRegion", region).close();
+                    .element("CreationDate", HttpDates.formatForXml(stat.created())).element("BucketRegion", region)
+                    .close();
         }
         xml.close();
         if (page.size() < matching.size()) {
@@ -181,7 +182,7 @@ public final class Buckets {
         return S3Response.xml(xml.element("Prefix", prefix));
     }
 
-    private static int limit(Optional<String> text) throws S3Exception {
+    private static int parseMaxBuckets(Optional<String> text) throws S3Exception {
         if (text.isEmpty()) {
             return MAX_BUCKETS;
         }
@@ -231,13 +232,14 @@ public final class Buckets {
     }
 
     /** The figures reveal the account's quota, so other accounts may not read them. */
-    public S3Response capacity(S3Call call) throws S3Exception, ObjectStoreException {
+    public S3Response getCapacity(S3Call call) throws S3Exception, ObjectStoreException {
         containers.statContainer(call.context(), call.bucket());
         if (!call.owner().equals(call.account())) {
             throw new S3Exception(S3ErrorCode.ACCESS_DENIED, "Only the bucket's account may read its capacity");
         }
         Containers.Capacity bytes = containers.capacity(call.bucket());
-        return S3Response.xml(XmlOutput.result("BucketCapacity").element("Used", bytes.used()).element("Available",
-                bytes.available()));
+        return S3Response
+                .xml(XmlOutput.inS3Namespace("BucketCapacity").element("Used", bytes.used()).element("Available",
+                        bytes.available()));
     }
 }

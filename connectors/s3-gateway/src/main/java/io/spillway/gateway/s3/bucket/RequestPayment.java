@@ -29,13 +29,14 @@ public final class RequestPayment {
 
     public S3Response get(S3Call call) throws ObjectStoreException {
         return DOCUMENT.get(containers, call).orElseGet(
-                () -> S3Response.xml(XmlOutput.result("RequestPaymentConfiguration").element("Payer", "BucketOwner")));
+                () -> S3Response
+                        .xml(XmlOutput.inS3Namespace("RequestPaymentConfiguration").element("Payer", "BucketOwner")));
     }
 
     /** Stores a document only while the requester pays. */
     public S3Response put(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         XmlElement configuration = DOCUMENT.parseRequestBody(call);
-        if (configuration.required("Payer").equals("Requester")) {
+        if (configuration.requireText("Payer").equals("Requester")) {
             return DOCUMENT.put(containers, call, configuration);
         }
         DOCUMENT.delete(containers, call);

@@ -18,20 +18,20 @@ public final class ChecksumNames {
 
     private ChecksumNames() {}
 
-    public static String header(ChecksumAlgorithm algorithm) {
+    public static String headerName(ChecksumAlgorithm algorithm) {
         return HEADERS.get(algorithm.ordinal());
     }
 
-    public static String element(ChecksumAlgorithm algorithm) {
+    public static String xmlElementName(ChecksumAlgorithm algorithm) {
         return "Checksum" + algorithm.name();
     }
 
     public static Optional<ChecksumAlgorithm> ofHeader(String name) {
-        return ADDITIONAL.stream().filter(algorithm -> header(algorithm).equals(name)).findFirst();
+        return ADDITIONAL.stream().filter(algorithm -> headerName(algorithm).equals(name)).findFirst();
     }
 
     public static Optional<ChecksumAlgorithm> ofElement(String name) {
-        return ADDITIONAL.stream().filter(algorithm -> element(algorithm).equals(name)).findFirst();
+        return ADDITIONAL.stream().filter(algorithm -> xmlElementName(algorithm).equals(name)).findFirst();
     }
 
     /** The algorithm that a header such as {@code x-amz-checksum-algorithm} names. */

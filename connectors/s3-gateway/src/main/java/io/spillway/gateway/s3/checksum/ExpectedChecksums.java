@@ -28,20 +28,20 @@ public record ExpectedChecksums(Map<ChecksumAlgorithm, byte[]> values, Optional<
     public static ExpectedChecksums of(Headers headers) throws S3Exception {
         Map<ChecksumAlgorithm, byte[]> values = new EnumMap<>(ChecksumAlgorithm.class);
         for (ChecksumAlgorithm algorithm : ChecksumNames.ADDITIONAL) {
-            String name = ChecksumNames.header(algorithm);
-            Optional<String> value = headers.single(name);
+            String name = ChecksumNames.headerName(algorithm);
+            Optional<String> value = headers.getSingleValue(name);
             if (value.isPresent()) {
                 values.put(algorithm, ChecksumNames.decode(algorithm, name, value.get()));
             }
         }
-        Optional<ChecksumAlgorithm> inTrailer = trailer(headers);
+        Optional<ChecksumAlgorithm> inTrailer = parseTrailerAlgorithm(headers);
         if (values.size() + inTrailer.stream().count() > 1) {
             throw S3Exception.invalidRequest("Expecting a single x-amz-checksum- header. Multiple checksum Types are"
                     + " not allowed.");
         }
         requireNamed(headers, values, inTrailer);
         Optional<ChecksumAlgorithm> additional = inTrailer.or(() -> values.keySet().stream().findFirst());
-        Optional<String> md5 = headers.single("content-md5");
+        Optional<String> md5 = headers.getSingleValue("content-md5");
         if (md5.isPresent()) {
             values.merge(ChecksumAlgorithm.MD5, md5(md5.get()), ExpectedChecksums::mergeMd5);
         }
@@ -53,8 +53,8 @@ public record ExpectedChecksums(Map<ChecksumAlgorithm, byte[]> values, Optional<
         return Arrays.equals(first, second) ? first : new byte[0];
     }
 
-    private static Optional<ChecksumAlgorithm> trailer(Headers headers) throws S3Exception {
-        Optional<String> declared = headers.single(TRAILER);
+    private static Optional<ChecksumAlgorithm> parseTrailerAlgorithm(Headers headers) throws S3Exception {
+        Optional<String> declared = headers.getSingleValue(TRAILER);
         if (declared.isEmpty()) {
             return Optional.empty();
         }
@@ -68,7 +68,7 @@ public record ExpectedChecksums(Map<ChecksumAlgorithm, byte[]> values, Optional<
     /** SDKs name the algorithm beside its value; a name without a value protects nothing and is refused, as S3 does. */
     private static void requireNamed(Headers headers, Map<ChecksumAlgorithm, byte[]> values,
             Optional<ChecksumAlgorithm> inTrailer) throws S3Exception {
-        Optional<String> named = headers.single(SDK_ALGORITHM);
+        Optional<String> named = headers.getSingleValue(SDK_ALGORITHM);
         if (named.isEmpty()) {
             return;
         }

@@ -42,7 +42,7 @@ public final class Cors {
     public S3Response get(S3Call call) throws S3Exception, ObjectStoreException {
         return DOCUMENT.get(containers, call).orElseThrow(
                 () -> new S3Exception(S3ErrorCode.NO_SUCH_CORS_CONFIGURATION, "The CORS configuration does not exist")
-                        .detail("BucketName", call.bucket().localName()));
+                        .withDetail("BucketName", call.bucket().localName()));
     }
 
     public S3Response put(S3Call call) throws S3Exception, ObjectStoreException, IOException {
@@ -73,7 +73,8 @@ public final class Cors {
         }
         XmlElement rules = DOCUMENT.findIn(containers.configuration(call.bucket()).documents())
                 .orElseThrow(() -> forbidden(call, method, "CORS is not enabled for this bucket."));
-        return S3Response.of(200, match(rules, call.request().head()).orElseThrow(() -> forbidden(call, method,
+        return S3Response.of(200, headersOfMatchingRule(rules, call.request().head()).orElseThrow(() -> forbidden(call,
+                method,
                 "This CORS request is not allowed. No rule of the bucket matches its origin, method and headers.")));
     }
 
@@ -82,7 +83,8 @@ public final class Cors {
         if (isFromDashboard(head)) {
             return FOR_DASHBOARD;
         }
-        return DOCUMENT.findIn(containers.configuration(bucket).documents()).flatMap(rules -> match(rules, head))
+        return DOCUMENT.findIn(containers.configuration(bucket).documents())
+                .flatMap(rules -> headersOfMatchingRule(rules, head))
                 .orElse(Map.of());
     }
 
@@ -96,7 +98,7 @@ public final class Cors {
                 && !head.headers().get("host").orElse("").toLowerCase(Locale.ROOT).contains(".s3-website");
     }
 
-    private static Optional<Map<String, String>> match(XmlElement rules, RequestHead head) {
+    private static Optional<Map<String, String>> headersOfMatchingRule(XmlElement rules, RequestHead head) {
         String origin = head.headers().get("origin").orElse("");
         String method = head.headers().get(REQUEST_METHOD).orElse(head.method());
         List<String> headers = Stream.of(head.headers().get("access-control-request-headers").orElse("").split(","))
@@ -106,7 +108,7 @@ public final class Cors {
     }
 
     private static S3Exception forbidden(S3Call call, String method, String reason) {
-        return new S3Exception(S3ErrorCode.ACCESS_FORBIDDEN, "CORSResponse: " + reason).detail("Method", method)
-                .detail("ResourceType", call.path().objectKey().isPresent() ? "OBJECT" : "BUCKET");
+        return new S3Exception(S3ErrorCode.ACCESS_FORBIDDEN, "CORSResponse: " + reason).withDetail("Method", method)
+                .withDetail("ResourceType", call.path().objectKey().isPresent() ? "OBJECT" : "BUCKET");
     }
 }

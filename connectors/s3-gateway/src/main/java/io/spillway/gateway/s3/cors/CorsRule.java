@@ -14,14 +14,14 @@ record CorsRule(XmlElement xml) {
     static final Set<String> METHODS = Set.of("GET", "PUT", "HEAD", "POST", "DELETE");
 
     void validate() throws S3Exception {
-        for (String method : xml.texts("AllowedMethod")) {
+        for (String method : xml.childTexts("AllowedMethod")) {
             if (!METHODS.contains(method)) {
                 throw S3Exception.invalidRequest(
                         "Found unsupported HTTP method in CORS config. Unsupported method is " + method);
             }
         }
         for (String element : List.of("AllowedOrigin", "AllowedHeader")) {
-            for (String pattern : xml.texts(element)) {
+            for (String pattern : xml.childTexts(element)) {
                 if (pattern.indexOf('*') != pattern.lastIndexOf('*')) {
                     throw S3Exception
                             .invalidRequest(element + " \"" + pattern + "\" can not have more than one wildcard.");
@@ -29,7 +29,7 @@ record CorsRule(XmlElement xml) {
             }
         }
         for (String element : List.of("AllowedHeader", "ExposeHeader")) {
-            for (String header : xml.texts(element)) {
+            for (String header : xml.childTexts(element)) {
                 if (!Headers.isName(header)) {
                     throw S3Exception.invalidRequest(element + " \"" + header + "\" contains invalid character.");
                 }
@@ -43,22 +43,23 @@ record CorsRule(XmlElement xml) {
 
     /** @param headers in lower case */
     boolean allows(String origin, String method, List<String> headers) {
-        if (!xml.texts("AllowedMethod").contains(method) || !matches(xml.texts("AllowedOrigin"), origin)) {
+        if (!xml.childTexts("AllowedMethod").contains(method) || !matches(xml.childTexts("AllowedOrigin"), origin)) {
             return false;
         }
-        List<String> allowed = xml.texts("AllowedHeader").stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
+        List<String> allowed = xml.childTexts("AllowedHeader").stream().map(name -> name.toLowerCase(Locale.ROOT))
+                .toList();
         return headers.stream().allMatch(header -> matches(allowed, header));
     }
 
     Map<String, String> responseHeaders(String origin, List<String> requested) {
-        boolean anyOrigin = xml.texts("AllowedOrigin").contains("*");
+        boolean anyOrigin = xml.childTexts("AllowedOrigin").contains("*");
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("access-control-allow-origin", anyOrigin ? "*" : origin);
         headers.put("access-control-allow-credentials", anyOrigin ? "" : "true");
-        headers.put("access-control-allow-methods", String.join(", ", xml.texts("AllowedMethod")));
+        headers.put("access-control-allow-methods", String.join(", ", xml.childTexts("AllowedMethod")));
         headers.put("access-control-allow-headers", String.join(", ", requested));
-        headers.put("access-control-expose-headers", String.join(", ", xml.texts("ExposeHeader")));
-        headers.put("access-control-max-age", xml.optional("MaxAgeSeconds").orElse(""));
+        headers.put("access-control-expose-headers", String.join(", ", xml.childTexts("ExposeHeader")));
+        headers.put("access-control-max-age", xml.findText("MaxAgeSeconds").orElse(""));
         headers.put("vary", "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
         headers.values().removeIf(String::isEmpty);
         return headers;

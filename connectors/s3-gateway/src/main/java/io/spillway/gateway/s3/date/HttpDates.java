@@ -20,11 +20,11 @@ public final class HttpDates {
 
     private HttpDates() {}
 
-    public static String header(Instant instant) {
+    public static String formatForHeader(Instant instant) {
         return HEADER.format(instant);
     }
 
-    public static String xml(Instant instant) {
+    public static String formatForXml(Instant instant) {
         return XML.format(instant);
     }
 

@@ -95,7 +95,7 @@ public final class BucketDraft {
     /** Reads a subresource, such as {@code cors}; empty if the bucket has none. */
     public Optional<Document> get(String query) throws ObjectStoreException, IOException {
         try {
-            S3Response response = call("GET", query, new Document("", Map.of()));
+            S3Response response = dispatchRequest("GET", query, new Document("", Map.of()));
             return Optional.of(
                     new Document(new String(((S3Response.Xml) response.body()).document(), UTF_8), response.headers()));
         } catch (S3Exception e) {
@@ -111,22 +111,22 @@ public final class BucketDraft {
      *
      * @throws IllegalArgumentException with the message that an S3 client would get
      */
-    public void set(String query, Optional<Document> document) throws ObjectStoreException, IOException {
+    public void putOrDeleteSetting(String query, Optional<Document> document) throws ObjectStoreException, IOException {
         try {
-            S3Response _ = call(document.isPresent() ? "PUT" : "DELETE", query,
+            S3Response _ = dispatchRequest(document.isPresent() ? "PUT" : "DELETE", query,
                     document.orElse(new Document("", Map.of())));
         } catch (S3Exception e) {
             throw new IllegalArgumentException(e.text(), e);
         }
     }
 
-    private S3Response call(String method, String query, Document document)
+    private S3Response dispatchRequest(String method, String query, Document document)
             throws S3Exception, ObjectStoreException, IOException {
         byte[] body = document.text.getBytes(UTF_8);
         CRC32 crc = new CRC32();
         crc.update(body);
         Headers headers = new Headers(document.headers.entrySet())
-                .with(Map.of("content-length", Integer.toString(body.length),
+                .withOverrides(Map.of("content-length", Integer.toString(body.length),
                         "x-amz-checksum-crc32", Base64.getEncoder().encodeToString(
                                 ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array())));
         RequestHead head = RequestHead.parse(method, "/" + bucket.localName() + "?" + query, headers);

@@ -32,8 +32,8 @@ public final class DefaultEncryption {
                 .map(BucketEncryption::parse)
                 .orElseThrow(() -> new S3Exception(S3ErrorCode.NO_ENCRYPTION_CONFIGURATION,
                         "The server side encryption configuration was not found")
-                        .detail("BucketName", call.bucket().localName()));
-        XmlOutput xml = XmlOutput.result(ROOT).open("Rule");
+                        .withDetail("BucketName", call.bucket().localName()));
+        XmlOutput xml = XmlOutput.inS3Namespace(ROOT).open("Rule");
         rule.byDefault()
                 .ifPresent(encryption -> xml.open(BY_DEFAULT)
                         .element("SSEAlgorithm", EncryptionHeaders.algorithm(encryption))
@@ -50,7 +50,7 @@ public final class DefaultEncryption {
         if (!xml.nextChild() || !xml.name().equals("Rule")) {
             throw XmlInput.malformed("it needs a Rule");
         }
-        BucketEncryption rule = rule(xml);
+        BucketEncryption rule = readRule(xml);
         if (xml.nextChild()) {
             throw XmlInput.malformed("it takes exactly one Rule");
         }
@@ -63,7 +63,7 @@ public final class DefaultEncryption {
         return S3Response.of(204);
     }
 
-    private static BucketEncryption rule(XmlInput xml) throws S3Exception {
+    private static BucketEncryption readRule(XmlInput xml) throws S3Exception {
         Encryption byDefault = null;
         boolean bucketKey = false;
         boolean blocked = false;

@@ -73,7 +73,8 @@ public final class EncryptionHeaders {
     }
 
     /** Returns an object's metadata, for which S3 demands the customer key too. */
-    public static ObjectStat stat(S3Call call, ObjectReader objects) throws S3Exception, ObjectStoreException {
+    public static ObjectStat statAndCheckCustomerKey(S3Call call, ObjectReader objects)
+            throws S3Exception, ObjectStoreException {
         RequestContext context = readContext(call);
         ObjectStat stat = objects.stat(context, call.object());
         var _ = Envelope.checkCustomerKey(Envelope.of(stat.attributes()), context.encryption().key());
@@ -98,14 +99,14 @@ public final class EncryptionHeaders {
     }
 
     private static Optional<Encryption> parseManagedEncryption(Headers headers) throws S3Exception {
-        Optional<String> algorithm = headers.single(SSE);
+        Optional<String> algorithm = headers.getSingleValue(SSE);
         if (algorithm.isEmpty() && !headers.has(KEY_ID) && !headers.has(CONTEXT)) {
             return Optional.empty();
         }
         return Optional.of(
-                parseManagedEncryption(algorithm.orElse(AES256), headers.single(KEY_ID).orElse(""),
-                        headers.single(CONTEXT).orElse(""),
-                        Boolean.parseBoolean(headers.single(BUCKET_KEY).orElse(""))));
+                parseManagedEncryption(algorithm.orElse(AES256), headers.getSingleValue(KEY_ID).orElse(""),
+                        headers.getSingleValue(CONTEXT).orElse(""),
+                        Boolean.parseBoolean(headers.getSingleValue(BUCKET_KEY).orElse(""))));
     }
 
     public static Encryption parseManagedEncryption(String algorithm, String keyId, String context, boolean bucketKey)
@@ -134,8 +135,8 @@ public final class EncryptionHeaders {
         if (!hasAny(headers, prefix)) {
             return Optional.empty();
         }
-        String algorithm = required(headers, prefix + "algorithm");
-        byte[] key = base64(required(headers, prefix + "key"));
+        String algorithm = requireCustomerKeyHeader(headers, prefix + "algorithm");
+        byte[] key = base64(requireCustomerKeyHeader(headers, prefix + "key"));
         if (!algorithm.equals(AES256)) {
             throw new S3Exception(S3ErrorCode.INVALID_ENCRYPTION_ALGORITHM,
                     "The encryption request is not valid. Supported value: AES256.");
@@ -143,13 +144,14 @@ public final class EncryptionHeaders {
         if (key.length != DataKey.BYTES) {
             throw invalid("The secret key was invalid for the specified algorithm; send 256 bits in base64.");
         }
-        if (!MessageDigest.isEqual(Digests.md5().digest(key), base64(required(headers, prefix + "key-md5")))) {
+        if (!MessageDigest.isEqual(Digests.md5().digest(key),
+                base64(requireCustomerKeyHeader(headers, prefix + "key-md5")))) {
             throw invalid("The calculated MD5 hash of the key did not match the hash that was provided.");
         }
         return Optional.of(new SecretKeySpec(key, "AES"));
     }
 
-    private static String required(Headers headers, String name) throws S3Exception {
+    private static String requireCustomerKeyHeader(Headers headers, String name) throws S3Exception {
         return headers.get(name)
                 .orElseThrow(() -> invalid("Requests with a customer-provided key must include " + name));
     }
@@ -164,7 +166,7 @@ public final class EncryptionHeaders {
     }
 
     private static S3Exception invalid(String message) {
-        return new S3Exception(S3ErrorCode.INVALID_ARGUMENT, message).detail("ArgumentName", SSE);
+        return new S3Exception(S3ErrorCode.INVALID_ARGUMENT, message).withDetail("ArgumentName", SSE);
     }
 
     public static String algorithm(Encryption encryption) {

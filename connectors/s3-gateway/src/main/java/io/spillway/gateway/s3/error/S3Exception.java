@@ -27,13 +27,13 @@ public final class S3Exception extends Exception {
     }
 
     /** Returns a copy with an additional XML element. */
-    public S3Exception detail(String element, String value) {
-        return new S3Exception(code, text(), with(details, element, value), headers);
+    public S3Exception withDetail(String element, String value) {
+        return new S3Exception(code, text(), copyWithEntry(details, element, value), headers);
     }
 
     /** Returns a copy with an additional response header. */
-    public S3Exception header(String name, String value) {
-        return new S3Exception(code, text(), details, with(headers, name, value));
+    public S3Exception withHeader(String name, String value) {
+        return new S3Exception(code, text(), details, copyWithEntry(headers, name, value));
     }
 
     public S3ErrorCode code() {
@@ -62,15 +62,15 @@ public final class S3Exception extends Exception {
     }
 
     public static S3Exception invalidArgument(String name, String value, String message) {
-        return new S3Exception(S3ErrorCode.INVALID_ARGUMENT, message).detail("ArgumentName", name)
-                .detail("ArgumentValue", value);
+        return new S3Exception(S3ErrorCode.INVALID_ARGUMENT, message).withDetail("ArgumentName", name)
+                .withDetail("ArgumentValue", value);
     }
 
     public static S3Exception invalidRequest(String message) {
         return new S3Exception(S3ErrorCode.INVALID_REQUEST, message);
     }
 
-    private static Map<String, String> with(Map<String, String> map, String key, String value) {
+    private static Map<String, String> copyWithEntry(Map<String, String> map, String key, String value) {
         Map<String, String> more = new LinkedHashMap<>(map);
         more.put(key, value);
         return Collections.unmodifiableMap(more);

@@ -23,7 +23,7 @@ public final class StoreErrors {
      * Returns a retryable error for a request without a version ID whose object was replaced meanwhile. Clients would
      * take "no such version" for a missing object.
      */
-    public static ObjectStoreException replaced(ObjectStoreException.NoSuchVersion cause) {
+    public static ObjectStoreException concurrentOverwriteError(ObjectStoreException.NoSuchVersion cause) {
         return new ObjectStoreException.Unavailable("the object was overwritten or deleted during the request",
                 Duration.ofSeconds(1), cause);
     }
@@ -31,85 +31,88 @@ public final class StoreErrors {
     public static S3Exception translate(ObjectStoreException e) {
         return switch (e) {
             // S3 responds this way when an object's encryption key is gone.
-            case ObjectStoreException.Shredded _ -> error(S3ErrorCode.ACCESS_DENIED, e);
+            case ObjectStoreException.Shredded _ -> toS3Exception(S3ErrorCode.ACCESS_DENIED, e);
             case ObjectStoreException.Unavailable unavailable ->
-                retryLater(S3ErrorCode.SERVICE_UNAVAILABLE, text(e), unavailable.retryAfter());
-            case ObjectStoreException.PreconditionFailed _ -> error(S3ErrorCode.PRECONDITION_FAILED, e)
-                    .detail("Condition", text(e));
-            case ObjectStoreException.ContainerExists exists -> error(exists.byCaller()
+                retryLater(S3ErrorCode.SERVICE_UNAVAILABLE, clientMessageOf(e), unavailable.retryAfter());
+            case ObjectStoreException.PreconditionFailed _ -> toS3Exception(S3ErrorCode.PRECONDITION_FAILED, e)
+                    .withDetail("Condition", clientMessageOf(e));
+            case ObjectStoreException.ContainerExists exists -> toS3Exception(exists.byCaller()
                     ? S3ErrorCode.BUCKET_ALREADY_OWNED_BY_YOU
                     : S3ErrorCode.BUCKET_ALREADY_EXISTS, e);
             case ObjectStoreException.NoSuchContainer absent ->
-                error(S3ErrorCode.NO_SUCH_BUCKET, e).detail("BucketName", absent.name());
+                toS3Exception(S3ErrorCode.NO_SUCH_BUCKET, e).withDetail("BucketName", absent.name());
             case ObjectStoreException.ContainerNotEmpty _ -> new S3Exception(S3ErrorCode.BUCKET_NOT_EMPTY,
-                    "The bucket you tried to delete is not empty: " + text(e));
-            case ObjectStoreException.NoSuchKey absent -> absent.marker().map(marker -> withDeleteMarkerHeaders(error(
-                    S3ErrorCode.NO_SUCH_KEY, e), marker)).orElseGet(() -> error(S3ErrorCode.NO_SUCH_KEY, e))
-                    .detail("Key", absent.key());
+                    "The bucket you tried to delete is not empty: " + clientMessageOf(e));
+            case ObjectStoreException.NoSuchKey absent -> absent.marker()
+                    .map(marker -> withDeleteMarkerHeaders(toS3Exception(
+                            S3ErrorCode.NO_SUCH_KEY, e), marker))
+                    .orElseGet(() -> toS3Exception(S3ErrorCode.NO_SUCH_KEY, e))
+                    .withDetail("Key", absent.key());
             case ObjectStoreException.IsDeleteMarker there -> withDeleteMarkerHeaders(new S3Exception(
                     S3ErrorCode.METHOD_NOT_ALLOWED,
-                    "The specified method is not allowed against this resource.").detail("ResourceType",
+                    "The specified method is not allowed against this resource.").withDetail("ResourceType",
                             "DeleteMarker"),
-                    there.marker()).header("allow", "DELETE").header("last-modified",
-                            HttpDates.header(there.marker().modified()));
-            case ObjectStoreException.NoSuchVersion _ -> error(S3ErrorCode.NO_SUCH_VERSION, e);
-            case ObjectStoreException.NoSuchUpload _ -> error(S3ErrorCode.NO_SUCH_UPLOAD, e);
+                    there.marker()).withHeader("allow", "DELETE").withHeader("last-modified",
+                            HttpDates.formatForHeader(there.marker().modified()));
+            case ObjectStoreException.NoSuchVersion _ -> toS3Exception(S3ErrorCode.NO_SUCH_VERSION, e);
+            case ObjectStoreException.NoSuchUpload _ -> toS3Exception(S3ErrorCode.NO_SUCH_UPLOAD, e);
             // The message omits the owner, which an unauthorised caller must not learn.
             case ObjectStoreException.AccessDenied _ -> new S3Exception(S3ErrorCode.ACCESS_DENIED, "Access Denied");
             case ObjectStoreException.BeyondKeyRights _,ObjectStoreException.ReadOnly _ ->
-                error(S3ErrorCode.ACCESS_DENIED, e);
-            case ObjectStoreException.AclsDisabled _ -> error(S3ErrorCode.ACL_NOT_SUPPORTED, e);
-            case ObjectStoreException.PublicAccessBlocked _ -> error(S3ErrorCode.ACCESS_DENIED, e);
-            case ObjectStoreException.KeyRefused refused -> error(switch (refused.reason()) {
+                toS3Exception(S3ErrorCode.ACCESS_DENIED, e);
+            case ObjectStoreException.AclsDisabled _ -> toS3Exception(S3ErrorCode.ACL_NOT_SUPPORTED, e);
+            case ObjectStoreException.PublicAccessBlocked _ -> toS3Exception(S3ErrorCode.ACCESS_DENIED, e);
+            case ObjectStoreException.KeyRefused refused -> toS3Exception(switch (refused.reason()) {
                 case INVALID -> S3ErrorCode.INVALID_REQUEST;
                 case DENIED -> S3ErrorCode.ACCESS_DENIED;
                 case NOT_FOUND -> S3ErrorCode.KMS_NOT_FOUND;
             }, e);
             case ObjectStoreException.Locked _ -> new S3Exception(S3ErrorCode.ACCESS_DENIED,
-                    "Access Denied because object protected by object lock. " + text(e));
-            case ObjectStoreException.CopyRequired _ -> error(S3ErrorCode.COPY_REQUIRED, e);
-            case ObjectStoreException.TokenReused _ -> error(S3ErrorCode.IDEMPOTENCY_PARAMETER_MISMATCH, e);
-            case ObjectStoreException.KeyTooLong _ -> error(S3ErrorCode.KEY_TOO_LONG, e);
-            case ObjectStoreException.FunctionRefused _ -> error(S3ErrorCode.INVALID_REQUEST, e);
+                    "Access Denied because object protected by object lock. " + clientMessageOf(e));
+            case ObjectStoreException.CopyRequired _ -> toS3Exception(S3ErrorCode.COPY_REQUIRED, e);
+            case ObjectStoreException.TokenReused _ -> toS3Exception(S3ErrorCode.IDEMPOTENCY_PARAMETER_MISMATCH, e);
+            case ObjectStoreException.KeyTooLong _ -> toS3Exception(S3ErrorCode.KEY_TOO_LONG, e);
+            case ObjectStoreException.FunctionRefused _ -> toS3Exception(S3ErrorCode.INVALID_REQUEST, e);
             case ObjectStoreException.NotLocking _,ObjectStoreException.ChecksumMissing _ ->
-                error(S3ErrorCode.INVALID_REQUEST, e);
+                toS3Exception(S3ErrorCode.INVALID_REQUEST, e);
             case ObjectStoreException.RetentionOver _,ObjectStoreException.RetentionTooLong _ ->
-                error(S3ErrorCode.INVALID_ARGUMENT, e);
-            case ObjectStoreException.WrongVersioning _ -> error(S3ErrorCode.INVALID_BUCKET_STATE, e);
-            case ObjectStoreException.UpgradeUnfinished _ -> error(S3ErrorCode.INVALID_BUCKET_STATE, e);
-            case ObjectStoreException.TooManyContainers _ -> error(S3ErrorCode.TOO_MANY_BUCKETS, e);
-            case ObjectStoreException.QuotaExceeded _ -> error(S3ErrorCode.QUOTA_EXCEEDED, e);
-            case ObjectStoreException.ChecksumMismatch _ -> error(S3ErrorCode.BAD_DIGEST, e);
-            case ObjectStoreException.WrongLength _ -> error(S3ErrorCode.INCOMPLETE_BODY, e);
-            case ObjectStoreException.InvalidPart _ -> error(S3ErrorCode.INVALID_PART, e);
-            case ObjectStoreException.RangeOutsideObject _ -> error(S3ErrorCode.INVALID_ARGUMENT, e);
-            case ObjectStoreException.InvalidPartOrder _ -> error(S3ErrorCode.INVALID_PART_ORDER, e);
-            case ObjectStoreException.PartTooSmall _ -> error(S3ErrorCode.ENTITY_TOO_SMALL, e);
-            case ObjectStoreException.WrongClaim _ -> error(S3ErrorCode.INVALID_REQUEST, e);
-            case ObjectStoreException.TooLarge _ -> error(S3ErrorCode.ENTITY_TOO_LARGE, e);
-            case ObjectStoreException.NoSuchWebhook _ -> error(S3ErrorCode.INVALID_ARGUMENT, e);
-            case ObjectStoreException.UnknownStoragePolicy _ -> error(S3ErrorCode.INVALID_ARGUMENT, e);
-            case ObjectStoreException.InsufficientStorage _ -> error(S3ErrorCode.INSUFFICIENT_STORAGE, e);
+                toS3Exception(S3ErrorCode.INVALID_ARGUMENT, e);
+            case ObjectStoreException.WrongVersioning _ -> toS3Exception(S3ErrorCode.INVALID_BUCKET_STATE, e);
+            case ObjectStoreException.UpgradeUnfinished _ -> toS3Exception(S3ErrorCode.INVALID_BUCKET_STATE, e);
+            case ObjectStoreException.TooManyContainers _ -> toS3Exception(S3ErrorCode.TOO_MANY_BUCKETS, e);
+            case ObjectStoreException.QuotaExceeded _ -> toS3Exception(S3ErrorCode.QUOTA_EXCEEDED, e);
+            case ObjectStoreException.ChecksumMismatch _ -> toS3Exception(S3ErrorCode.BAD_DIGEST, e);
+            case ObjectStoreException.WrongLength _ -> toS3Exception(S3ErrorCode.INCOMPLETE_BODY, e);
+            case ObjectStoreException.InvalidPart _ -> toS3Exception(S3ErrorCode.INVALID_PART, e);
+            case ObjectStoreException.RangeOutsideObject _ -> toS3Exception(S3ErrorCode.INVALID_ARGUMENT, e);
+            case ObjectStoreException.InvalidPartOrder _ -> toS3Exception(S3ErrorCode.INVALID_PART_ORDER, e);
+            case ObjectStoreException.PartTooSmall _ -> toS3Exception(S3ErrorCode.ENTITY_TOO_SMALL, e);
+            case ObjectStoreException.WrongClaim _ -> toS3Exception(S3ErrorCode.INVALID_REQUEST, e);
+            case ObjectStoreException.TooLarge _ -> toS3Exception(S3ErrorCode.ENTITY_TOO_LARGE, e);
+            case ObjectStoreException.NoSuchWebhook _ -> toS3Exception(S3ErrorCode.INVALID_ARGUMENT, e);
+            case ObjectStoreException.UnknownStoragePolicy _ -> toS3Exception(S3ErrorCode.INVALID_ARGUMENT, e);
+            case ObjectStoreException.InsufficientStorage _ -> toS3Exception(S3ErrorCode.INSUFFICIENT_STORAGE, e);
             case ObjectStoreException.Archived _,ObjectStoreException.NotArchived _ ->
-                error(S3ErrorCode.INVALID_OBJECT_STATE, e);
-            case ObjectStoreException.OutcomeUnknown _ -> error(S3ErrorCode.INTERNAL_ERROR, e);
-            case ObjectStoreException.Damaged _ -> error(S3ErrorCode.SERVICE_UNAVAILABLE, e);
+                toS3Exception(S3ErrorCode.INVALID_OBJECT_STATE, e);
+            case ObjectStoreException.OutcomeUnknown _ -> toS3Exception(S3ErrorCode.INTERNAL_ERROR, e);
+            case ObjectStoreException.Damaged _ -> toS3Exception(S3ErrorCode.SERVICE_UNAVAILABLE, e);
         };
     }
 
     private static S3Exception withDeleteMarkerHeaders(S3Exception error, DeleteMarker marker) {
-        return error.header("x-amz-delete-marker", "true").header("x-amz-version-id", marker.id().toString());
+        return error.withHeader("x-amz-delete-marker", "true").withHeader("x-amz-version-id", marker.id().toString());
     }
 
     /** Returns a 503 with Retry-After in whole seconds, at least one. */
     public static S3Exception retryLater(S3ErrorCode code, String message, Duration after) {
         long seconds = Math.max(1, after.plusMillis(999).toSeconds());
-        return new S3Exception(code, message).header("retry-after", Long.toString(seconds));
+        return new S3Exception(code, message).withHeader("retry-after", Long.toString(seconds));
     }
 
-    private static S3Exception error(S3ErrorCode code, ObjectStoreException e) {
-        return standardMessage(code).map(message -> new S3Exception(code, message).detail("Detail", text(e)))
-                .orElseGet(() -> new S3Exception(code, text(e)));
+    private static S3Exception toS3Exception(S3ErrorCode code, ObjectStoreException e) {
+        return standardMessage(code)
+                .map(message -> new S3Exception(code, message).withDetail("Detail", clientMessageOf(e)))
+                .orElseGet(() -> new S3Exception(code, clientMessageOf(e)));
     }
 
     /** Programs recognise these errors by S3's wording. */
@@ -128,7 +131,7 @@ public final class StoreErrors {
         });
     }
 
-    private static String text(ObjectStoreException e) {
+    private static String clientMessageOf(ObjectStoreException e) {
         String text = e.clientMessage();
         long minute = TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
         if (!text.equals(e.getMessage()) && LAST_LOGGED_MINUTE.getAndSet(minute) != minute) {

@@ -20,12 +20,12 @@ public final class FairShares {
     private static final int SHARE = 3;
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final Map<Object, Integer> held = new HashMap<>();
+    private final Map<Object, Integer> unitsByAccount = new HashMap<>();
     /** The waiters in arrival order, at most one per connection. */
     private final Set<Waiter> waiting = new LinkedHashSet<>();
     /** The free units; negative while reserved units are in use. */
-    private int free;
-    private final int reserve;
+    private int freeUnits;
+    private final int reservedUnits;
     private final int minPerAccount;
     private final int maxPerAccount;
 
@@ -44,8 +44,8 @@ public final class FairShares {
 
     /** @param minPerAccount the units that each account is guaranteed while the reserve lasts */
     public FairShares(int units, int minPerAccount) {
-        free = units;
-        reserve = units / 4;
+        freeUnits = units;
+        reservedUnits = units / 4;
         this.minPerAccount = minPerAccount;
         maxPerAccount = Math.ceilDiv(units * SHARE, SHARE + 1);
     }
@@ -93,25 +93,25 @@ public final class FairShares {
         }
     }
 
-    private int held(Object account) {
-        return held.getOrDefault(account, 0);
+    private int unitsHeldBy(Object account) {
+        return unitsByAccount.getOrDefault(account, 0);
     }
 
     /** Applies the threshold to the last requested unit, as if the account already held the others. */
     private boolean canAcquire(Object account, int units) {
-        int has = held(account) + units - 1;
-        int left = free - units + 1;
-        return has < SHARE * (long) left || (has < minPerAccount && left > -reserve);
+        int has = unitsHeldBy(account) + units - 1;
+        int left = freeUnits - units + 1;
+        return has < SHARE * (long) left || (has < minPerAccount && left > -reservedUnits);
     }
 
     private void grantUnits(Object account, int units) {
-        free -= units;
-        held.merge(account, units, Integer::sum);
+        freeUnits -= units;
+        unitsByAccount.merge(account, units, Integer::sum);
     }
 
     private void releaseAndAdmitWaiters(Object account, int units) {
-        free += units;
-        held.computeIfPresent(account, (_, count) -> count == units ? null : count - units);
+        freeUnits += units;
+        unitsByAccount.computeIfPresent(account, (_, count) -> count == units ? null : count - units);
         for (Optional<Waiter> next = nextEligibleWaiter(); next.isPresent(); next = nextEligibleWaiter()) {
             Waiter admitted = next.get();
             grantUnits(admitted.account, admitted.units);
@@ -124,7 +124,8 @@ public final class FairShares {
     private Optional<Waiter> nextEligibleWaiter() {
         Waiter next = null;
         for (Waiter each : waiting) {
-            if (canAcquire(each.account, each.units) && (next == null || held(each.account) < held(next.account))) {
+            if (canAcquire(each.account, each.units)
+                    && (next == null || unitsHeldBy(each.account) < unitsHeldBy(next.account))) {
                 next = each;
             }
         }

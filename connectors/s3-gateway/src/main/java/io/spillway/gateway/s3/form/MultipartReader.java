@@ -73,7 +73,7 @@ final class MultipartReader implements BodyReader {
         if (ended) {
             return -1;
         }
-        int count = available(delimiter, target.remaining());
+        int count = bytesBeforeDelimiter(delimiter, target.remaining());
         if (count < 0) {
             skipRest();
             ended = true;
@@ -94,12 +94,12 @@ final class MultipartReader implements BodyReader {
             textUntil(delimiter);
         }
         while (raw.read(ahead.clear()) >= 0) {
-            charge(ahead.position());
+            countFieldBytes(ahead.position());
         }
     }
 
     private boolean hasNextPart() throws IOException {
-        fill(2);
+        bufferAtLeast(2);
         if (ahead.get(ahead.position()) == '-' && ahead.get(ahead.position() + 1) == '-') {
             return false;
         }
@@ -124,9 +124,10 @@ final class MultipartReader implements BodyReader {
 
     private String textUntil(byte[] end) throws IOException {
         StringBuilder text = new StringBuilder();
-        charge(end.length);
-        for (int count = available(end, BUFFER_BYTES); count >= 0; count = available(end, BUFFER_BYTES)) {
-            charge(count);
+        countFieldBytes(end.length);
+        for (int count = bytesBeforeDelimiter(end, BUFFER_BYTES); count >= 0; count = bytesBeforeDelimiter(end,
+                BUFFER_BYTES)) {
+            countFieldBytes(count);
             text.append(new String(ahead.array(), ahead.position(), count, StandardCharsets.ISO_8859_1));
             ahead.position(ahead.position() + count);
         }
@@ -134,8 +135,8 @@ final class MultipartReader implements BodyReader {
     }
 
     /** Returns how many buffered bytes are known to precede {@code end}; or consumes {@code end} and returns -1. */
-    private int available(byte[] end, int limit) throws IOException {
-        fill(end.length);
+    private int bytesBeforeDelimiter(byte[] end, int limit) throws IOException {
+        bufferAtLeast(end.length);
         byte[] bytes = ahead.array();
         int start = ahead.position();
         int stop = start + Math.min(limit, ahead.remaining() - end.length + 1);
@@ -151,7 +152,7 @@ final class MultipartReader implements BodyReader {
         return stop - start;
     }
 
-    private void fill(int bytes) throws IOException {
+    private void bufferAtLeast(int bytes) throws IOException {
         while (ahead.remaining() < bytes) {
             int count = raw.read(ahead.compact());
             ahead.flip();
@@ -161,7 +162,7 @@ final class MultipartReader implements BodyReader {
         }
     }
 
-    private void charge(int bytes) throws BodyException {
+    private void countFieldBytes(int bytes) throws BodyException {
         fieldBytes += bytes;
         if (fieldBytes > MAX_FIELD_BYTES) {
             throw new BodyException(S3ErrorCode.MAX_POST_PRE_DATA_LENGTH_EXCEEDED,

@@ -42,7 +42,7 @@ public final class PostForm implements BodyReader {
     private final ResourcePath.Key path;
     private final VerifiedRequest request;
     private final PostPolicy.SizeRange size;
-    private long received;
+    private long receivedBytes;
 
     /** Reads and verifies the fields of a POST to a bucket. */
     public PostForm(RequestHead post, ContainerName bucket, BodyReader body, RequestVerifier verifier, Clock clock)
@@ -69,8 +69,8 @@ public final class PostForm implements BodyReader {
                     "Bucket POST must contain a field named 'key'.  If it is specified, please check the order of"
                             + " the fields.");
         }
-        path = new ResourcePath.Key(bucket, ResourcePath.key(fields.get("key")));
-        RequestHead head = new RequestHead(post.method(), post.path(), post.query(), headers(post, fields));
+        path = new ResourcePath.Key(bucket, ResourcePath.parseKey(fields.get("key")));
+        RequestHead head = new RequestHead(post.method(), post.path(), post.query(), headersFromFields(post, fields));
         request = verifier.verifyForm(head, fields);
         fields.put("bucket", bucket.value());
         String policy = fields.get("policy");
@@ -89,11 +89,11 @@ public final class PostForm implements BodyReader {
     @Override
     public int read(ByteBuffer target) throws IOException {
         int count = file.read(target);
-        received += Math.max(count, 0);
-        if (received > size.max()) {
+        receivedBytes += Math.max(count, 0);
+        if (receivedBytes > size.max()) {
             throw wrongSize(S3ErrorCode.ENTITY_TOO_LARGE, "exceeds the maximum", "MaxSizeAllowed", size.max());
         }
-        if (count < 0 && received < size.min()) {
+        if (count < 0 && receivedBytes < size.min()) {
             throw wrongSize(S3ErrorCode.ENTITY_TOO_SMALL, "is smaller than the minimum", "MinSizeAllowed", size.min());
         }
         return count;
@@ -106,18 +106,18 @@ public final class PostForm implements BodyReader {
         Optional<URI> redirect = redirect();
         if (redirect.isPresent()) {
             String[] url = redirect.get().toASCIIString().split("#", 2);
-            return S3Response.of(303, put.headers()).with("location",
+            return S3Response.of(303, put.headers()).withHeader("location",
                     url[0] + (url[0].contains("?") ? "&" : "?") + "bucket=" + path.bucket().localName() + "&key=" + key
                             + "&etag="
                             + PercentCoding.encode(etag) + (url.length > 1 ? "#" + url[1] : ""));
         }
         String location = scheme + "://" + request.head().headers().get("host").orElse("")
                 + request.head().canonicalPath().replaceFirst("/$", "") + "/" + key;
-        Map<String, String> headers = put.with("location", location).headers();
+        Map<String, String> headers = put.withHeader("location", location).headers();
         return switch (fields.getOrDefault("success_action_status", "")) {
             case "200" -> S3Response.of(200, headers);
             case "201" -> new S3Response(201, headers,
-                    new S3Response.Xml(XmlOutput.plain("PostResponse").element("Location", location)
+                    new S3Response.Xml(XmlOutput.withoutNamespace("PostResponse").element("Location", location)
                             .element("Bucket", path.bucket().localName()).element("Key", path.key().value())
                             .element("ETag", etag).bytes()));
             default -> S3Response.of(204, headers);
@@ -138,11 +138,11 @@ public final class PostForm implements BodyReader {
         if (!post.query().names().stream().allMatch(name -> name.startsWith("x-") && !name.startsWith("x-amz-"))) {
             throw S3Exception.notImplemented("POST to a bucket with the query parameters " + post.query().names());
         }
-        String type = post.headers().single("content-type").orElse("");
+        String type = post.headers().getSingleValue("content-type").orElse("");
         if (!type.toLowerCase(Locale.ROOT).startsWith("multipart/form-data")) {
             throw new S3Exception(S3ErrorCode.PRECONDITION_FAILED,
                     "At least one of the pre-conditions you specified did not hold")
-                    .detail("Condition", "Bucket POST must be of the enclosure-type multipart/form-data");
+                    .withDetail("Condition", "Bucket POST must be of the enclosure-type multipart/form-data");
         }
         for (String name : post.headers().names()) {
             if (name.matches("authorization|if-.*|x-spillway-.*|x-amz-(?!user-agent).*")) {
@@ -153,7 +153,7 @@ public final class PostForm implements BodyReader {
         return type;
     }
 
-    private static Headers headers(RequestHead post, Map<String, String> fields) throws S3Exception {
+    private static Headers headersFromFields(RequestHead post, Map<String, String> fields) throws S3Exception {
         Map<String, String> headers = new HashMap<>();
         for (Map.Entry<String, String> field : fields.entrySet()) {
             String name = field.getKey().equals("acl") ? "x-amz-acl" : field.getKey();
@@ -178,6 +178,6 @@ public final class PostForm implements BodyReader {
 
     private BodyException wrongSize(S3ErrorCode code, String relation, String element, long limit) {
         return new BodyException(new S3Exception(code, "Your proposed upload " + relation + " allowed size")
-                .detail("ProposedSize", Long.toString(received)).detail(element, Long.toString(limit)));
+                .withDetail("ProposedSize", Long.toString(receivedBytes)).withDetail(element, Long.toString(limit)));
     }
 }

@@ -44,7 +44,7 @@ final class PostPolicy {
     }
 
     private record Condition(String operator, String field, String value) {
-        boolean holds(String actual) {
+        boolean isSatisfiedBy(String actual) {
             if (operator.equals("eq")) {
                 return actual.equals(value);
             }
@@ -77,7 +77,7 @@ final class PostPolicy {
         }
         Set<String> uncovered = new TreeSet<>(fields.keySet());
         for (Condition condition : conditions) {
-            if (!condition.holds(fields.getOrDefault(condition.field, ""))) {
+            if (!condition.isSatisfiedBy(fields.getOrDefault(condition.field, ""))) {
                 throw denied("Policy Condition failed: [\"%s\", \"$%s\", \"%s\"]".formatted(condition.operator,
                         condition.field, condition.value));
             }
@@ -96,7 +96,7 @@ final class PostPolicy {
             String name = json.currentName();
             JsonToken value = json.nextToken();
             switch (name) {
-                case "expiration" -> expiration = Optional.of(Instant.parse(scalar(json)));
+                case "expiration" -> expiration = Optional.of(Instant.parse(readScalar(json)));
                 case "conditions" -> {
                     require(value == JsonToken.START_ARRAY, "Invalid 'conditions' value: must be a List.");
                     while (json.nextToken() != JsonToken.END_ARRAY) {
@@ -116,7 +116,7 @@ final class PostPolicy {
         require(start.isStructStart(), "Invalid condition test: must be a List or Object.");
         List<String> terms = new ArrayList<>();
         while (!json.nextToken().isStructEnd()) {
-            terms.add(scalar(json));
+            terms.add(readScalar(json));
         }
         if (start == JsonToken.START_OBJECT) {
             require(terms.size() == 2, "Simple-Conditions must have exactly one property specified.");
@@ -132,18 +132,19 @@ final class PostPolicy {
                 conditions
                         .add(new Condition(operator, terms.get(1).substring(1).toLowerCase(Locale.ROOT), terms.get(2)));
             }
-            case "content-length-range" -> size = new SizeRange(/* min= */ Math.max(size.min, bytes(terms.get(1))),
-                    /* max= */ Math.min(size.max, bytes(terms.get(2))));
+            case "content-length-range" ->
+                size = new SizeRange(/* min= */ Math.max(size.min, parseByteCount(terms.get(1))),
+                        /* max= */ Math.min(size.max, parseByteCount(terms.get(2))));
             default -> throw invalid("Invalid Condition: unknown operation '" + operator + "'.");
         }
     }
 
-    private static String scalar(JsonParser json) throws S3Exception, IOException {
+    private static String readScalar(JsonParser json) throws S3Exception, IOException {
         require(!json.currentToken().isStructStart(), "A value must be a string or a number.");
         return json.getText();
     }
 
-    private static long bytes(String text) throws S3Exception {
+    private static long parseByteCount(String text) throws S3Exception {
         require(text.matches("[0-9]{1,19}"), "content-length-range takes two numbers of bytes.");
         return Long.parseLong(text);
     }

@@ -223,7 +223,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         if (!keepAlive) {
-            linger(ctx, ended || closing.isClosing() ? LINGER_SECONDS : LINGER_FOR_BODY_SECONDS);
+            startLingeringClose(ctx, ended || closing.isClosing() ? LINGER_SECONDS : LINGER_FOR_BODY_SECONDS);
         } else if (ended) {
             awaitRequest(ctx);
         } else {
@@ -237,7 +237,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
      * Half-closes the connection and keeps reading for a while. Closing with unread bytes would reset it, and the
      * client might lose the error response.
      */
-    private void linger(ChannelHandlerContext ctx, long seconds) {
+    private void startLingeringClose(ChannelHandlerContext ctx, long seconds) {
         state = State.LINGERING;
         SslHandler tls = ctx.pipeline().get(SslHandler.class);
         if (tls != null) {

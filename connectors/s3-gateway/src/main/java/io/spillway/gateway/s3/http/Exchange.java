@@ -48,7 +48,7 @@ record Exchange(Channel channel, OpenConnections.Connection connection, HttpRequ
         return Optional.of(HttpUtil.getContentLength(request, 0L));
     }
 
-    void requireReadable() throws S3Exception {
+    void requireWellFormedHttp() throws S3Exception {
         if (request.decoderResult().isSuccess()) {
             return;
         }
@@ -56,13 +56,13 @@ record Exchange(Channel channel, OpenConnections.Connection connection, HttpRequ
             case TooLongHttpLineException _,TooLongHttpHeaderException _ -> new S3Exception(
                     S3ErrorCode.REQUEST_HEADER_SECTION_TOO_LARGE,
                     "Your request header and query parameters exceed the maximum allowed size.")
-                    .detail("MaxSizeAllowed", Integer.toString(GatewayLimits.MAX_HEADER_BYTES));
+                    .withDetail("MaxSizeAllowed", Integer.toString(GatewayLimits.MAX_HEADER_BYTES));
             case Throwable malformed -> new S3Exception(S3ErrorCode.BAD_REQUEST,
                     "An error occurred when parsing the HTTP request: " + malformed.getMessage());
         };
     }
 
-    RequestHead head(String target) throws S3Exception {
+    RequestHead parseRequestHead(String target) throws S3Exception {
         List<Map.Entry<String, String>> entries = new ArrayList<>(request.headers().size());
         request.headers().forEach(entries::add);
         return RequestHead.parse(request.method().name(), target,

@@ -29,7 +29,7 @@ public interface Frontend {
     Map<String, String> commonHeaders(String requestId);
 
     /** Builds this API's response to a server or store error. */
-    S3Response error(S3Exception error);
+    S3Response errorResponse(S3Exception error);
 
     /** A status with its reason phrase. */
     static String statusLine(int status) {
@@ -39,7 +39,7 @@ public interface Frontend {
     /** @param operation the nearest one in S3, for logs and metrics; without one, the request needs no slot */
     record Routed(AccountPrincipal caller, Optional<S3Operation> operation, Optional<ContainerName> bucket,
             Optional<ObjectKey> key, Handler handler) {
-        public static Routed answered(AccountPrincipal caller, S3Response response) {
+        public static Routed withFixedResponse(AccountPrincipal caller, S3Response response) {
             return new Routed(caller, Optional.empty(), Optional.empty(), Optional.empty(), (_, _) -> response);
         }
     }

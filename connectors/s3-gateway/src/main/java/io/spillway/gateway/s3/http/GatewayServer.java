@@ -102,7 +102,7 @@ public final class GatewayServer implements AutoCloseable {
     private final OpenConnections open;
     private final Optional<SslContext> tls;
     private final Channel listening;
-    private final List<Channel> frontends = new CopyOnWriteArrayList<>();
+    private final List<Channel> frontendChannels = new CopyOnWriteArrayList<>();
     // A private allocator with few arenas and no thread caches keeps pooled memory small and bounded.
     private final PooledByteBufAllocator buffers = new PooledByteBufAllocator(true, 0, ARENAS, ALLOCATOR_PAGE_BYTES,
             CHUNK_ORDER, 0, 0,
@@ -113,7 +113,7 @@ public final class GatewayServer implements AutoCloseable {
             GatewayLimits limits, Optional<X509ExtendedKeyManager> certificate, Clock clock) throws IOException {
         this.limits = limits;
         this.open = new OpenConnections(limits.connections());
-        this.tls = certificate.isPresent() ? Optional.of(context(certificate.get())) : Optional.empty();
+        this.tls = certificate.isPresent() ? Optional.of(createSslContext(certificate.get())) : Optional.empty();
         this.runner = new RequestRunner(operations, limits, clock);
         this.threads = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("s3-request-", 0).factory());
         boolean epoll = Epoll.isAvailable();
@@ -139,7 +139,7 @@ public final class GatewayServer implements AutoCloseable {
         return new GatewayServer(operations, observer, address, limits, certificate, clock);
     }
 
-    private static SslContext context(X509ExtendedKeyManager certificate) throws SSLException {
+    private static SslContext createSslContext(X509ExtendedKeyManager certificate) throws SSLException {
         return SslContextBuilder.forServer(certificate).sslProvider(SslProvider.JDK).protocols("TLSv1.3", "TLSv1.2")
                 .build();
     }
@@ -152,7 +152,7 @@ public final class GatewayServer implements AutoCloseable {
     public InetSocketAddress listen(InetSocketAddress address, Frontend frontend, RequestObserver observer)
             throws IOException {
         Channel port = bind(address, exchange -> runner.run(exchange, Optional.of(frontend), observer));
-        frontends.add(port);
+        frontendChannels.add(port);
         return (InetSocketAddress) port.localAddress();
     }
 
@@ -205,7 +205,7 @@ public final class GatewayServer implements AutoCloseable {
     public void close() {
         closing = true;
         listening.close().awaitUninterruptibly();
-        frontends.forEach(port -> port.close().awaitUninterruptibly());
+        frontendChannels.forEach(port -> port.close().awaitUninterruptibly());
         for (Channel channel : connections) {
             channel.eventLoop().execute(() -> closeIfIdle(channel));
         }

@@ -32,10 +32,10 @@ final class IncomingBody implements BodyReader {
     private boolean ended;
     private boolean discarded;
     private boolean readPending;
-    private long received;
+    private long receivedBytes;
     private Optional<IOException> failure = Optional.empty();
     /** The piece being read. Only the reading thread uses it. */
-    private @Nullable ByteBuf current;
+    private @Nullable ByteBuf currentBuffer;
     private boolean continueExpected;
     private boolean readsAhead = true;
 
@@ -65,7 +65,7 @@ final class IncomingBody implements BodyReader {
         try {
             readPending = false;
             ended = last;
-            received += piece.readableBytes();
+            receivedBytes += piece.readableBytes();
             if (discarded || !piece.isReadable()) {
                 piece.release();
             } else {
@@ -127,7 +127,7 @@ final class IncomingBody implements BodyReader {
     long receivedBytes() {
         lock.lock();
         try {
-            return received;
+            return receivedBytes;
         } finally {
             lock.unlock();
         }
@@ -153,29 +153,29 @@ final class IncomingBody implements BodyReader {
             continueExpected = false;
             port.sendContinue();
         }
-        if (current == null) {
-            current = takePiece();
-            if (current == null) {
+        if (currentBuffer == null) {
+            currentBuffer = takePiece();
+            if (currentBuffer == null) {
                 return -1;
             }
         }
-        ByteBuf piece = current;
+        ByteBuf piece = currentBuffer;
         int count = Math.min(piece.readableBytes(), target.remaining());
         int limit = target.limit();
         piece.readBytes(target.limit(target.position() + count));
         target.limit(limit);
         if (!piece.isReadable()) {
             piece.release();
-            current = null;
+            currentBuffer = null;
         }
         return count;
     }
 
     /** Discards the queued and remaining body. The reading thread calls it when done. */
     void discard() {
-        if (current != null) {
-            current.release();
-            current = null;
+        if (currentBuffer != null) {
+            currentBuffer.release();
+            currentBuffer = null;
         }
         lock.lock();
         try {

@@ -49,7 +49,7 @@ final class RequestRunner {
 
     private final GatewayLimits limits;
     private final ResponseHeads commonHeads;
-    private final AtomicLong ids;
+    private final AtomicLong requestIdCounter;
     private final FairShares slots;
     /** Reads from targets have separate slots, so that a hung target delays only its own readers. */
     private final FairShares remoteSlots;
@@ -62,7 +62,7 @@ final class RequestRunner {
         this.limits = limits;
         this.commonHeads = new ResponseHeads(operations.site(), clock, Map.of());
         // Request IDs never repeat within a process, and rarely across processes.
-        this.ids = new AtomicLong(clock.millis() << 20);
+        this.requestIdCounter = new AtomicLong(clock.millis() << 20);
         this.slots = new FairShares(limits.requests(), 1);
         this.remoteSlots = new FairShares(limits.requests(), 1);
     }
@@ -89,7 +89,8 @@ final class RequestRunner {
         private final Exchange exchange;
         private final Optional<Frontend> frontend;
         private final RequestObserver observer;
-        private final String id = HexFormat.of().withUpperCase().toHexDigits(ids.getAndIncrement() * ID_STEP);
+        private final String id = HexFormat.of().withUpperCase()
+                .toHexDigits(requestIdCounter.getAndIncrement() * ID_STEP);
         private final long start = System.nanoTime();
         private ResponseWriter writer;
         private ResponseHeads heads;
@@ -131,7 +132,7 @@ final class RequestRunner {
             } catch (S3Exception e) {
                 return sendError(e);
             } catch (ObjectStoreException.Archived e) {
-                return sendError(StoreErrors.translate(e).detail("StorageClass", storageClass));
+                return sendError(StoreErrors.translate(e).withDetail("StorageClass", storageClass));
             } catch (ObjectStoreException e) {
                 return sendError(StoreErrors.translate(e));
             } catch (BodyException e) {
@@ -146,20 +147,21 @@ final class RequestRunner {
 
         private boolean perform() throws S3Exception, ObjectStoreException, IOException {
 
-            exchange.requireReadable();
+            exchange.requireWellFormedHttp();
             if (frontend.isPresent()) {
-                return perform(frontend.get(), exchange.head(PercentCoding.encodeRawBytes(exchange.request().uri())));
+                return perform(frontend.get(),
+                        exchange.parseRequestHead(PercentCoding.encodeRawBytes(exchange.request().uri())));
             }
             if (isSiteRequest()) {
                 return serveSiteRequest();
             }
-            RequestHead head = exchange.head(exchange.request().uri());
+            RequestHead head = exchange.parseRequestHead(exchange.request().uri());
             // Forms and IAM calls are read before they have a request slot.
             exchange.body().readAhead(false);
-            if (IamEndpoint.accepts(head)) {
+            if (IamEndpoint.isIamRequest(head)) {
                 return serveIam(head);
             }
-            heads = heads.with(operations.corsHeaders(head));
+            heads = heads.withExtraHeaders(operations.corsHeaders(head));
             VerifiedRequest signed = operations.verify(head);
             Optional<PostForm> form = operations.form(head, exchange.body());
             VerifiedRequest verified = form.map(PostForm::request).orElse(signed);
@@ -178,7 +180,7 @@ final class RequestRunner {
             Frontend.Routed routed = api.route(head, id, (InetSocketAddress) exchange.channel().localAddress(),
                     exchange.connection().client().getAddress());
             AccountName account = routed.caller().account();
-            heads = heads.in(routed.bucket().map(ContainerName::namespace).orElseGet(account::namespace));
+            heads = heads.inNamespace(routed.bucket().map(ContainerName::namespace).orElseGet(account::namespace));
             if (!routed.caller().isAnonymous()) {
                 caller = Optional.of(routed.caller());
                 exchange.connection().markAuthenticated();
@@ -230,7 +232,7 @@ final class RequestRunner {
         }
 
         private boolean perform(S3Call routed) throws S3Exception, ObjectStoreException, IOException {
-            heads = heads.in(routed.namespace());
+            heads = heads.inNamespace(routed.namespace());
             target = Optional.of(new RoutedRequest(routed.account(), routed.operation(), routed.path().bucketName(),
                     routed.path().objectKey(), routed.request().head()));
             acquireSlot(slots, routed.account());
@@ -305,7 +307,7 @@ final class RequestRunner {
                     error = new S3Exception(S3ErrorCode.INTERNAL_ERROR, error.text());
                 }
                 recordFailure(error.code().code(), error.text(), error.rejectedName());
-                response = ResponseHeads.error(error, path(), id);
+                response = ResponseHeads.errorResponse(error, path(), id);
             } finally {
                 early.stop();
             }
@@ -325,14 +327,14 @@ final class RequestRunner {
                         acquireSlot(remoteSlots, new RemoteReader(target.orElseThrow().account(), content.target()));
                     }
                     boolean keepAlive = exchange.keepsAlive();
-                    HttpResponse head = heads.head(response, id, keepAlive);
+                    HttpResponse head = heads.buildHead(response, id, keepAlive);
                     writer.write(head, content, length);
                     status = response.status();
                     return keepAlive;
                 }
             }
             boolean keepAlive = exchange.keepsAlive();
-            HttpResponse head = heads.head(response, id, keepAlive);
+            HttpResponse head = heads.buildHead(response, id, keepAlive);
             writer.write(head, switch (response.body()) {
                 case S3Response.Xml(byte[] document) when !exchange.isHead() -> document;
                 case S3Response.Sealed(byte[] message) -> message;
@@ -358,7 +360,9 @@ final class RequestRunner {
             writer = new ResponseWriter(exchange.channel(), ClientStallDetector.begin(limits));
             try {
                 return send(
-                        frontend.isPresent() ? frontend.get().error(error) : ResponseHeads.error(error, path(), id));
+                        frontend.isPresent()
+                                ? frontend.get().errorResponse(error)
+                                : ResponseHeads.errorResponse(error, path(), id));
             } catch (S3Exception | ObjectStoreException e) {
                 throw new IllegalStateException("an error response must not read from the store", e);
             }

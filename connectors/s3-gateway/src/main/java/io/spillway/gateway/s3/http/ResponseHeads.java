@@ -30,45 +30,46 @@ final class ResponseHeads {
     private final Clock clock;
     private final NamespaceName namespace;
     private final Optional<Frontend> frontend;
-    private final Map<String, String> extra;
+    private final Map<String, String> extraHeaders;
 
-    ResponseHeads(PeerSiteHandler site, Clock clock, Map<String, String> extra) {
-        this(site, clock, extra, Optional.empty(), NamespaceName.DEFAULT);
+    ResponseHeads(PeerSiteHandler site, Clock clock, Map<String, String> extraHeaders) {
+        this(site, clock, extraHeaders, Optional.empty(), NamespaceName.DEFAULT);
     }
 
-    private ResponseHeads(PeerSiteHandler site, Clock clock, Map<String, String> extra, Optional<Frontend> frontend,
+    private ResponseHeads(PeerSiteHandler site, Clock clock, Map<String, String> extraHeaders,
+            Optional<Frontend> frontend,
             NamespaceName namespace) {
         this.namespace = namespace;
         this.frontend = frontend;
-        this.extra = extra;
+        this.extraHeaders = extraHeaders;
         this.site = site;
         this.clock = clock;
     }
 
     /** Returns heads that also carry these headers, on success and on failure. */
-    ResponseHeads with(Map<String, String> headers) {
+    ResponseHeads withExtraHeaders(Map<String, String> headers) {
         return headers.isEmpty() ? this : new ResponseHeads(site, clock, headers);
     }
 
     ResponseHeads of(Frontend other) {
-        return new ResponseHeads(site, clock, extra, Optional.of(other), namespace);
+        return new ResponseHeads(site, clock, extraHeaders, Optional.of(other), namespace);
     }
 
-    ResponseHeads in(NamespaceName other) {
-        return other.equals(namespace) ? this : new ResponseHeads(site, clock, extra, frontend, other);
+    ResponseHeads inNamespace(NamespaceName other) {
+        return other.equals(namespace) ? this : new ResponseHeads(site, clock, extraHeaders, frontend, other);
     }
 
     private String date() {
         Instant now = clock.instant();
         Map.Entry<Long, String> date = lastDate;
         if (date.getKey() != now.getEpochSecond()) {
-            date = Map.entry(now.getEpochSecond(), HttpDates.header(now));
+            date = Map.entry(now.getEpochSecond(), HttpDates.formatForHeader(now));
             lastDate = date;
         }
         return date.getValue();
     }
 
-    HttpResponse head(S3Response response, String requestId, boolean keepAlive) {
+    HttpResponse buildHead(S3Response response, String requestId, boolean keepAlive) {
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(response.status()));
         if (frontend.isPresent()) {
@@ -78,7 +79,7 @@ final class ResponseHeads {
         }
         head.headers()
                 .set(HttpHeaderNames.DATE, date()).set(HttpHeaderNames.SERVER, "Spillway");
-        extra.forEach(head.headers()::set);
+        extraHeaders.forEach(head.headers()::set);
         site.replicatedUpTo(namespace).ifPresent(time -> head.headers().set("x-spillway-as-of", time));
         for (Map.Entry<String, String> header : response.headers().entrySet()) {
             head.headers().set(header.getKey(), header.getValue());
@@ -124,14 +125,14 @@ final class ResponseHeads {
 
     /** Returns the head of a chunked XML response. */
     HttpResponse ofUnknownLength(String requestId, boolean keepAlive) {
-        HttpResponse head = head(S3Response.of(200), requestId, keepAlive);
+        HttpResponse head = buildHead(S3Response.of(200), requestId, keepAlive);
         head.headers().remove(HttpHeaderNames.CONTENT_LENGTH).set(HttpHeaderNames.CONTENT_TYPE, "application/xml")
                 .set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
         return head;
     }
 
     /** Builds the error response. */
-    static S3Response error(S3Exception error, String resource, String requestId) {
+    static S3Response errorResponse(S3Exception error, String resource, String requestId) {
         if (error.code() == S3ErrorCode.NOT_MODIFIED) {
             return S3Response.of(error.code().status(), error.headers());
         }

@@ -49,7 +49,7 @@ final class ResponseWriter {
     private final AtomicInteger unreportedBytes = new AtomicInteger();
     private volatile @Nullable Throwable failure;
     private boolean started;
-    private long sent;
+    private long sentBytes;
 
     ResponseWriter(Channel channel, ClientStallDetector stallDetector) {
         this.channel = channel;
@@ -136,7 +136,7 @@ final class ResponseWriter {
     }
 
     private Piece readBufferedPiece(ObjectContent content, long left) throws IOException, ObjectStoreException {
-        ByteBuf buffer = fill(content, left);
+        ByteBuf buffer = readNextBuffer(content, left);
         return new BufferedPiece(buffer, buffer.readableBytes());
     }
 
@@ -173,10 +173,10 @@ final class ResponseWriter {
 
     /** Returns the body bytes known to have been written to the socket. */
     long sentBytes() {
-        return sent;
+        return sentBytes;
     }
 
-    private ByteBuf fill(ObjectContent content, long left) throws IOException, ObjectStoreException {
+    private ByteBuf readNextBuffer(ObjectContent content, long left) throws IOException, ObjectStoreException {
         int size = (int) Math.min(ObjectContent.PREFERRED_BUFFER, left);
         ByteBuf buffer = channel.alloc().directBuffer(size, size);
         boolean filled = false;
@@ -201,23 +201,23 @@ final class ResponseWriter {
 
     private ChannelPromise releasePermitWhenSent(int bytes) {
         ChannelPromise promise = channel.newPromise();
-        var _ = promise.addListener(sent -> {
-            recordFailure(sent);
+        var _ = promise.addListener(sentBytes -> {
+            recordFailure(sentBytes);
             unreportedBytes.addAndGet(bytes);
             writePermits.release();
         });
         return promise;
     }
 
-    private void recordFailure(Future<?> sent) {
-        if (sent.cause() != null && failure == null) {
-            failure = sent.cause();
+    private void recordFailure(Future<?> sentBytes) {
+        if (sentBytes.cause() != null && failure == null) {
+            failure = sentBytes.cause();
         }
     }
 
     /** Logs a file that became unreadable between verification and sending, which nothing else reports. */
-    private void logFileFailure(Future<?> sent) {
-        Throwable cause = sent.cause();
+    private void logFileFailure(Future<?> sentBytes) {
+        Throwable cause = sentBytes.cause();
         if (cause != null && !isConnectionFailure(cause)) {
             LOG.warn("a response to {} was truncated because its file could not be sent: {}", channel.remoteAddress(),
                     cause.getMessage());
@@ -245,7 +245,7 @@ final class ResponseWriter {
             }
             stallDetector.recordWaitSince(start);
             int bytes = unreportedBytes.getAndSet(0);
-            sent += bytes;
+            sentBytes += bytes;
             stallDetector.recordBytes(bytes);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

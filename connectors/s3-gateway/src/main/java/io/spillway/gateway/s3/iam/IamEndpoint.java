@@ -50,7 +50,7 @@ public final class IamEndpoint {
     }
 
     /** Whether this is a request of the Query protocol. No S3 operation has its shape. */
-    public static boolean accepts(RequestHead head) {
+    public static boolean isIamRequest(RequestHead head) {
         if (head.path().length != 1 || head.headers().get("host").orElse("").contains(".s3-website")) {
             return false;
         }
@@ -66,7 +66,7 @@ public final class IamEndpoint {
         try {
             byte[] form = read(body, heap);
             Optional<IamApi.Signer> signer = verifier.verifyQuery(head, form);
-            Map<String, String> parameters = parameters(head, form);
+            Map<String, String> parameters = parseParameters(head, form);
             String action = Objects.requireNonNullElse(parameters.remove("Action"), "");
             String namespace = STS_VERSION.equals(parameters.remove("Version"))
                     ? "https://sts.amazonaws.com/doc/2011-06-15/"
@@ -77,11 +77,11 @@ public final class IamEndpoint {
             write(xml, action + "Result", result);
             byte[] document = xml.open("ResponseMetadata").element("RequestId", requestId).bytes();
             reserveHeap(heap, document.length);
-            return response(200, document, requestId);
+            return xmlResponse(200, document, requestId);
         } catch (IamException e) {
-            return error(e.code().status(), e.code().text(), e.text(), requestId);
+            return errorResponse(e.code().status(), e.code().text(), e.text(), requestId);
         } catch (S3Exception e) {
-            return error(e.code().status(), e.code().code(), e.text(), requestId);
+            return errorResponse(e.code().status(), e.code().code(), e.text(), requestId);
         }
     }
 
@@ -104,7 +104,7 @@ public final class IamEndpoint {
         }
     }
 
-    private static Map<String, String> parameters(RequestHead head, byte[] form) throws IamException {
+    private static Map<String, String> parseParameters(RequestHead head, byte[] form) throws IamException {
         Map<String, String> parameters = new HashMap<>();
         head.query().names().stream().filter(name -> !name.startsWith("X-Amz-"))
                 .forEach(name -> parameters.put(name, head.query().get(name).orElse("")));
@@ -137,7 +137,7 @@ public final class IamEndpoint {
                 fields.forEach((name, field) -> write(xml, String.valueOf(name), Objects.requireNonNull(field)));
             case Collection<?> members ->
                 members.forEach(member -> write(xml, "member", Objects.requireNonNull(member)));
-            case Object scalar -> xml.characters(scalar.toString());
+            case Object scalar -> xml.appendText(scalar.toString());
         }
         xml.close();
     }
@@ -146,15 +146,15 @@ public final class IamEndpoint {
         return new IamException(IamException.Code.VALIDATION, message);
     }
 
-    private static S3Response error(int status, String code, String message, String requestId) {
-        return response(status,
+    private static S3Response errorResponse(int status, String code, String message, String requestId) {
+        return xmlResponse(status,
                 XmlOutput.inNamespace("https://sts.amazonaws.com/doc/2011-06-15/", "ErrorResponse").open("Error")
                         .element("Type", status < 500 ? "Sender" : "Receiver").element("Code", code)
                         .element("Message", message).close().element("RequestId", requestId).bytes(),
                 requestId);
     }
 
-    private static S3Response response(int status, byte[] document, String requestId) {
+    private static S3Response xmlResponse(int status, byte[] document, String requestId) {
         return new S3Response(status, Map.of("x-amzn-RequestId", requestId), new S3Response.Xml(document));
     }
 }

@@ -53,8 +53,8 @@ public final class BucketLifecycle {
     public S3Response get(S3Call call) throws S3Exception, ObjectStoreException {
         StoredLifecycle stored = containers.lifecycle(call.context(), call.bucket()).orElseThrow(
                 () -> new S3Exception(S3ErrorCode.NO_SUCH_LIFECYCLE, "The lifecycle configuration does not exist")
-                        .detail("BucketName", call.bucket().localName()));
-        return S3Response.xml(document(stored.parseRules())).with(MIN_OBJECT_SIZE_HEADER,
+                        .withDetail("BucketName", call.bucket().localName()));
+        return S3Response.xml(toXml(stored.parseRules())).withHeader(MIN_OBJECT_SIZE_HEADER,
                 stored.smallObjects().header());
     }
 
@@ -71,9 +71,9 @@ public final class BucketLifecycle {
             }
             requireDestination(call.owner(), storageClass);
         }
-        String written = new String(document(lifecycle).bytes(), StandardCharsets.UTF_8);
+        String written = new String(toXml(lifecycle).bytes(), StandardCharsets.UTF_8);
         containers.setLifecycle(call.context(), call.bucket(), Optional.of(new StoredLifecycle(written, small)));
-        return S3Response.of(200).with(MIN_OBJECT_SIZE_HEADER, small.header());
+        return S3Response.of(200).withHeader(MIN_OBJECT_SIZE_HEADER, small.header());
     }
 
     /** A class that S3 does not have must be one that listings show here. Format 23 could not read such a rule. */
@@ -126,8 +126,8 @@ public final class BucketLifecycle {
         return Base64.getEncoder().encodeToString(UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII));
     }
 
-    private static XmlOutput document(Lifecycle lifecycle) {
-        XmlOutput xml = XmlOutput.result("LifecycleConfiguration");
+    private static XmlOutput toXml(Lifecycle lifecycle) {
+        XmlOutput xml = XmlOutput.inS3Namespace("LifecycleConfiguration");
         for (LifecycleRule rule : lifecycle.rules()) {
             xml.open("Rule").element("ID", rule.id());
             writeFilter(xml, rule.filter());
@@ -184,7 +184,7 @@ public final class BucketLifecycle {
     private static XmlOutput writeSchedule(XmlOutput xml, When when) {
         return switch (when) {
             case When.Days(int days) -> xml.element("Days", days);
-            case When.Date(var midnight) -> xml.element("Date", HttpDates.xml(midnight));
+            case When.Date(var midnight) -> xml.element("Date", HttpDates.formatForXml(midnight));
         };
     }
 

@@ -48,7 +48,7 @@ public final class ListObjects {
         Query query = call.query();
         KeyEncoding encoding = KeyEncoding.of(query);
         String marker = query.get("marker").orElse("");
-        ListRequest request = request(query, marker);
+        ListRequest request = parseListRequest(query, marker);
         Listing page = readPage(call, request, encoding);
         XmlOutput xml = startResult("ListBucketResult", call, encoding, request);
         xml.element("Marker", encoding.apply(marker)).element("IsTruncated", page.next().isPresent());
@@ -69,7 +69,7 @@ public final class ListObjects {
         Optional<String> startAfter = query.get("start-after");
         Optional<String> token = query.get("continuation-token");
         String after = token.isPresent() ? ContinuationToken.decode(token.get()) : startAfter.orElse("");
-        ListRequest request = request(query, after);
+        ListRequest request = parseListRequest(query, after);
         ListedDetails details = query.get("spillway-metadata").equals(Optional.of("true"))
                 ? ListedDetails.read(objects, call, request, encoding)
                 : ListedDetails.none(readPage(call, request, encoding), encoding);
@@ -93,13 +93,14 @@ public final class ListObjects {
             throw S3Exception.invalidArgument("version-id-marker", versionMarker.get(),
                     "A version-id marker cannot be specified without a key marker.");
         }
-        ListRequest request = request(call.query(), keyMarker);
+        ListRequest request = parseListRequest(call.query(), keyMarker);
         Optional<VersionId> after = Optional.empty();
         OptionalLong position = OptionalLong.empty();
         if (versionMarker.isPresent()) {
             Matcher positioned = MARKER_WITH_POSITION.matcher(versionMarker.get());
             position = positioned.matches() ? OptionalLong.of(Long.parseLong(positioned.group(2))) : position;
-            after = Optional.of(ResourcePath.version(position.isPresent() ? positioned.group(1) : versionMarker.get()));
+            after = Optional
+                    .of(ResourcePath.parseVersionId(position.isPresent() ? positioned.group(1) : versionMarker.get()));
         }
         VersionListing page = readPage(call, new VersionListRequest(request.prefix(), request.delimiter(), keyMarker,
                 after,
@@ -133,7 +134,7 @@ public final class ListObjects {
     private void writeVersion(S3Call call, XmlOutput xml, VersionListing.Entry entry, KeyEncoding encoding)
             throws ObjectStoreException {
         String owner = (entry instanceof VersionListing.Version listed
-                ? call.aclOf(listed.stat()).owner()
+                ? call.effectiveObjectAcl(listed.stat()).owner()
                 : call.owner()).value();
         Instant modified = switch (entry) {
             case VersionListing.Version version -> version.stat().modified();
@@ -141,9 +142,9 @@ public final class ListObjects {
         };
         xml.open(entry instanceof VersionListing.Marker ? "DeleteMarker" : "Version")
                 .element("Key", encoding.apply(entry.key().value())).element("VersionId", entry.id().toString())
-                .element("IsLatest", entry.latest()).element("LastModified", HttpDates.xml(modified));
+                .element("IsLatest", entry.latest()).element("LastModified", HttpDates.formatForXml(modified));
         if (entry instanceof VersionListing.Version(var _, ObjectStat stat, var _)) {
-            xml.element("ETag", ObjectHeaders.quoted(stat.etag())).element("Size", stat.size())
+            xml.element("ETag", ObjectHeaders.quoteEtag(stat.etag())).element("Size", stat.size())
                     .element("StorageClass", stat.storageClass());
             writeChecksum(xml, stat);
             writeRestoreStatus(call, xml, stat);
@@ -164,13 +165,13 @@ public final class ListObjects {
                 new ListRequest(request.prefix(), request.delimiter(), request.after(), PageSize.REDUCED));
     }
 
-    private static ListRequest request(Query query, String after) throws S3Exception {
+    private static ListRequest parseListRequest(Query query, String after) throws S3Exception {
         return new ListRequest(query.get("prefix").orElse(""), query.get("delimiter").orElse(""), after,
                 PageSize.of(query, "max-keys"));
     }
 
     private static XmlOutput startResult(String root, S3Call call, KeyEncoding encoding, ListRequest request) {
-        XmlOutput xml = XmlOutput.result(root).element("Name", call.bucket().localName())
+        XmlOutput xml = XmlOutput.inS3Namespace(root).element("Name", call.bucket().localName())
                 .element("Prefix", encoding.apply(request.prefix())).element("MaxKeys", request.limit());
         if (!request.delimiter().isEmpty()) {
             xml.element("Delimiter", encoding.apply(request.delimiter()));
@@ -185,10 +186,10 @@ public final class ListObjects {
         KeyEncoding encoding = details.encoding();
         for (ObjectStat stat : page.objects()) {
             xml.open("Contents").element("Key", encoding.apply(stat.ref().key().value()))
-                    .element("LastModified", HttpDates.xml(stat.modified()))
-                    .element("ETag", ObjectHeaders.quoted(stat.etag())).element("Size", stat.size());
+                    .element("LastModified", HttpDates.formatForXml(stat.modified()))
+                    .element("ETag", ObjectHeaders.quoteEtag(stat.etag())).element("Size", stat.size());
             if (withOwners) {
-                String id = call.aclOf(stat).owner().value();
+                String id = call.effectiveObjectAcl(stat).owner().value();
                 xml.open("Owner").element("ID", id).element("DisplayName", id).close();
             }
             writeChecksum(xml, stat);
@@ -221,7 +222,7 @@ public final class ListObjects {
             objects.restoration(call.systemContext(), stat.ref()).ifPresent(restoration -> {
                 xml.open("RestoreStatus").element("IsRestoreInProgress", restoration instanceof Restoration.InProgress);
                 if (restoration instanceof Restoration.Done(Instant end)) {
-                    xml.element("RestoreExpiryDate", HttpDates.xml(end));
+                    xml.element("RestoreExpiryDate", HttpDates.formatForXml(end));
                 }
                 xml.close();
             });

@@ -62,8 +62,8 @@ record ListedDetails(FileOperations.DetailedListing page, KeyEncoding encoding) 
             xml.open("Marker");
             Details marker = page.details().get(prefix);
             if (marker != null) {
-                xml.element("LastModified", HttpDates.xml(marker.stat().modified())).element("ETag",
-                        ObjectHeaders.quoted(marker.stat().etag()));
+                xml.element("LastModified", HttpDates.formatForXml(marker.stat().modified())).element("ETag",
+                        ObjectHeaders.quoteEtag(marker.stat().etag()));
                 writeObjectDetails(xml, prefix);
             }
             xml.close();

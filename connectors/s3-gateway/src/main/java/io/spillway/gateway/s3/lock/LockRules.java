@@ -39,9 +39,9 @@ public final class LockRules {
 
     /** Returns the lock requested for a new object. */
     public static ObjectLock ofNewObject(Headers headers) throws S3Exception {
-        Optional<String> mode = headers.single(MODE);
-        Optional<String> until = headers.single(UNTIL);
-        Optional<String> hold = headers.single(HOLD);
+        Optional<String> mode = headers.getSingleValue(MODE);
+        Optional<String> until = headers.getSingleValue(UNTIL);
+        Optional<String> hold = headers.getSingleValue(HOLD);
         if (mode.isPresent() != until.isPresent()) {
             throw S3Exception.invalidArgument(mode.isPresent() ? UNTIL : MODE, "",
                     UNTIL + " and " + MODE + " must both be supplied");
@@ -66,12 +66,12 @@ public final class LockRules {
         return parseBoolean(headers, LOCK_ENABLED_HEADER);
     }
 
-    public static Bypass bypass(Headers headers) throws S3Exception {
+    public static Bypass parseBypassHeader(Headers headers) throws S3Exception {
         return parseBoolean(headers, BYPASS) ? Bypass.GOVERNANCE : Bypass.NONE;
     }
 
     private static boolean parseBoolean(Headers headers, String name) throws S3Exception {
-        String value = headers.single(name).orElse("false");
+        String value = headers.getSingleValue(name).orElse("false");
         if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
             throw S3Exception.invalidArgument(name, value, name + " is true or false, not " + value);
         }
@@ -79,33 +79,33 @@ public final class LockRules {
     }
 
     /** Returns the response headers for an object's lock. */
-    public static Map<String, String> headers(ObjectLock lock) {
+    public static Map<String, String> toResponseHeaders(ObjectLock lock) {
         Map<String, String> headers = new LinkedHashMap<>();
         lock.retention().ifPresent(retention -> {
             headers.put(MODE, retention.mode().name());
-            headers.put(UNTIL, HttpDates.xml(retention.until()));
+            headers.put(UNTIL, HttpDates.formatForXml(retention.until()));
         });
         lock.hold().ifPresent(hold -> headers.put(HOLD, hold.name()));
         return headers;
     }
 
     static LegalHold legalHold(byte[] document) throws S3Exception {
-        String status = children(XmlInput.open(document, "LegalHold"), "Status").getOrDefault("Status", "");
+        String status = readChildTexts(XmlInput.open(document, "LegalHold"), "Status").getOrDefault("Status", "");
         return parseEnum(LegalHold.values(), status, () -> XmlInput.malformed("Status is ON or OFF, not " + status));
     }
 
     /** An empty document ends the retention. */
-    static Optional<Retention> retention(byte[] document) throws S3Exception {
-        Map<String, String> parts = children(XmlInput.open(document, "Retention"), "Mode", "RetainUntilDate");
+    static Optional<Retention> parseRetention(byte[] document) throws S3Exception {
+        Map<String, String> parts = readChildTexts(XmlInput.open(document, "Retention"), "Mode", "RetainUntilDate");
         if (parts.isEmpty()) {
             return Optional.empty();
         }
         String until = parts.getOrDefault("RetainUntilDate", "");
-        return Optional.of(new Retention(mode(parts), parseDate(until,
+        return Optional.of(new Retention(parseMode(parts), parseDate(until,
                 () -> XmlInput.malformed("RetainUntilDate is a date such as 2030-01-01T00:00:00Z, not " + until))));
     }
 
-    static ObjectLock.Settings settings(byte[] document) throws S3Exception {
+    static ObjectLock.Settings parseLockConfiguration(byte[] document) throws S3Exception {
         boolean enabled = false;
         Optional<DefaultRetention> retention = Optional.empty();
         XmlInput xml = XmlInput.open(document, "ObjectLockConfiguration");
@@ -117,7 +117,7 @@ public final class LockRules {
                         if (!xml.name().equals("DefaultRetention") || retention.isPresent()) {
                             throw XmlInput.malformed("a Rule holds one DefaultRetention and nothing else");
                         }
-                        retention = Optional.of(defaultRetention(children(xml, "Mode", "Days", "Years")));
+                        retention = Optional.of(defaultRetention(readChildTexts(xml, "Mode", "Days", "Years")));
                     }
                 }
                 case String other -> throw XmlInput.malformed("unknown element " + other);
@@ -130,7 +130,7 @@ public final class LockRules {
     }
 
     private static DefaultRetention defaultRetention(Map<String, String> parts) throws S3Exception {
-        Mode mode = mode(parts);
+        Mode mode = parseMode(parts);
         if (parts.containsKey("Days") == parts.containsKey("Years")) {
             throw XmlInput.malformed("a DefaultRetention needs either Days or Years, and not both");
         }
@@ -152,14 +152,14 @@ public final class LockRules {
         return new DefaultRetention(mode, years ? Period.ofYears(length) : Period.ofDays(length));
     }
 
-    private static Mode mode(Map<String, String> parts) throws S3Exception {
+    private static Mode parseMode(Map<String, String> parts) throws S3Exception {
         String mode = parts.getOrDefault("Mode", "");
         return parseEnum(Mode.values(), mode, () -> XmlInput.malformed("Mode is GOVERNANCE or COMPLIANCE, not "
                 + mode));
     }
 
     /** Reads the current element's children, each of which may appear once. */
-    private static Map<String, String> children(XmlInput xml, String... allowed) throws S3Exception {
+    private static Map<String, String> readChildTexts(XmlInput xml, String... allowed) throws S3Exception {
         Map<String, String> found = new LinkedHashMap<>();
         while (xml.nextChild()) {
             String name = xml.name();

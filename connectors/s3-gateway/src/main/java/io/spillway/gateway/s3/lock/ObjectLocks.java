@@ -29,9 +29,9 @@ public final class ObjectLocks {
     public S3Response getConfiguration(S3Call call) throws S3Exception, ObjectStoreException {
         ObjectLock.Settings settings = store.objectLock(call.context(), call.bucket()).orElseThrow(
                 () -> new S3Exception(S3ErrorCode.OBJECT_LOCK_CONFIGURATION_NOT_FOUND,
-                        "Object Lock configuration does not exist for this bucket").detail("BucketName",
+                        "Object Lock configuration does not exist for this bucket").withDetail("BucketName",
                                 call.bucket().localName()));
-        XmlOutput xml = XmlOutput.result("ObjectLockConfiguration").element("ObjectLockEnabled", "Enabled");
+        XmlOutput xml = XmlOutput.inS3Namespace("ObjectLockConfiguration").element("ObjectLockEnabled", "Enabled");
         settings.retention().ifPresent(retention -> {
             Period period = retention.period();
             xml.open("Rule").open("DefaultRetention").element("Mode", retention.mode().name())
@@ -43,35 +43,36 @@ public final class ObjectLocks {
     }
 
     public S3Response putConfiguration(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        store.setObjectLock(call.context(), call.bucket(), LockRules.settings(document(call)));
+        store.setObjectLock(call.context(), call.bucket(), LockRules.parseLockConfiguration(readRequestBody(call)));
         return S3Response.of(200);
     }
 
-    public S3Response retention(S3Call call) throws S3Exception, ObjectStoreException {
+    public S3Response getRetention(S3Call call) throws S3Exception, ObjectStoreException {
         ObjectLock.Retention retention = readLock(call).retention().orElseThrow(ObjectLocks::noLockConfiguration);
-        return S3Response.xml(XmlOutput.result("Retention").element("Mode", retention.mode().name())
-                .element("RetainUntilDate", HttpDates.xml(retention.until())));
+        return S3Response.xml(XmlOutput.inS3Namespace("Retention").element("Mode", retention.mode().name())
+                .element("RetainUntilDate", HttpDates.formatForXml(retention.until())));
     }
 
     public S3Response putRetention(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        return change(call, new Change.Retain(LockRules.retention(document(call))), LockRules.bypass(call.headers()));
+        return changeLock(call, new Change.Retain(LockRules.parseRetention(readRequestBody(call))),
+                LockRules.parseBypassHeader(call.headers()));
     }
 
     public S3Response legalHold(S3Call call) throws S3Exception, ObjectStoreException {
         ObjectLock.LegalHold hold = readLock(call).hold().orElseThrow(ObjectLocks::noLockConfiguration);
-        return S3Response.xml(XmlOutput.result("LegalHold").element("Status", hold.name()));
+        return S3Response.xml(XmlOutput.inS3Namespace("LegalHold").element("Status", hold.name()));
     }
 
     public S3Response putLegalHold(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        return change(call, new Change.Hold(LockRules.legalHold(document(call))), Bypass.NONE);
+        return changeLock(call, new Change.Hold(LockRules.legalHold(readRequestBody(call))), Bypass.NONE);
     }
 
-    private S3Response change(S3Call call, Change change, Bypass bypass) throws S3Exception, ObjectStoreException {
+    private S3Response changeLock(S3Call call, Change change, Bypass bypass) throws S3Exception, ObjectStoreException {
         store.changeLock(call.context(), call.object(), change, bypass);
         return S3Response.of(200);
     }
 
-    private static byte[] document(S3Call call) throws S3Exception, IOException {
+    private static byte[] readRequestBody(S3Call call) throws S3Exception, IOException {
         return call.checkedBody().readSmall(MAX_BODY, call.heap());
     }
 

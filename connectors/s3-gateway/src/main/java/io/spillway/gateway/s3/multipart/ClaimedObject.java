@@ -21,10 +21,10 @@ final class ClaimedObject {
     /** @param parts the number of parts, which is also the suffix of a composite checksum */
     static ObjectClaim of(Headers headers, int parts) throws S3Exception {
         Map<ChecksumAlgorithm, byte[]> checksums = new EnumMap<>(ChecksumAlgorithm.class);
-        Optional<Checksum.Kind> kind = kind(headers);
+        Optional<Checksum.Kind> kind = parseChecksumType(headers);
         for (ChecksumAlgorithm algorithm : ChecksumNames.ADDITIONAL) {
-            String name = ChecksumNames.header(algorithm);
-            Optional<String> value = headers.single(name);
+            String name = ChecksumNames.headerName(algorithm);
+            Optional<String> value = headers.getSingleValue(name);
             if (value.isPresent()) {
                 String plain = withoutParts(value.get(), parts);
                 if (!plain.equals(value.get())) {
@@ -37,7 +37,7 @@ final class ClaimedObject {
             throw S3Exception.invalidRequest("Expecting a single x-amz-checksum- header. Multiple checksum Types are"
                     + " not allowed.");
         }
-        return new ObjectClaim(size(headers), kind, checksums);
+        return new ObjectClaim(parseSizeHeader(headers), kind, checksums);
     }
 
     private static String withoutParts(String value, int parts) {
@@ -45,13 +45,13 @@ final class ClaimedObject {
         return value.endsWith(suffix) ? value.substring(0, value.length() - suffix.length()) : value;
     }
 
-    private static Optional<Checksum.Kind> kind(Headers headers) throws S3Exception {
-        Optional<String> type = headers.single("x-amz-checksum-type");
-        return type.isPresent() ? Optional.of(UploadParameters.kind(type.get())) : Optional.empty();
+    private static Optional<Checksum.Kind> parseChecksumType(Headers headers) throws S3Exception {
+        Optional<String> type = headers.getSingleValue("x-amz-checksum-type");
+        return type.isPresent() ? Optional.of(UploadParameters.parseChecksumType(type.get())) : Optional.empty();
     }
 
-    private static OptionalLong size(Headers headers) throws S3Exception {
-        Optional<String> text = headers.single(SIZE);
+    private static OptionalLong parseSizeHeader(Headers headers) throws S3Exception {
+        Optional<String> text = headers.getSingleValue(SIZE);
         if (text.isEmpty()) {
             return OptionalLong.empty();
         }

@@ -33,19 +33,20 @@ public final class CompleteUpload {
     }
 
     public S3Response handle(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        UploadRef upload = UploadParameters.upload(call);
+        UploadRef upload = UploadParameters.parseUploadRef(call);
         List<CompletedPart> parts = CompletionDocument
                 .parse(call.bodyIgnoringChecksums().readSmall(CompletionDocument.MAX_BYTES, call.heap()));
         ObjectStat stat = uploads.completeUpload(EncryptionHeaders.writeContext(call), upload, new Completion(parts,
-                ClaimedObject.of(call.headers(), parts.size()), RequestAttributes.condition(call.headers())));
+                ClaimedObject.of(call.headers(), parts.size()), RequestAttributes.parseWriteCondition(call.headers())));
         classes.queueMoveForUpload(call, stat);
-        XmlOutput xml = XmlOutput.result("CompleteMultipartUploadResult")
+        XmlOutput xml = XmlOutput.inS3Namespace("CompleteMultipartUploadResult")
                 .element("Location",
                         scheme + "://" + call.headers().get("host").orElse("") + call.request().head().canonicalPath())
                 .element("Bucket", call.bucket().localName())
-                .element("Key", call.key().value()).element("ETag", ObjectHeaders.quoted(stat.etag()));
+                .element("Key", call.key().value()).element("ETag", ObjectHeaders.quoteEtag(stat.etag()));
         for (Checksum checksum : stat.checksums()) {
-            xml.element(ChecksumNames.element(checksum.algorithm()), ChecksumNames.encode(checksum, parts.size()));
+            xml.element(ChecksumNames.xmlElementName(checksum.algorithm()),
+                    ChecksumNames.encode(checksum, parts.size()));
             xml.element("ChecksumType", checksum.kind().name());
         }
         return ObjectHeaders.withWriteHeaders(EncryptionHeaders.describe(call, stat, S3Response.xml(xml)), stat);

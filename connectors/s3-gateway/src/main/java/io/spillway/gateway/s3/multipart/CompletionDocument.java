@@ -27,7 +27,7 @@ final class CompletionDocument {
             if (!xml.name().equals("Part")) {
                 throw XmlInput.malformed("unknown element " + xml.name());
             }
-            parts.add(part(xml));
+            parts.add(readPart(xml));
             if (parts.size() > MultipartUploads.MAX_PART_NUMBER) {
                 throw XmlInput.malformed("more than " + MultipartUploads.MAX_PART_NUMBER + " parts");
             }
@@ -38,7 +38,7 @@ final class CompletionDocument {
         return parts;
     }
 
-    private static CompletedPart part(XmlInput xml) throws S3Exception {
+    private static CompletedPart readPart(XmlInput xml) throws S3Exception {
         Optional<String> number = Optional.empty();
         Optional<String> etag = Optional.empty();
         List<Checksum> checksums = new ArrayList<>();
@@ -47,7 +47,7 @@ final class CompletionDocument {
             switch (name) {
                 case "PartNumber" -> number = Optional.of(xml.text().strip());
                 case "ETag" -> etag = Optional.of(xml.text().strip().replace("\"", ""));
-                case String _ -> checksums.add(checksum(name, xml));
+                case String _ -> checksums.add(readChecksum(name, xml));
             }
         }
         if (number.isEmpty() || etag.isEmpty()) {
@@ -56,7 +56,7 @@ final class CompletionDocument {
         return new CompletedPart(UploadParameters.partNumber(number.get()), etag.get(), checksums);
     }
 
-    private static Checksum checksum(String element, XmlInput xml) throws S3Exception {
+    private static Checksum readChecksum(String element, XmlInput xml) throws S3Exception {
         ChecksumAlgorithm algorithm = ChecksumNames.ofElement(element)
                 .orElseThrow(() -> XmlInput.malformed("unknown element " + element));
         byte[] value = ChecksumNames.decode(algorithm, element, xml.text().strip());

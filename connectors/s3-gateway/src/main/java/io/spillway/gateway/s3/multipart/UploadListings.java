@@ -38,10 +38,10 @@ public final class UploadListings {
         Query query = call.query();
         KeyEncoding encoding = KeyEncoding.of(query);
         int limit = PageSize.of(query, "max-parts");
-        int after = marker(query.get("part-number-marker"));
+        int after = parsePartNumberMarker(query.get("part-number-marker"));
         call.heap().reserve(PageSize.HEAP_BYTES);
-        PartListing page = uploads.listParts(call.context(), UploadParameters.upload(call), after, limit);
-        XmlOutput xml = XmlOutput.result("ListPartsResult").element("Bucket", call.bucket().localName())
+        PartListing page = uploads.listParts(call.context(), UploadParameters.parseUploadRef(call), after, limit);
+        XmlOutput xml = XmlOutput.inS3Namespace("ListPartsResult").element("Bucket", call.bucket().localName())
                 .element("Key", encoding.apply(call.key().value())).element("UploadId", query.get("uploadId"));
         encoding.writeEncodingType(xml);
         writeOwner(xml, call, page.parties()).element("StorageClass", ObjectStat.STANDARD).element("PartNumberMarker",
@@ -53,15 +53,15 @@ public final class UploadListings {
                 .element("ChecksumType", page.kind().name()));
         page.parts().forEach(part -> writePart(xml, part, page.checksum().isPresent() ? part.checksums() : List.of()));
         return UploadParameters.withAbortHeaders(S3Response.xml(xml),
-                uploads.deadline(call.context(), UploadParameters.upload(call)));
+                uploads.deadline(call.context(), UploadParameters.parseUploadRef(call)));
     }
 
     private static void writePart(XmlOutput xml, PartStat part, List<Checksum> checksums) {
         xml.open("Part").element("PartNumber", part.number())
-                .element("LastModified", HttpDates.xml(part.modified()))
-                .element("ETag", ObjectHeaders.quoted(part.etag())).element("Size", part.size());
+                .element("LastModified", HttpDates.formatForXml(part.modified()))
+                .element("ETag", ObjectHeaders.quoteEtag(part.etag())).element("Size", part.size());
         for (Checksum checksum : checksums) {
-            xml.element(ChecksumNames.element(checksum.algorithm()), ChecksumNames.encode(checksum, 0));
+            xml.element(ChecksumNames.xmlElementName(checksum.algorithm()), ChecksumNames.encode(checksum, 0));
         }
         xml.close();
     }
@@ -74,14 +74,15 @@ public final class UploadListings {
         Optional<String> uploadMarker = query.get("upload-id-marker").filter(text -> !text.isEmpty());
         // S3 ignores the upload ID marker without a key marker.
         Optional<UploadId> afterUpload = uploadMarker.isPresent() && !keyMarker.isEmpty()
-                ? Optional.of(UploadParameters.id(uploadMarker.get())
+                ? Optional.of(UploadParameters.parseUploadId(uploadMarker.get())
                         .orElseThrow(() -> S3Exception.invalidArgument("upload-id-marker", uploadMarker.get(),
                                 "Invalid uploadId marker; use the NextUploadIdMarker of a listing")))
                 : Optional.empty();
         UploadListRequest request = new UploadListRequest(query.get("prefix").orElse(""), delimiter, keyMarker,
                 afterUpload, PageSize.of(query, "max-uploads"));
         UploadListing page = readPage(call, request, encoding);
-        XmlOutput xml = XmlOutput.result("ListMultipartUploadsResult").element("Bucket", call.bucket().localName())
+        XmlOutput xml = XmlOutput.inS3Namespace("ListMultipartUploadsResult")
+                .element("Bucket", call.bucket().localName())
                 .element("KeyMarker", encoding.apply(keyMarker)).element("UploadIdMarker", uploadMarker.orElse(""))
                 .element("Prefix", encoding.apply(request.prefix())).element("MaxUploads", request.limit())
                 .element("IsTruncated", page.nextKey().isPresent());
@@ -117,7 +118,7 @@ public final class UploadListings {
         xml.open("Upload").element("Key", encoding.apply(upload.key().value()))
                 .element("UploadId", upload.id().value());
         writeOwner(xml, call, upload.parties()).element("StorageClass", ObjectStat.STANDARD).element("Initiated",
-                HttpDates.xml(upload.begun()));
+                HttpDates.formatForXml(upload.begun()));
         upload.checksum().ifPresent(algorithm -> xml.element("ChecksumAlgorithm", algorithm.name())
                 .element("ChecksumType", upload.kind().name()));
         xml.close();
@@ -132,7 +133,7 @@ public final class UploadListings {
                 .element("ID", account).element("DisplayName", account).close();
     }
 
-    private static int marker(Optional<String> text) throws S3Exception {
+    private static int parsePartNumberMarker(Optional<String> text) throws S3Exception {
         if (text.isEmpty() || text.get().isEmpty()) {
             return 0;
         }

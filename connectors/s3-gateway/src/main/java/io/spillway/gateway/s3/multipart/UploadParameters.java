@@ -27,11 +27,12 @@ final class UploadParameters {
 
     private UploadParameters() {}
 
-    static UploadRef upload(S3Call call) {
-        return new UploadRef(call.bucket(), call.key(), id(call.query().get("uploadId").orElse("")).orElse(UNKNOWN));
+    static UploadRef parseUploadRef(S3Call call) {
+        return new UploadRef(call.bucket(), call.key(),
+                parseUploadId(call.query().get("uploadId").orElse("")).orElse(UNKNOWN));
     }
 
-    static Optional<UploadId> id(String text) {
+    static Optional<UploadId> parseUploadId(String text) {
         try {
             return Optional.of(new UploadId(text));
         } catch (IllegalArgumentException _) {
@@ -41,8 +42,8 @@ final class UploadParameters {
 
     /** Adds the time at which a lifecycle rule will abort the upload. */
     static S3Response withAbortHeaders(S3Response response, Optional<Deadline> aborts) {
-        return aborts.map(due -> response.with("x-amz-abort-date", HttpDates.header(due.at()))
-                .with("x-amz-abort-rule-id", headerSafe(due.rule()))).orElse(response);
+        return aborts.map(due -> response.withHeader("x-amz-abort-date", HttpDates.formatForHeader(due.at()))
+                .withHeader("x-amz-abort-rule-id", headerSafe(due.rule()))).orElse(response);
     }
 
     /** An id that a header cannot hold is encoded as in {@code x-amz-expiration}. */
@@ -75,18 +76,19 @@ final class UploadParameters {
     }
 
     /** Returns the checksum type, and rejects one that S3 does not allow for the algorithm. */
-    static Checksum.Kind kind(Optional<ChecksumAlgorithm> algorithm, Optional<String> type) throws S3Exception {
-        Checksum.Kind asked = kind(type.orElse(algorithm.equals(Optional.of(ChecksumAlgorithm.CRC64NVME))
+    static Checksum.Kind parseChecksumType(Optional<ChecksumAlgorithm> algorithm, Optional<String> type)
+            throws S3Exception {
+        Checksum.Kind asked = parseChecksumType(type.orElse(algorithm.equals(Optional.of(ChecksumAlgorithm.CRC64NVME))
                 ? "FULL_OBJECT"
                 : "COMPOSITE"));
-        if (algorithm.isPresent() && !allows(algorithm.get(), asked)) {
+        if (algorithm.isPresent() && !supportsChecksumType(algorithm.get(), asked)) {
             throw S3Exception.invalidRequest("The " + asked + " checksum type cannot be used with the "
                     + algorithm.get() + " checksum algorithm.");
         }
         return asked;
     }
 
-    static Checksum.Kind kind(String type) throws S3Exception {
+    static Checksum.Kind parseChecksumType(String type) throws S3Exception {
         return switch (type.toUpperCase(Locale.ROOT)) {
             case "FULL_OBJECT" -> Checksum.Kind.FULL_OBJECT;
             case "COMPOSITE" -> Checksum.Kind.COMPOSITE;
@@ -95,7 +97,7 @@ final class UploadParameters {
         };
     }
 
-    private static boolean allows(ChecksumAlgorithm algorithm, Checksum.Kind kind) {
+    private static boolean supportsChecksumType(ChecksumAlgorithm algorithm, Checksum.Kind kind) {
         return switch (algorithm) {
             case CRC32, CRC32C -> true;
             case CRC64NVME -> kind == Checksum.Kind.FULL_OBJECT;

@@ -53,7 +53,7 @@ public final class Uploads {
             throw S3Exception.invalidRequest("The x-amz-checksum-type header can only be used with the"
                     + " x-amz-checksum-algorithm header.");
         }
-        Checksum.Kind kind = UploadParameters.kind(algorithm, type);
+        Checksum.Kind kind = UploadParameters.parseChecksumType(algorithm, type);
         Set<ChecksumAlgorithm> kept = algorithm.stream().collect(Collectors.toSet());
         PutRequest request = new PutRequest(call.bucket(), call.key(),
                 classes.withRequestedClass(call, RequestAttributes.of(call, store)),
@@ -61,7 +61,7 @@ public final class Uploads {
                 RequestAttributes.storagePolicy(call.headers()), WriteCondition.ALWAYS,
                 LockRules.ofNewObject(call.headers()));
         UploadId id = store.createUpload(EncryptionHeaders.writeContext(call), request, kind);
-        S3Response response = UploadParameters.withAbortHeaders(S3Response.xml(XmlOutput.result(
+        S3Response response = UploadParameters.withAbortHeaders(S3Response.xml(XmlOutput.inS3Namespace(
                 "InitiateMultipartUploadResult")
                 .element("Bucket", call.bucket().localName()).element("Key", call.key().value())
                 .element("UploadId", id.value())),
@@ -70,17 +70,19 @@ public final class Uploads {
                 store.encryption(call.context(), new UploadRef(call.bucket(), call.key(), id)), response);
         return algorithm.isEmpty()
                 ? response
-                : response.with("x-amz-checksum-algorithm", algorithm.get().name())
-                        .with("x-amz-checksum-type", kind.name());
+                : response.withHeader("x-amz-checksum-algorithm", algorithm.get().name())
+                        .withHeader("x-amz-checksum-type", kind.name());
     }
 
     public S3Response putPart(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         int number = UploadParameters.partNumber(call.query().get("partNumber").orElse(""));
-        PartStat part = store.putPart(EncryptionHeaders.writeContext(call), UploadParameters.upload(call), number,
+        PartStat part = store.putPart(EncryptionHeaders.writeContext(call), UploadParameters.parseUploadRef(call),
+                number,
                 call.body());
-        S3Response response = S3Response.of(200).with("etag", ObjectHeaders.quoted(part.etag()));
+        S3Response response = S3Response.of(200).withHeader("etag", ObjectHeaders.quoteEtag(part.etag()));
         for (Checksum checksum : part.checksums()) {
-            response = response.with(ChecksumNames.header(checksum.algorithm()), ChecksumNames.encode(checksum, 0));
+            response = response.withHeader(ChecksumNames.headerName(checksum.algorithm()),
+                    ChecksumNames.encode(checksum, 0));
         }
         return EncryptionHeaders.describe(call, part.encryption(), response);
     }
@@ -94,18 +96,20 @@ public final class Uploads {
             throw S3Exception.invalidRequest("A part has at most " + ObjectWriter.MAX_PUT_BYTES
                     + " bytes; specify a smaller range with x-amz-copy-source-range");
         }
-        PartStat part = store.copyPart(EncryptionHeaders.writeContext(call), UploadParameters.upload(call), number,
+        PartStat part = store.copyPart(EncryptionHeaders.writeContext(call), UploadParameters.parseUploadRef(call),
+                number,
                 source.ref(), range);
-        XmlOutput xml = XmlOutput.result("CopyPartResult").element("LastModified", HttpDates.xml(part.modified()))
-                .element("ETag", ObjectHeaders.quoted(part.etag()));
+        XmlOutput xml = XmlOutput.inS3Namespace("CopyPartResult")
+                .element("LastModified", HttpDates.formatForXml(part.modified()))
+                .element("ETag", ObjectHeaders.quoteEtag(part.etag()));
         for (Checksum checksum : part.checksums()) {
-            xml.element(ChecksumNames.element(checksum.algorithm()), ChecksumNames.encode(checksum, 0));
+            xml.element(ChecksumNames.xmlElementName(checksum.algorithm()), ChecksumNames.encode(checksum, 0));
         }
         return source.withSourceVersion(EncryptionHeaders.describe(call, part.encryption(), S3Response.xml(xml)));
     }
 
     public S3Response abort(S3Call call) throws S3Exception, ObjectStoreException {
-        store.abortUpload(call.context(), UploadParameters.upload(call));
+        store.abortUpload(call.context(), UploadParameters.parseUploadRef(call));
         return S3Response.of(204);
     }
 }

@@ -43,9 +43,9 @@ public final class Notifications {
     }
 
     public S3Response get(S3Call call) throws ObjectStoreException {
-        XmlOutput xml = XmlOutput.result("NotificationConfiguration");
+        XmlOutput xml = XmlOutput.inS3Namespace("NotificationConfiguration");
         for (NotificationRule rule : containers.notifications(call.context(), call.bucket())) {
-            String receiver = element(rule.kind());
+            String receiver = destinationElementName(rule.kind());
             xml.open(receiver + "Configuration").element("Id", rule.id()).element(receiver, rule.arn());
             rule.events().forEach(event -> xml.element("Event", event));
             if (!rule.prefix().isEmpty() || !rule.suffix().isEmpty()) {
@@ -65,7 +65,7 @@ public final class Notifications {
         }
     }
 
-    private static String element(Kind kind) {
+    private static String destinationElementName(Kind kind) {
         return switch (kind) {
             case QUEUE -> "Queue";
             case TOPIC -> "Topic";
@@ -108,10 +108,10 @@ public final class Notifications {
             if (name.equals("Id")) {
                 String given = xml.text().strip();
                 id = given.isEmpty() ? id : given;
-            } else if (name.equals(element(kind))) {
+            } else if (name.equals(destinationElementName(kind))) {
                 arn = xml.text().strip();
             } else if (name.equals("Event")) {
-                events.add(event(xml.text().strip()));
+                events.add(requireSupportedEvent(xml.text().strip()));
             } else if (name.equals("Filter")) {
                 affixes.read(xml);
             } else {
@@ -124,11 +124,11 @@ public final class Notifications {
         if (id.length() > MAX_ID) {
             throw S3Exception.invalidArgument("Id", id, "An Id has at most " + MAX_ID + " characters");
         }
-        return new NotificationRule(id, kind, arn, namespace.qualify(webhook(arn)), events, affixes.prefix,
+        return new NotificationRule(id, kind, arn, namespace.qualify(parseDestinationArn(arn)), events, affixes.prefix,
                 affixes.suffix);
     }
 
-    private static String event(String name) throws S3Exception {
+    private static String requireSupportedEvent(String name) throws S3Exception {
         if (ObjectEvent.matching(name).isEmpty()) {
             throw S3Exception.invalidArgument("Event", name,
                     "The event \"" + name
@@ -137,7 +137,7 @@ public final class Notifications {
         return name;
     }
 
-    private static String webhook(String arn) throws S3Exception {
+    private static String parseDestinationArn(String arn) throws S3Exception {
         Matcher matcher = ARN.matcher(arn);
         if (!matcher.matches()) {
             throw S3Exception.invalidArgument("ARN", arn,

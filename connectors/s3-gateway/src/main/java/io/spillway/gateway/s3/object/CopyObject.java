@@ -40,13 +40,13 @@ public final class CopyObject {
     }
 
     public S3Response handle(S3Call call) throws S3Exception, ObjectStoreException {
-        Set<ChecksumAlgorithm> checksums = checksums(call);
+        Set<ChecksumAlgorithm> checksums = requestedChecksums(call);
         CopySource source = CopySource.of(call, store);
         if (source.stat().size() > ObjectWriter.MAX_PUT_BYTES) {
             throw S3Exception.invalidRequest("The specified copy source is larger than the maximum allowable size"
                     + " for a copy source: " + ObjectWriter.MAX_PUT_BYTES);
         }
-        Optional<ObjectAttributes> replacement = replacement(call, source.stat().attributes().visible());
+        Optional<ObjectAttributes> replacement = replacementAttributes(call, source.stat().attributes().visible());
         Optional<StoragePolicyName> policy = RequestAttributes.storagePolicy(call.headers());
         boolean ontoItself = source.stat().ref().container().equals(call.bucket())
                 && source.stat().ref().key().equals(call.key());
@@ -62,7 +62,7 @@ public final class CopyObject {
                     + " encryption attributes.");
         }
         CopyRequest request = new CopyRequest(source.ref(), call.bucket(), call.key(), replacement,
-                tags(call), checksums, policy, RequestAttributes.condition(call.headers()),
+                replacementTags(call), checksums, policy, RequestAttributes.parseWriteCondition(call.headers()),
                 LockRules.ofNewObject(call.headers()));
         ObjectStat created = copy(call, request);
         // A copy in place keeps its bytes in their target, unless it names STANDARD. Some clients send that with every
@@ -71,7 +71,7 @@ public final class CopyObject {
         classes.queueMove(call, created, storageClass.or(() -> call.headers().get(RequestedClass.HEADER)
                 .filter(name -> name.equals(ObjectStat.STANDARD) && recalls)));
         return source.withSourceVersion(ObjectHeaders.withWriteHeaders(EncryptionHeaders.describe(call, created,
-                result(created)), created));
+                buildResponse(created)), created));
     }
 
     private ObjectStat copy(S3Call call, CopyRequest request) throws S3Exception, ObjectStoreException {
@@ -88,7 +88,8 @@ public final class CopyObject {
         }
     }
 
-    private static Optional<ObjectAttributes> replacement(S3Call call, ObjectAttributes source) throws S3Exception {
+    private static Optional<ObjectAttributes> replacementAttributes(S3Call call, ObjectAttributes source)
+            throws S3Exception {
         if (RequestAttributes.isReplaceDirective(call.headers(), RequestAttributes.METADATA_DIRECTIVE)) {
             return Optional.of(RequestAttributes.of(call.headers(), source));
         }
@@ -104,24 +105,25 @@ public final class CopyObject {
     }
 
     /** As in S3, the tagging header is ignored unless the tagging directive is REPLACE. */
-    private static Optional<Tags> tags(S3Call call) throws S3Exception {
+    private static Optional<Tags> replacementTags(S3Call call) throws S3Exception {
         return RequestAttributes.isReplaceDirective(call.headers(), "x-amz-tagging-directive")
                 ? Optional.of(TagRules.ofNewObject(call.headers()))
                 : Optional.empty();
     }
 
-    private static Set<ChecksumAlgorithm> checksums(S3Call call) throws S3Exception {
+    private static Set<ChecksumAlgorithm> requestedChecksums(S3Call call) throws S3Exception {
         Optional<String> algorithm = call.header("x-amz-checksum-algorithm");
         return algorithm.isPresent()
                 ? Set.of(ChecksumNames.parse("x-amz-checksum-algorithm", algorithm.get()))
                 : Set.of();
     }
 
-    private static S3Response result(ObjectStat stat) {
-        XmlOutput xml = XmlOutput.result("CopyObjectResult").element("LastModified", HttpDates.xml(stat.modified()))
-                .element("ETag", ObjectHeaders.quoted(stat.etag()));
+    private static S3Response buildResponse(ObjectStat stat) {
+        XmlOutput xml = XmlOutput.inS3Namespace("CopyObjectResult")
+                .element("LastModified", HttpDates.formatForXml(stat.modified()))
+                .element("ETag", ObjectHeaders.quoteEtag(stat.etag()));
         for (Checksum checksum : stat.checksums()) {
-            xml.element(ChecksumNames.element(checksum.algorithm()),
+            xml.element(ChecksumNames.xmlElementName(checksum.algorithm()),
                     ChecksumNames.encode(checksum, stat.partSizes().size()));
             xml.element("ChecksumType", checksum.kind().name());
         }

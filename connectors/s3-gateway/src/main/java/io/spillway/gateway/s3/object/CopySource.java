@@ -49,13 +49,13 @@ public record CopySource(ObjectRef ref, ObjectStat stat, boolean exact) {
 
     /** Adds the source's version ID to the response. */
     public S3Response withSourceVersion(S3Response response) {
-        return stat.publicId().map(version -> response.with("x-amz-copy-source-version-id", version.toString()))
+        return stat.publicId().map(version -> response.withHeader("x-amz-copy-source-version-id", version.toString()))
                 .orElse(response);
     }
 
     public static ObjectRef parse(String header) throws S3Exception {
         try {
-            return reference(header);
+            return parseSourceHeader(header);
         } catch (S3Exception e) {
             throw e.code() == S3ErrorCode.INVALID_ARGUMENT
                     ? e
@@ -63,7 +63,7 @@ public record CopySource(ObjectRef ref, ObjectStat stat, boolean exact) {
         }
     }
 
-    private static ObjectRef reference(String header) throws S3Exception {
+    private static ObjectRef parseSourceHeader(String header) throws S3Exception {
         int query = header.indexOf('?');
         if (query >= 0 && !header.startsWith(VERSION, query)) {
             throw S3Exception.invalidArgument("x-amz-copy-source", header,
@@ -76,11 +76,11 @@ public record CopySource(ObjectRef ref, ObjectStat stat, boolean exact) {
             throw S3Exception.invalidArgument("x-amz-copy-source", header,
                     "Copy Source must mention the source bucket and key: sourcebucket/sourcekey");
         }
-        ObjectRef current = ObjectRef.current(ResourcePath.container(path.substring(0, slash)),
-                ResourcePath.key(path.substring(slash + 1)));
+        ObjectRef current = ObjectRef.current(ResourcePath.parseBucketName(path.substring(0, slash)),
+                ResourcePath.parseKey(path.substring(slash + 1)));
         return query < 0
                 ? current
-                : current.atVersion(ResourcePath.version(header.substring(query
+                : current.atVersion(ResourcePath.parseVersionId(header.substring(query
                         + VERSION.length())));
     }
 }

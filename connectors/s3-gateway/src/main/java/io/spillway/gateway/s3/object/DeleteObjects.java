@@ -50,8 +50,8 @@ public final class DeleteObjects {
 
     public S3Response handle(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         Batch batch = parse(call.checkedBody().readSmall(MAX_BODY, call.heap()));
-        Bypass bypass = LockRules.bypass(call.headers());
-        XmlOutput xml = XmlOutput.result("DeleteResult");
+        Bypass bypass = LockRules.parseBypassHeader(call.headers());
+        XmlOutput xml = XmlOutput.inS3Namespace("DeleteResult");
         for (Outcome outcome : deleteAll(call, batch.entries(), bypass)) {
             if (outcome.error().isPresent()) {
                 S3Exception error = outcome.error().get();
@@ -98,13 +98,13 @@ public final class DeleteObjects {
     /** Returns a per-key error as the outcome; a missing bucket fails the whole request. */
     private Outcome delete(S3Call call, Entry entry, Bypass bypass) throws ObjectStoreException {
         try {
-            ObjectKey key = ResourcePath.key(entry.key());
+            ObjectKey key = ResourcePath.parseKey(entry.key());
             WriteCondition condition = entry.etag().isPresent()
                     ? RequestAttributes.ifMatch(entry.etag().get())
                     : WriteCondition.ALWAYS;
             ObjectRef current = ObjectRef.current(call.bucket(), key);
             ObjectRef ref = entry.version().isPresent()
-                    ? current.atVersion(ResourcePath.version(entry.version().get()))
+                    ? current.atVersion(ResourcePath.parseVersionId(entry.version().get()))
                     : current;
             return new Outcome(entry, objects.delete(call.context(), ref, condition, bypass), Optional.empty());
         } catch (ObjectStoreException.NoSuchContainer e) {
@@ -122,7 +122,7 @@ public final class DeleteObjects {
         XmlInput xml = XmlInput.open(document, "Delete");
         while (xml.nextChild()) {
             switch (xml.name()) {
-                case "Object" -> entries.add(entry(xml));
+                case "Object" -> entries.add(readEntry(xml));
                 case "Quiet" -> quiet = xml.text().strip().equals("true");
                 case String other -> throw XmlInput.malformed("unknown element " + other);
             }
@@ -143,14 +143,14 @@ public final class DeleteObjects {
                 : key;
     }
 
-    private static Entry entry(XmlInput xml) throws S3Exception {
+    private static Entry readEntry(XmlInput xml) throws S3Exception {
         Optional<String> key = Optional.empty();
         Optional<String> version = Optional.empty();
         Optional<String> etag = Optional.empty();
         while (xml.nextChild()) {
             switch (xml.name()) {
                 case "Key" -> key = Optional.of(truncateOverlongKey(xml.text()));
-                case "ETag" -> etag = Optional.of(ReadConditions.ETagList.unquoted(xml.text()));
+                case "ETag" -> etag = Optional.of(ReadConditions.ETagList.unquoteEtag(xml.text()));
                 case "VersionId" -> version = Optional.of(xml.text());
                 case "LastModifiedTime", "Size" -> throw S3Exception
                         .notImplemented("The element " + xml.name() + " of an object to delete");

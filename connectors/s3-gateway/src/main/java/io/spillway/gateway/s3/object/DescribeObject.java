@@ -34,10 +34,10 @@ public final class DescribeObject {
 
     public S3Response handle(S3Call call) throws S3Exception, ObjectStoreException {
         Set<String> wanted = parseRequestedAttributes(call.headers().get(ATTRIBUTES_HEADER).orElse(""));
-        int after = number(call, "x-amz-part-number-marker", 0);
-        int limit = Math.min(MAX_PARTS, number(call, "x-amz-max-parts", MAX_PARTS));
-        ObjectStat stat = EncryptionHeaders.stat(call, objects);
-        XmlOutput xml = XmlOutput.result("GetObjectAttributesResponse");
+        int after = parseIntHeader(call, "x-amz-part-number-marker", 0);
+        int limit = Math.min(MAX_PARTS, parseIntHeader(call, "x-amz-max-parts", MAX_PARTS));
+        ObjectStat stat = EncryptionHeaders.statAndCheckCustomerKey(call, objects);
+        XmlOutput xml = XmlOutput.inS3Namespace("GetObjectAttributesResponse");
         if (wanted.contains("ETag")) {
             xml.element("ETag", stat.etag());
         }
@@ -46,7 +46,7 @@ public final class DescribeObject {
             xml.open("Checksum");
             // Here alone, S3 writes a composite checksum without the number of parts.
             for (Checksum checksum : checksums) {
-                xml.element(ChecksumNames.element(checksum.algorithm()),
+                xml.element(ChecksumNames.xmlElementName(checksum.algorithm()),
                         Base64.getEncoder().encodeToString(checksum.bytes()));
             }
             xml.element("ChecksumType", checksums.getFirst().kind().name()).close();
@@ -60,7 +60,8 @@ public final class DescribeObject {
         if (wanted.contains("ObjectSize")) {
             xml.element("ObjectSize", stat.size());
         }
-        return S3Response.xml(xml).with("last-modified", HttpDates.header(stat.modified())).of(stat.publicId());
+        return S3Response.xml(xml).withHeader("last-modified", HttpDates.formatForHeader(stat.modified()))
+                .of(stat.publicId());
     }
 
     private static void writeParts(XmlOutput xml, ObjectStat stat, int after, int limit) {
@@ -75,7 +76,7 @@ public final class DescribeObject {
             xml.open("Part").element("PartNumber", part + 1).element("Size", sizes.get(part));
             if (!checksums.isEmpty()) {
                 Checksum checksum = checksums.get(part);
-                xml.element(ChecksumNames.element(checksum.algorithm()), ChecksumNames.encode(checksum, 0));
+                xml.element(ChecksumNames.xmlElementName(checksum.algorithm()), ChecksumNames.encode(checksum, 0));
             }
             xml.close();
         }
@@ -95,7 +96,7 @@ public final class DescribeObject {
         return wanted;
     }
 
-    private static int number(S3Call call, String name, int absent) throws S3Exception {
+    private static int parseIntHeader(S3Call call, String name, int absent) throws S3Exception {
         String text = call.header(name).orElse(Integer.toString(absent));
         if (!text.matches("[0-9]{1,9}")) {
             throw S3Exception.invalidArgument(name, text, name + " must be a whole number");

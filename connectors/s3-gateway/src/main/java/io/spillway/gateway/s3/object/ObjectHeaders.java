@@ -34,26 +34,26 @@ public final class ObjectHeaders {
     /** Adds the version ID and expiration to a write's response. Like S3, it omits the null version. */
     public static S3Response withWriteHeaders(S3Response response, ObjectStat stat) {
         S3Response named = response.of(stat.publicId().filter(version -> !version.equals(VersionId.NULL)));
-        return stat.expires().map(expires -> named.with(EXPIRATION, expiration(expires))).orElse(named);
+        return stat.expires().map(expires -> named.withHeader(EXPIRATION, formatExpiration(expires))).orElse(named);
     }
 
     /** S3 encodes the rule's id, which may hold any character. */
-    private static String expiration(Deadline expires) {
-        return "expiry-date=\"" + HttpDates.header(expires.at()) + "\", rule-id=\""
+    private static String formatExpiration(Deadline expires) {
+        return "expiry-date=\"" + HttpDates.formatForHeader(expires.at()) + "\", rule-id=\""
                 + PercentCoding.encode(expires.rule()) + '"';
     }
 
-    public static String quoted(String etag) {
+    public static String quoteEtag(String etag) {
         return '"' + etag + '"';
     }
 
     /** Returns the headers for GET and HEAD, with the query's overrides applied. */
     static Map<String, String> of(ObjectStat stat, Query query) throws S3Exception {
         Map<String, String> headers = new LinkedHashMap<>();
-        headers.put("etag", quoted(stat.etag()));
-        headers.put("last-modified", HttpDates.header(stat.modified()));
+        headers.put("etag", quoteEtag(stat.etag()));
+        headers.put("last-modified", HttpDates.formatForHeader(stat.modified()));
         stat.publicId().ifPresent(version -> headers.put(VERSION, version.toString()));
-        stat.expires().ifPresent(expires -> headers.put(EXPIRATION, expiration(expires)));
+        stat.expires().ifPresent(expires -> headers.put(EXPIRATION, formatExpiration(expires)));
         headers.put("accept-ranges", "bytes");
         headers.put("content-type", DEFAULT_TYPE);
         headers.putAll(stat.attributes().visible().headers());
@@ -61,7 +61,7 @@ public final class ObjectHeaders {
         for (String name : RequestAttributes.CONTENT_HEADERS) {
             String parameter = OVERRIDE + name;
             if (query.has(parameter)) {
-                headers.put(name, override(parameter, query.get(parameter).orElse("")));
+                headers.put(name, encodeOverrideValue(parameter, query.get(parameter).orElse("")));
             }
         }
         stat.attributes().metadata().forEach((name, value) -> headers.put(RequestAttributes.METADATA + name,
@@ -69,7 +69,7 @@ public final class ObjectHeaders {
         if (!stat.tags().equals(Tags.NONE)) {
             headers.put("x-amz-tagging-count", Integer.toString(stat.tags().pairs().size()));
         }
-        headers.putAll(LockRules.headers(stat.lock()));
+        headers.putAll(LockRules.toResponseHeaders(stat.lock()));
         if (!stat.storageClass().equals(ObjectStat.STANDARD)) {
             headers.put("x-amz-storage-class", stat.storageClass());
         }
@@ -77,16 +77,16 @@ public final class ObjectHeaders {
     }
 
     /** The checksums with their type; S3 gives them with a whole object only. */
-    public static Map<String, String> checksums(List<Checksum> checksums, int parts) {
+    public static Map<String, String> checksumHeaders(List<Checksum> checksums, int parts) {
         Map<String, String> headers = new LinkedHashMap<>();
         for (Checksum checksum : checksums) {
-            headers.put(ChecksumNames.header(checksum.algorithm()), ChecksumNames.encode(checksum, parts));
+            headers.put(ChecksumNames.headerName(checksum.algorithm()), ChecksumNames.encode(checksum, parts));
             headers.put("x-amz-checksum-type", checksum.kind().name());
         }
         return headers;
     }
 
-    private static String override(String parameter, String value) throws S3Exception {
+    private static String encodeOverrideValue(String parameter, String value) throws S3Exception {
         if (value.chars().anyMatch(c -> c < 0x20 || c == 0x7f)) {
             throw S3Exception.invalidArgument(parameter, "", "A header's value cannot hold control characters");
         }

@@ -25,10 +25,12 @@ final class RangeHeader {
         String first = range.group(1);
         String last = range.group(2);
         if (first.isEmpty()) {
-            return last.isEmpty() ? Optional.empty() : Optional.of(suffix(header, position(last), size));
+            return last.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(resolveSuffixRange(header, parseBytePosition(last), size));
         }
-        long start = position(first);
-        long end = last.isEmpty() ? Long.MAX_VALUE : position(last);
+        long start = parseBytePosition(first);
+        long end = last.isEmpty() ? Long.MAX_VALUE : parseBytePosition(last);
         if (end < start) {
             return Optional.empty();
         }
@@ -39,11 +41,11 @@ final class RangeHeader {
     }
 
     /** Parses an offset, saturating at the maximum long, which is also beyond every object. */
-    private static long position(String digits) {
+    private static long parseBytePosition(String digits) {
         return digits.length() > LONG_DIGITS ? Long.MAX_VALUE : Long.parseLong(digits);
     }
 
-    private static ByteRange suffix(String header, long length, long size) throws S3Exception {
+    private static ByteRange resolveSuffixRange(String header, long length, long size) throws S3Exception {
         if (length == 0 || size == 0) {
             throw unsatisfiable(header, size);
         }
@@ -57,7 +59,7 @@ final class RangeHeader {
 
     private static S3Exception unsatisfiable(String header, long size) {
         return new S3Exception(S3ErrorCode.INVALID_RANGE, "The requested range is not satisfiable")
-                .detail("RangeRequested", header).detail("ActualObjectSize", Long.toString(size))
-                .header("content-range", "bytes */" + size);
+                .withDetail("RangeRequested", header).withDetail("ActualObjectSize", Long.toString(size))
+                .withHeader("content-range", "bytes */" + size);
     }
 }

@@ -48,25 +48,25 @@ record ReadConditions(Headers headers, String prefix, S3ErrorCode notModified) {
         Optional<String> match = header("if-match");
         if (match.isPresent()
                 ? !new ETagList(match.get()).matches(stat.etag())
-                : date("if-unmodified-since").map(modified::isAfter).orElse(false)) {
+                : parseDateHeader("if-unmodified-since").map(modified::isAfter).orElse(false)) {
             throw new S3Exception(S3ErrorCode.PRECONDITION_FAILED,
                     "At least one of the pre-conditions you specified did not hold")
-                    .detail("Condition", match.isPresent() ? "If-Match" : "If-Unmodified-Since");
+                    .withDetail("Condition", match.isPresent() ? "If-Match" : "If-Unmodified-Since");
         }
         Optional<String> noneMatch = header("if-none-match");
         if (noneMatch.isPresent()
                 ? new ETagList(noneMatch.get()).matches(stat.etag())
-                : date("if-modified-since").map(date -> !modified.isAfter(date)).orElse(false)) {
+                : parseDateHeader("if-modified-since").map(date -> !modified.isAfter(date)).orElse(false)) {
             S3Exception unchanged = new S3Exception(notModified,
                     "At least one of the pre-conditions you specified did not hold")
-                    .detail("Condition", noneMatch.isPresent() ? "If-None-Match" : "If-Modified-Since")
-                    .header("etag", ObjectHeaders.quoted(stat.etag()))
-                    .header("last-modified", HttpDates.header(stat.modified()));
+                    .withDetail("Condition", noneMatch.isPresent() ? "If-None-Match" : "If-Modified-Since")
+                    .withHeader("etag", ObjectHeaders.quoteEtag(stat.etag()))
+                    .withHeader("last-modified", HttpDates.formatForHeader(stat.modified()));
             // RFC 9110 section 15.4.5: a cache renews its copy from these.
             for (String name : List.of("cache-control", "expires")) {
                 String value = stat.attributes().headers().get(name);
                 if (value != null && notModified == S3ErrorCode.NOT_MODIFIED) {
-                    unchanged = unchanged.header(name, value);
+                    unchanged = unchanged.withHeader(name, value);
                 }
             }
             throw unchanged;
@@ -78,15 +78,15 @@ record ReadConditions(Headers headers, String prefix, S3ErrorCode notModified) {
      * object.
      */
     boolean allowsRange(ObjectStat stat) {
-        return header("if-range").map(validator -> ETagList.unquoted(validator).equals(stat.etag())
-                || validator.equals(HttpDates.header(stat.modified()))).orElse(true);
+        return header("if-range").map(validator -> ETagList.unquoteEtag(validator).equals(stat.etag())
+                || validator.equals(HttpDates.formatForHeader(stat.modified()))).orElse(true);
     }
 
     private Optional<String> header(String name) {
         return headers.get(prefix + name);
     }
 
-    private Optional<Instant> date(String name) {
+    private Optional<Instant> parseDateHeader(String name) {
         return header(name).flatMap(HttpDates::parse);
     }
 
@@ -94,10 +94,10 @@ record ReadConditions(Headers headers, String prefix, S3ErrorCode notModified) {
     record ETagList(String header) {
         boolean matches(String etag) {
             return Arrays.stream(header.split(",", -1)).map(String::strip)
-                    .anyMatch(one -> one.equals("*") || unquoted(one).equals(etag));
+                    .anyMatch(one -> one.equals("*") || unquoteEtag(one).equals(etag));
         }
 
-        static String unquoted(String etag) {
+        static String unquoteEtag(String etag) {
             return etag.length() >= 2 && etag.startsWith("\"") && etag.endsWith("\"")
                     ? etag.substring(1, etag.length() - 1)
                     : etag;

@@ -35,11 +35,12 @@ public final class ReadObject {
         try {
             ObjectStat stat = content.stat();
             ReadConditions.ofRead(call.headers()).require(stat);
-            Selection selection = Selection.of(call, stat);
-            Optional<ByteRange> range = range(selection);
+            Selection selection = Selection.fromRangeOrPartNumber(call, stat);
+            Optional<ByteRange> range = selectedRange(selection);
             range.ifPresent(content::select);
-            S3Response response = new S3Response(status(selection, stat), headers(call, stat, selection),
-                    new S3Response.Content(content, length(selection, stat)));
+            S3Response response = new S3Response(responseStatus(selection, stat),
+                    responseHeaders(call, stat, selection),
+                    new S3Response.Content(content, contentLength(selection, stat)));
             handedOn = true;
             return EncryptionHeaders.describe(call, stat, response);
         } finally {
@@ -51,15 +52,15 @@ public final class ReadObject {
 
     public S3Response head(S3Call call) throws S3Exception, ObjectStoreException {
         Selection.validate(call);
-        ObjectStat stat = EncryptionHeaders.stat(call, objects);
+        ObjectStat stat = EncryptionHeaders.statAndCheckCustomerKey(call, objects);
         ReadConditions.ofRead(call.headers()).require(stat);
-        Selection selection = Selection.of(call, stat);
+        Selection selection = Selection.fromRangeOrPartNumber(call, stat);
         return EncryptionHeaders.describe(call, stat,
-                new S3Response(status(selection, stat), headers(call, stat, selection),
-                        new S3Response.LengthOnly(length(selection, stat))));
+                new S3Response(responseStatus(selection, stat), responseHeaders(call, stat, selection),
+                        new S3Response.LengthOnly(contentLength(selection, stat))));
     }
 
-    private static Optional<ByteRange> range(Selection selection) {
+    private static Optional<ByteRange> selectedRange(Selection selection) {
         return switch (selection) {
             case Selection.Whole _ -> Optional.empty();
             case Selection.Range range -> Optional.of(range.range());
@@ -67,24 +68,24 @@ public final class ReadObject {
         };
     }
 
-    private static long length(Selection selection, ObjectStat stat) {
-        return range(selection).map(ByteRange::length).orElse(stat.size());
+    private static long contentLength(Selection selection, ObjectStat stat) {
+        return selectedRange(selection).map(ByteRange::length).orElse(stat.size());
     }
 
     /** An empty object gets 200 even for a part, because Content-Range cannot express zero bytes. */
-    private static int status(Selection selection, ObjectStat stat) {
-        return range(selection).isEmpty() || stat.size() == 0 ? 200 : 206;
+    private static int responseStatus(Selection selection, ObjectStat stat) {
+        return selectedRange(selection).isEmpty() || stat.size() == 0 ? 200 : 206;
     }
 
-    private Map<String, String> headers(S3Call call, ObjectStat stat, Selection selection)
+    private Map<String, String> responseHeaders(S3Call call, ObjectStat stat, Selection selection)
             throws S3Exception, ObjectStoreException {
         Map<String, String> headers = new LinkedHashMap<>(ObjectHeaders.of(stat, call.query()));
         if (stat.mayBeRestored()) {
             archive.restoration(call.systemContext(), stat.ref())
-                    .ifPresent(known -> headers.put("x-amz-restore", RestoreObject.header(known)));
+                    .ifPresent(known -> headers.put("x-amz-restore", RestoreObject.formatRestoreHeader(known)));
         }
-        Optional<ByteRange> range = range(selection);
-        if (status(selection, stat) == 206) {
+        Optional<ByteRange> range = selectedRange(selection);
+        if (responseStatus(selection, stat) == 206) {
             headers.put("content-range", RangeHeader.contentRange(range.orElseThrow(), stat.size()));
         }
         if (selection instanceof Selection.Part(var _, int _, int parts) && parts > 0) {
@@ -94,10 +95,10 @@ public final class ReadObject {
         boolean wanted = checksumMode(call);
         List<Checksum> ofParts = call.query().has("partNumber") ? StoredPartChecksums.of(stat) : List.of();
         if (wanted && !ofParts.isEmpty() && selection instanceof Selection.Part part) {
-            headers.putAll(ObjectHeaders.checksums(List.of(ofParts.get(part.number() - 1)), 0));
+            headers.putAll(ObjectHeaders.checksumHeaders(List.of(ofParts.get(part.number() - 1)), 0));
             headers.put("x-amz-checksum-type", stat.checksums().getFirst().kind().name());
         } else if (wanted && whole) {
-            headers.putAll(ObjectHeaders.checksums(stat.checksums(), stat.partSizes().size()));
+            headers.putAll(ObjectHeaders.checksumHeaders(stat.checksums(), stat.partSizes().size()));
         }
         return headers;
     }

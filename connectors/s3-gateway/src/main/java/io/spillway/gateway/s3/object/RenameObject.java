@@ -34,25 +34,26 @@ public final class RenameObject {
         Headers headers = call.headers();
         var onSource = new ReadConditions(headers, SOURCE + "-", S3ErrorCode.PRECONDITION_FAILED);
         var onDestination = new ReadConditions(headers, "", S3ErrorCode.PRECONDITION_FAILED);
-        WriteCondition condition = RequestAttributes.condition(headers);
+        WriteCondition condition = RequestAttributes.parseWriteCondition(headers);
         boolean mayBeAbsent = condition.equals(WriteCondition.ALWAYS) || condition.equals(WriteCondition.IF_ABSENT);
         store.rename(call.context(),
-                new FileOperations.RenameRequest(call.bucket(), source(call), call.key(), onSource::areMet,
-                        destination -> destination.map(onDestination::areMet).orElse(mayBeAbsent), token(call)));
+                new FileOperations.RenameRequest(call.bucket(), parseSourceKey(call), call.key(), onSource::areMet,
+                        destination -> destination.map(onDestination::areMet).orElse(mayBeAbsent),
+                        parseClientToken(call)));
         return S3Response.of(200);
     }
 
     public S3Response renamePrefix(S3Call call) throws S3Exception, ObjectStoreException {
-        FileOperations.RenamedPage page = store.renamePrefix(call.context(), prefixes(call));
-        return S3Response.xml(XmlOutput.result("RenamePrefixResult").element("Renamed", page.objects())
+        FileOperations.RenamedPage page = store.renamePrefix(call.context(), parsePrefixRename(call));
+        return S3Response.xml(XmlOutput.inS3Namespace("RenamePrefixResult").element("Renamed", page.objects())
                 .element("IsTruncated", page.truncated()));
     }
 
-    private static FileOperations.PrefixRename prefixes(S3Call call) throws S3Exception {
-        ObjectKey source = source(call);
+    private static FileOperations.PrefixRename parsePrefixRename(S3Call call) throws S3Exception {
+        ObjectKey source = parseSourceKey(call);
         try {
             return new FileOperations.PrefixRename(call.bucket(), source, call.key(),
-                    RequestAttributes.condition(call.headers()).equals(WriteCondition.IF_ABSENT)
+                    RequestAttributes.parseWriteCondition(call.headers()).equals(WriteCondition.IF_ABSENT)
                             ? FileOperations.ConflictMode.REFUSE
                             : FileOperations.ConflictMode.REPLACE);
         } catch (IllegalArgumentException e) {
@@ -61,7 +62,7 @@ public final class RenameObject {
     }
 
     /** Amazon's examples give the key with and without the bucket, and with and without a leading slash. */
-    private static ObjectKey source(S3Call call) throws S3Exception {
+    private static ObjectKey parseSourceKey(S3Call call) throws S3Exception {
         String header = call.header(SOURCE).orElse("");
         String path = PercentCoding.decodePath(header.startsWith("/") ? header.substring(1) : header);
         String bucket = call.bucket().localName() + "/";
@@ -69,10 +70,10 @@ public final class RenameObject {
         if (key.isEmpty() || header.contains("?")) {
             throw S3Exception.invalidArgument(SOURCE, header, SOURCE + " must be /BUCKET/KEY, URL-encoded");
         }
-        return ResourcePath.key(key);
+        return ResourcePath.parseKey(key);
     }
 
-    private static Optional<FileOperations.ClientToken> token(S3Call call) throws S3Exception {
+    private static Optional<FileOperations.ClientToken> parseClientToken(S3Call call) throws S3Exception {
         Optional<String> token = call.header(TOKEN);
         if (token.isPresent() && !token.get().matches("[!-~]{1,64}")) {
             throw S3Exception.invalidArgument(TOKEN, "", "A client token has 1 to 64 printable ASCII characters");
@@ -83,10 +84,11 @@ public final class RenameObject {
                 .collect(Collectors.joining("\n", "", "\n\n" + call.key()));
         // Scoped by account, since temporary credentials can change between retries.
         return token
-                .map(value -> new FileOperations.ClientToken(digest(call.account() + " " + value), digest(parameters)));
+                .map(value -> new FileOperations.ClientToken(truncatedSha256(call.account() + " " + value),
+                        truncatedSha256(parameters)));
     }
 
-    private static String digest(String text) {
+    private static String truncatedSha256(String text) {
         return HexFormat.of()
                 .formatHex(ChecksumDigest.of(ChecksumAlgorithm.SHA256, text.getBytes(StandardCharsets.UTF_8)), 0, 16);
     }

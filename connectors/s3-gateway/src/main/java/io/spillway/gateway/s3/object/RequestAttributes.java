@@ -60,13 +60,13 @@ public final class RequestAttributes {
      *     them
      */
     static ObjectAttributes of(Headers headers, ObjectAttributes former) throws S3Exception {
-        return new ObjectAttributes(contentHeaders(headers, former), withinLimit(metadata(headers), former));
+        return new ObjectAttributes(contentHeaders(headers, former), withinLimit(parseUserMetadata(headers), former));
     }
 
     /** The storage policy asked for. */
     public static Optional<StoragePolicyName> storagePolicy(Headers headers) throws S3Exception {
 
-        Optional<String> policy = headers.single(STORAGE_POLICY);
+        Optional<String> policy = headers.getSingleValue(STORAGE_POLICY);
         try {
             return policy.map(StoragePolicyName::new);
         } catch (IllegalArgumentException e) {
@@ -76,7 +76,7 @@ public final class RequestAttributes {
 
     /** Returns whether the directive header is REPLACE rather than COPY. */
     public static boolean isReplaceDirective(Headers headers, String directive) throws S3Exception {
-        return switch (headers.single(directive).orElse("COPY")) {
+        return switch (headers.getSingleValue(directive).orElse("COPY")) {
             case "COPY" -> false;
             case "REPLACE" -> true;
             case String other -> throw S3Exception.invalidArgument(directive, other,
@@ -91,9 +91,9 @@ public final class RequestAttributes {
     }
 
     private static void requireOneOf(Headers headers, String name, String... harmless) throws S3Exception {
-        Optional<String> given = headers.single(name);
+        Optional<String> given = headers.getSingleValue(name);
         if (given.isPresent() && !List.of(harmless).contains(given.get())) {
-            throw S3Exception.notImplemented(name + ": " + given.get()).detail("Header", name);
+            throw S3Exception.notImplemented(name + ": " + given.get()).withDetail("Header", name);
         }
     }
 
@@ -108,7 +108,7 @@ public final class RequestAttributes {
                 kept.put(name, requireBytes(name, value));
             }
         }
-        Optional<String> redirect = headers.single(WEBSITE_REDIRECT);
+        Optional<String> redirect = headers.getSingleValue(WEBSITE_REDIRECT);
         if (redirect.isPresent()) {
             if (!redirect.get().equals(former.headers().get(WEBSITE_REDIRECT))
                     && (!redirect.get().matches("(/|https?://)[ -~\\x80-\\xff]*")
@@ -138,7 +138,7 @@ public final class RequestAttributes {
         return value;
     }
 
-    static Map<String, String> metadata(Headers headers) throws S3Exception {
+    static Map<String, String> parseUserMetadata(Headers headers) throws S3Exception {
         Map<String, String> metadata = new TreeMap<>();
 
         for (String header : headers.names().tailSet(METADATA)) {
@@ -151,7 +151,7 @@ public final class RequestAttributes {
     }
 
     /** Measures values after decoding, so that metadata returned by HEAD can be sent back. */
-    private static int size(Map<String, String> metadata) {
+    private static int userMetadataBytes(Map<String, String> metadata) {
         int bytes = 0;
         for (Map.Entry<String, String> entry : metadata.entrySet()) {
             String value = entry.getValue();
@@ -164,10 +164,12 @@ public final class RequestAttributes {
     }
 
     static Map<String, String> withinLimit(Map<String, String> metadata, ObjectAttributes former) throws S3Exception {
-        if (size(metadata) > (size(former.metadata()) > MAX_METADATA_BYTES ? MAX_IMPORTED_BYTES : MAX_METADATA_BYTES)) {
+        if (userMetadataBytes(metadata) > (userMetadataBytes(former.metadata()) > MAX_METADATA_BYTES
+                ? MAX_IMPORTED_BYTES
+                : MAX_METADATA_BYTES)) {
             throw new S3Exception(S3ErrorCode.METADATA_TOO_LARGE,
                     "Your metadata headers exceed the maximum allowed metadata size")
-                    .detail("MaxSizeAllowed", Integer.toString(MAX_METADATA_BYTES));
+                    .withDetail("MaxSizeAllowed", Integer.toString(MAX_METADATA_BYTES));
         }
         return metadata;
     }
@@ -190,9 +192,9 @@ public final class RequestAttributes {
     }
 
     /** The condition under which the object is written. */
-    public static WriteCondition condition(Headers headers) throws S3Exception {
-        Optional<String> match = headers.single("if-match");
-        Optional<String> noneMatch = headers.single("if-none-match");
+    public static WriteCondition parseWriteCondition(Headers headers) throws S3Exception {
+        Optional<String> match = headers.getSingleValue("if-match");
+        Optional<String> noneMatch = headers.getSingleValue("if-none-match");
         if (match.isPresent() && noneMatch.isPresent()) {
             throw S3Exception.notImplemented("A write with both If-Match and If-None-Match");
         }
@@ -215,6 +217,6 @@ public final class RequestAttributes {
         }
         return etag.equals("*")
                 ? new WriteCondition.IfPresent()
-                : new WriteCondition.IfMatch(ReadConditions.ETagList.unquoted(etag));
+                : new WriteCondition.IfMatch(ReadConditions.ETagList.unquoteEtag(etag));
     }
 }

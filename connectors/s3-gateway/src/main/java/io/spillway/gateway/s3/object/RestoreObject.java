@@ -45,11 +45,11 @@ public final class RestoreObject {
     }
 
     /** The value of {@code x-amz-restore}. */
-    static String header(Restoration restoration) {
+    static String formatRestoreHeader(Restoration restoration) {
         return switch (restoration) {
             case Restoration.InProgress _ -> "ongoing-request=\"true\"";
             case Restoration.Done(var end) ->
-                "ongoing-request=\"false\", expiry-date=\"" + HttpDates.header(end) + "\"";
+                "ongoing-request=\"false\", expiry-date=\"" + HttpDates.formatForHeader(end) + "\"";
         };
     }
 
@@ -59,14 +59,14 @@ public final class RestoreObject {
         XmlInput xml = XmlInput.open(document, "RestoreRequest");
         while (xml.nextChild()) {
             switch (xml.name()) {
-                case "Days" -> days = Optional.of(days(xml.text().strip()));
-                case "Tier" -> speed = speed(xml.text().strip());
+                case "Days" -> days = Optional.of(parseDays(xml.text().strip()));
+                case "Tier" -> speed = parseRestoreTier(xml.text().strip());
                 case "GlacierJobParameters" -> {
                     while (xml.nextChild()) {
                         if (!xml.name().equals("Tier")) {
                             throw XmlInput.malformed("unknown element " + xml.name());
                         }
-                        speed = speed(xml.text().strip());
+                        speed = parseRestoreTier(xml.text().strip());
                     }
                 }
                 case "Description" -> xml.text();
@@ -76,7 +76,7 @@ public final class RestoreObject {
         return new RestoreParameters(days.orElseThrow(() -> XmlInput.malformed("it needs Days")), speed);
     }
 
-    private static int days(String text) throws S3Exception {
+    private static int parseDays(String text) throws S3Exception {
         int days = text.matches("[0-9]{1,6}") ? Integer.parseInt(text) : 0;
         if (days < 1 || days > MAX_DAYS) {
             throw S3Exception.invalidArgument("Days", text, "Days must be 1 to " + MAX_DAYS);
@@ -84,7 +84,7 @@ public final class RestoreObject {
         return days;
     }
 
-    private static Speed speed(String text) throws S3Exception {
+    private static Speed parseRestoreTier(String text) throws S3Exception {
         return Arrays.stream(Speed.values())
                 .filter(speed -> speed.name().equals(text.toUpperCase(Locale.ROOT))).findFirst()
                 .orElseThrow(() -> S3Exception.invalidArgument("Tier", text,

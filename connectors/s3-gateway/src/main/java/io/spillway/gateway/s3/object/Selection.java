@@ -18,7 +18,10 @@ sealed interface Selection {
     /** A part of the object as it was uploaded. */
     record Part(ByteRange range, int number, int parts) implements Selection {}
 
-    /** Checks what does not depend on the object, which S3 does before it looks for one. Call it before {@link #of}. */
+    /**
+     * Checks what does not depend on the object, which S3 does before it looks for one. Call it before
+     * {@link #fromRangeOrPartNumber}.
+     */
     static void validate(S3Call call) throws S3Exception {
         Optional<String> number = call.query().get("partNumber");
         if (number.isEmpty()) {
@@ -33,11 +36,11 @@ sealed interface Selection {
         }
     }
 
-    static Selection of(S3Call call, ObjectStat stat) throws S3Exception {
+    static Selection fromRangeOrPartNumber(S3Call call, ObjectStat stat) throws S3Exception {
         Optional<String> header = call.header("range");
         Optional<String> number = call.query().get("partNumber");
         if (number.isPresent()) {
-            return part(number.get(), stat);
+            return selectPart(number.get(), stat);
         }
         Optional<ByteRange> range = header.isPresent() && ReadConditions.ofRead(call.headers()).allowsRange(stat)
                 ? RangeHeader.resolve(header.get(), stat.size())
@@ -45,13 +48,14 @@ sealed interface Selection {
         return range.isPresent() ? new Range(range.get()) : new Whole();
     }
 
-    private static Selection part(String text, ObjectStat stat) throws S3Exception {
+    private static Selection selectPart(String text, ObjectStat stat) throws S3Exception {
         // A single-part object serves as its own part 1, but reports no part count.
         List<Long> sizes = stat.partSizes().isEmpty() ? List.of(stat.size()) : stat.partSizes();
         int number = Integer.parseInt(text);
         if (number > sizes.size()) {
             throw new S3Exception(S3ErrorCode.INVALID_PART_NUMBER, "The requested partnumber is not satisfiable")
-                    .detail("PartNumberRequested", text).detail("ActualPartCount", Integer.toString(sizes.size()));
+                    .withDetail("PartNumberRequested", text)
+                    .withDetail("ActualPartCount", Integer.toString(sizes.size()));
         }
         long offset = sizes.subList(0, number - 1).stream().mapToLong(Long::longValue).sum();
         return new Part(new ByteRange(offset, sizes.get(number - 1)), number, stat.partSizes().size());

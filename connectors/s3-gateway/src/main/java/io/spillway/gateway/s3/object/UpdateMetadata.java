@@ -23,7 +23,7 @@ public final class UpdateMetadata {
     }
 
     public S3Response handle(S3Call call) throws S3Exception, ObjectStoreException {
-        Map<String, String> given = RequestAttributes.metadata(call.headers());
+        Map<String, String> given = RequestAttributes.parseUserMetadata(call.headers());
         boolean replaces = RequestAttributes.isReplaceDirective(call.headers(), RequestAttributes.METADATA_DIRECTIVE);
         List<String> removed = call.headers().get("x-spillway-remove-meta").stream()
                 .flatMap(names -> Stream.of(names.toLowerCase(Locale.ROOT).split(","))).map(String::strip).toList();
@@ -35,6 +35,6 @@ public final class UpdateMetadata {
             return new ObjectAttributes(current.attributes().headers(),
                     RequestAttributes.withinLimit(metadata, current.attributes()));
         });
-        return S3Response.of(200).with("etag", ObjectHeaders.quoted(updated.etag()));
+        return S3Response.of(200).withHeader("etag", ObjectHeaders.quoteEtag(updated.etag()));
     }
 }

@@ -37,22 +37,24 @@ public final class VeeamSystemObjects {
                 || !call.owner().equals(call.account())) {
             return Optional.empty();
         }
-        byte[] document = (key.equals(SYSTEM) ? system() : capacity(containers.capacity(call.bucket()))).bytes();
+        byte[] document = (key.equals(SYSTEM) ? system() : capacityXml(containers.capacity(call.bucket()))).bytes();
         String etag = HexFormat.of().formatHex(ChecksumDigest.of(ChecksumAlgorithm.MD5, document));
         return Optional.of(new S3Response(200,
-                Map.of("etag", ObjectHeaders.quoted(etag), "last-modified", HttpDates.header(clock.instant())),
+                Map.of("etag", ObjectHeaders.quoteEtag(etag), "last-modified",
+                        HttpDates.formatForHeader(clock.instant())),
                 new S3Response.Xml(document)));
     }
 
     /** The quotation marks are part of the protocol. */
     private static XmlOutput system() {
-        return XmlOutput.plain("SystemInfo").element("ProtocolVersion", "\"1.0\"").element("ModelName", "\"Spillway\"")
+        return XmlOutput.withoutNamespace("SystemInfo").element("ProtocolVersion", "\"1.0\"")
+                .element("ModelName", "\"Spillway\"")
                 .open("ProtocolCapabilities").element("CapacityInfo", true).element("UploadSessions", false)
                 .element("IAMSTS", false);
     }
 
-    private static XmlOutput capacity(Containers.Capacity bytes) {
-        return XmlOutput.plain("CapacityInfo").element("Capacity", bytes.used() + bytes.available())
+    private static XmlOutput capacityXml(Containers.Capacity bytes) {
+        return XmlOutput.withoutNamespace("CapacityInfo").element("Capacity", bytes.used() + bytes.available())
                 .element("Available", bytes.available()).element("Used", bytes.used());
     }
 }

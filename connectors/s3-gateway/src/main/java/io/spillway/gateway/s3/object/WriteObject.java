@@ -39,21 +39,21 @@ public final class WriteObject {
                 : body.announcedAlgorithm().map(Set::of).orElse(Set.of());
         PutRequest request = new PutRequest(call.bucket(), call.key(), RequestAttributes.of(call, objects),
                 TagRules.ofNewObject(call.headers()), kept,
-                RequestAttributes.storagePolicy(call.headers()), RequestAttributes.condition(call.headers()),
+                RequestAttributes.storagePolicy(call.headers()), RequestAttributes.parseWriteCondition(call.headers()),
                 LockRules.ofNewObject(call.headers()));
         Optional<String> storageClass = classes.of(call);
         ObjectStat stat = objects.put(EncryptionHeaders.writeContext(call), request, body);
         classes.queueMove(call, stat, storageClass);
-        S3Response response = S3Response.of(200, ObjectHeaders.checksums(stat.checksums(), 0));
+        S3Response response = S3Response.of(200, ObjectHeaders.checksumHeaders(stat.checksums(), 0));
         response = EncryptionHeaders.describe(call, stat, response);
-        return ObjectHeaders.withWriteHeaders(response.with("etag", ObjectHeaders.quoted(stat.etag())), stat);
+        return ObjectHeaders.withWriteHeaders(response.withHeader("etag", ObjectHeaders.quoteEtag(stat.etag())), stat);
     }
 
     /** Deleting a missing object succeeds. */
     public S3Response delete(S3Call call) throws S3Exception, ObjectStoreException {
         Deletion deletion = objects.delete(call.context(), call.object(),
-                RequestAttributes.condition(call.headers()), LockRules.bypass(call.headers()));
+                RequestAttributes.parseWriteCondition(call.headers()), LockRules.parseBypassHeader(call.headers()));
         S3Response response = S3Response.of(204).of(deletion.publicId());
-        return deletion.marker() ? response.with("x-amz-delete-marker", "true") : response;
+        return deletion.marker() ? response.withHeader("x-amz-delete-marker", "true") : response;
     }
 }

@@ -56,7 +56,7 @@ public final class BucketDocument {
     }
 
     public S3Response put(Containers containers, S3Call call, XmlElement document) throws ObjectStoreException {
-        containers.configure(call.context(), call.bucket(), kind, Optional.of(text(document)));
+        containers.configure(call.context(), call.bucket(), kind, Optional.of(toXmlText(document)));
         return S3Response.of(200);
     }
 
@@ -65,7 +65,7 @@ public final class BucketDocument {
         return S3Response.of(204);
     }
 
-    public static String text(XmlElement document) {
+    public static String toXmlText(XmlElement document) {
         return new String(document.document().bytes(), StandardCharsets.UTF_8);
     }
 }

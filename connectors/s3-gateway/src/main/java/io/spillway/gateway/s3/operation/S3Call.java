@@ -56,7 +56,7 @@ public record S3Call(S3Operation operation, VerifiedRequest request, RequestCont
     }
 
     /** The ACL in force for an object of the bucket, with its owner. */
-    public Acl aclOf(ObjectStat object) throws ObjectStoreException {
+    public Acl effectiveObjectAcl(ObjectStat object) throws ObjectStoreException {
         return configuration().access().effectiveAcl(object.attributes().system(Acl.NAME), owner());
     }
 
@@ -67,7 +67,7 @@ public record S3Call(S3Operation operation, VerifiedRequest request, RequestCont
     }
 
     /** The call with condition keys that are known only from its body. */
-    public S3Call with(Consumer<ConditionKeys> keys) {
+    public S3Call withConditionKeys(Consumer<ConditionKeys> keys) {
         return new S3Call(operation, request, context.with(keys), path, raw, heap, lookup);
     }
 
@@ -76,7 +76,7 @@ public record S3Call(S3Operation operation, VerifiedRequest request, RequestCont
     }
 
     public Optional<String> header(String name) throws S3Exception {
-        return headers().single(name);
+        return headers().getSingleValue(name);
     }
 
     public Query query() {
@@ -119,7 +119,7 @@ public record S3Call(S3Operation operation, VerifiedRequest request, RequestCont
     public ObjectRef object() throws S3Exception {
         ObjectRef current = ObjectRef.current(bucket(), key());
         Optional<String> version = query().get("versionId");
-        return version.isPresent() ? current.atVersion(ResourcePath.version(version.get())) : current;
+        return version.isPresent() ? current.atVersion(ResourcePath.parseVersionId(version.get())) : current;
     }
 
     public ObjectKey key() {

@@ -146,7 +146,7 @@ public enum S3Operation {
          * {@code x-amz-api-version} have no effect. A checksum is verified on every request, even with an empty body.
          * The others belong to the signature or describe the client.
          */
-        static final Set<String> COMMON = names("x-id X-Amz-Algorithm X-Amz-Credential X-Amz-Date X-Amz-Expires"
+        static final Set<String> COMMON = splitNames("x-id X-Amz-Algorithm X-Amz-Credential X-Amz-Date X-Amz-Expires"
                 + " X-Amz-SignedHeaders X-Amz-Signature X-Amz-Content-Sha256 X-Amz-Security-Token"
                 + " AWSAccessKeyId Signature Expires"
                 + " x-amz-date x-amz-content-sha256 x-amz-user-agent x-amz-security-token x-amz-te x-amz-api-version"
@@ -161,7 +161,7 @@ public enum S3Operation {
                 Map.entry("intelligent-tiering", "IntelligentTieringConfiguration"),
                 Map.entry("metrics", "MetricsConfiguration"), Map.entry("torrent", "Torrent"));
         /** Prefixes of S3's headers that no operation here takes, and of the families that Amazon keeps extending. */
-        static final Set<String> RESERVED_PREFIXES = names(
+        static final Set<String> RESERVED_PREFIXES = splitNames(
                 "x-amz-bucket- x-amz-checksum- x-amz-copy-source x-amz-create-session-"
                         + " x-amz-grant- x-amz-if- x-amz-mfa x-amz-object- x-amz-rename- x-amz-server-side-encryption"
                         + " x-amz-write-");
@@ -210,7 +210,7 @@ public enum S3Operation {
         static final String COPY = SOURCE_CONDITIONS + "x-amz-metadata-directive x-amz-tagging-directive"
                 + " x-amz-checksum-algorithm x-amz-object-annotation-directive ";
 
-        static Set<String> names(String text) {
+        static Set<String> splitNames(String text) {
             return Arrays.stream(text.split(" ", -1)).filter(name -> !name.isEmpty())
                     .collect(Collectors.toUnmodifiableSet());
         }
@@ -232,9 +232,9 @@ public enum S3Operation {
     S3Operation(String method, Level level, String required, String query, String headers) {
         this.method = method;
         this.level = level;
-        this.required = ParameterGroups.names(required);
-        this.query = ParameterGroups.names(query);
-        this.headers = ParameterGroups.names(headers);
+        this.required = ParameterGroups.splitNames(required);
+        this.query = ParameterGroups.splitNames(query);
+        this.headers = ParameterGroups.splitNames(headers);
         this.title = Arrays.stream(name().split("_", -1))
                 .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT)).collect(Collectors.joining());
     }
@@ -257,7 +257,8 @@ public enum S3Operation {
         throw head.query().has("select")
                 ? S3Exception.notImplemented("SelectObjectContent")
                 : new S3Exception(S3ErrorCode.METHOD_NOT_ALLOWED,
-                        "The specified method is not allowed against this resource.").detail("Method", head.method());
+                        "The specified method is not allowed against this resource.")
+                        .withDetail("Method", head.method());
     }
 
     /** Rejects a request with parameters or headers that the operation does not support. */
@@ -268,21 +269,21 @@ public enum S3Operation {
             if (!required.contains(name) && !query.contains(name) && !ParameterGroups.COMMON.contains(name)
                     && !isLogOnlyParameter(name)) {
                 if (ParameterGroups.UNSUPPORTED.containsKey(name) && level != Level.SERVICE) {
-                    throw S3Exception.notImplemented(unsupportedOperationName(name)).detail("ArgumentName", name);
+                    throw S3Exception.notImplemented(unsupportedOperationName(name)).withDetail("ArgumentName", name);
                 }
                 if (!link || affectsBehaviour(name.toLowerCase(Locale.ROOT))) {
-                    throw unexpected(name).detail("ArgumentName", name);
+                    throw unexpectedParameterError(name).withDetail("ArgumentName", name);
                 }
             }
         }
         for (String name : head.headers().names()) {
             if (affectsBehaviour(name) && !acceptsHeader(name) && !isUndefined(name)) {
-                throw S3Exception.notImplemented("The header " + name + " of " + this).detail("Header", name);
+                throw S3Exception.notImplemented("The header " + name + " of " + this).withDetail("Header", name);
             }
         }
     }
 
-    private S3Exception unexpected(String parameter) {
+    private S3Exception unexpectedParameterError(String parameter) {
         if (this == PUT_OBJECT && parameter.equals("partNumber")) {
             return new S3Exception(S3ErrorCode.INVALID_ARGUMENT, "A part needs an uploadId beside its partNumber");
         }

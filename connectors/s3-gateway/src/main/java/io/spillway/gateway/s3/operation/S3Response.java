@@ -46,10 +46,10 @@ public record S3Response(int status, Map<String, String> headers, Body body) {
 
     /** Returns a copy with the version ID header, if there is a version. */
     public S3Response of(Optional<VersionId> version) {
-        return version.map(id -> with("x-amz-version-id", id.toString())).orElse(this);
+        return version.map(id -> withHeader("x-amz-version-id", id.toString())).orElse(this);
     }
 
-    public S3Response with(String name, String value) {
+    public S3Response withHeader(String name, String value) {
         Map<String, String> more = new LinkedHashMap<>(headers);
         more.put(name, value);
         return new S3Response(status, more, body);

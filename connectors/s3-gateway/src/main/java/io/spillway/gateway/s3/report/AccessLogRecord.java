@@ -32,22 +32,24 @@ final class AccessLogRecord {
         boolean header = head.headers().has("authorization");
         return String.join(" ", owner.value(), request.bucket().orElseThrow().localName(), TIME.format(received),
                 request.client().getAddress().getHostAddress(), requester.orElse(NONE), request.id(),
-                operation(request.operation().orElseThrow(), head.method()),
+                operationName(request.operation().orElseThrow(), head.method()),
                 request.key().map(key -> PercentCoding.encodeKey(key.value())).orElse(NONE),
-                quoted(head.method() + " " + head.canonicalPath() + (query.isEmpty() ? "" : "?" + query) + " HTTP/1.1"),
+                quoteField(head.method() + " " + head.canonicalPath() + (query.isEmpty() ? "" : "?" + query)
+                        + " HTTP/1.1"),
                 Integer.toString(request.status()), request.failure().map(RequestObserver.Failure::code).orElse(NONE),
                 request.sent() == 0 ? NONE : Long.toString(request.sent()), NONE,
                 Long.toString(request.duration().toMillis()), NONE,
-                quoted(SECRET.matcher(head.headers().get("referer").orElse(NONE)).replaceAll("$1=XXXX")),
-                quoted(head.headers().get("user-agent").orElse(NONE)), word(head.query().get("versionId")), NONE,
+                quoteField(SECRET.matcher(head.headers().get("referer").orElse(NONE)).replaceAll("$1=XXXX")),
+                quoteField(head.headers().get("user-agent").orElse(NONE)),
+                formatUnquotedField(head.query().get("versionId")), NONE,
                 header || head.query().has("X-Amz-Signature")
                         ? "SigV4"
                         : head.query().has("Signature") ? "SigV2" : NONE,
                 NONE, header ? "AuthHeader" : requester.isPresent() && !query.isEmpty() ? "QueryString" : NONE,
-                word(head.headers().get("host")), NONE, NONE, NONE) + "\n";
+                formatUnquotedField(head.headers().get("host")), NONE, NONE, NONE) + "\n";
     }
 
-    private static String operation(S3Operation operation, String method) {
+    private static String operationName(S3Operation operation, String method) {
         return switch (operation) {
             case WEBSITE -> "WEBSITE." + method + ".OBJECT";
             case COPY_OBJECT -> "REST.COPY.OBJECT";
@@ -65,15 +67,16 @@ final class AccessLogRecord {
         };
     }
 
-    private static String quoted(String text) {
-        return '"' + escaped(text) + '"';
+    private static String quoteField(String text) {
+        return '"' + escapeUnsafeCharacters(text) + '"';
     }
 
-    private static String word(Optional<String> text) {
-        return text.filter(value -> !value.isEmpty()).map(value -> escaped(value).replace(" ", "%20")).orElse(NONE);
+    private static String formatUnquotedField(Optional<String> text) {
+        return text.filter(value -> !value.isEmpty()).map(value -> escapeUnsafeCharacters(value).replace(" ", "%20"))
+                .orElse(NONE);
     }
 
-    private static String escaped(String text) {
+    private static String escapeUnsafeCharacters(String text) {
         return UNSAFE.matcher(text).replaceAll(match -> PercentCoding.encode(match.group()));
     }
 }

@@ -41,7 +41,7 @@ public final class AccessLogs implements RequestObserver {
     private final ReportDelivery delivery;
     private final String region;
     private final Clock clock;
-    private final Runnable dropped;
+    private final Runnable onDropped;
     private final DeliveryAlarms alarms;
     private final BucketCatalog buckets;
     /** Spares each request a look-up in the metadata store. */
@@ -56,15 +56,15 @@ public final class AccessLogs implements RequestObserver {
 
     private record Batch(Partition partition, Instant begun, StringBuilder lines) {}
 
-    /** @param dropped called for each record that is lost */
-    public AccessLogs(ReportDelivery delivery, BucketCatalog buckets, String region, Clock clock, Runnable dropped,
+    /** @param onDropped called for each record that is lost */
+    public AccessLogs(ReportDelivery delivery, BucketCatalog buckets, String region, Clock clock, Runnable onDropped,
             DeliveryAlarms alarms) {
         this.alarms = alarms;
         this.delivery = delivery;
         this.buckets = buckets;
         this.region = region;
         this.clock = clock;
-        this.dropped = dropped;
+        this.onDropped = onDropped;
     }
 
     @Override
@@ -75,7 +75,7 @@ public final class AccessLogs implements RequestObserver {
         if (request.operation().orElseThrow() == S3Operation.PUT_BUCKET_LOGGING) {
             sources.invalidate(request.bucket().get());
         }
-        sources.get(request.bucket().get(), this::source).ifPresent(source -> {
+        sources.get(request.bucket().get(), this::findLoggingSource).ifPresent(source -> {
             Instant received = clock.instant().minus(request.duration());
             append(new Partition(source, received.truncatedTo(ChronoUnit.DAYS)),
                     AccessLogRecord.format(request, source.owner, received));
@@ -91,7 +91,7 @@ public final class AccessLogs implements RequestObserver {
         removeDueBatches(Instant.MAX).forEach(this::deliver);
     }
 
-    private Optional<Source> source(ContainerName bucket) {
+    private Optional<Source> findLoggingSource(ContainerName bucket) {
         try {
             return buckets.find(bucket)
                     .flatMap(found -> BucketLogging.DOCUMENT.findIn(found.documents())
@@ -105,7 +105,7 @@ public final class AccessLogs implements RequestObserver {
 
     private synchronized void append(Partition partition, String line) {
         if (buffered + line.length() > MAX_BUFFERED_BYTES) {
-            dropped.run();
+            onDropped.run();
             return;
         }
         buffered += line.length();
@@ -125,7 +125,7 @@ public final class AccessLogs implements RequestObserver {
 
     private void deliver(Batch batch) {
         Source source = batch.partition.source;
-        ContainerName target = source.bucket.namespace().bucket(source.logging.required("TargetBucket"));
+        ContainerName target = source.bucket.namespace().bucket(source.logging.requireText("TargetBucket"));
         String lines = batch.lines.toString();
         var report = new DeliveryAlarms.Report(source.bucket, "");
         try {
@@ -135,22 +135,22 @@ public final class AccessLogs implements RequestObserver {
             }
             delivery.put(
                     new ReportDelivery.Route(Acl.LOG_SERVICE, source.owner, source.bucket, target,
-                            BucketLogging.grants(source.logging, source.owner), Optional.empty()),
-                    key(batch.partition),
+                            BucketLogging.parseTargetGrants(source.logging, source.owner), Optional.empty()),
+                    newLogObjectKey(batch.partition),
                     "text/plain", lines.getBytes(StandardCharsets.UTF_8));
             alarms.recordSuccess(report);
         } catch (S3Exception | ObjectStoreException | IOException e) {
-            lines.lines().forEach(_ -> dropped.run());
+            lines.lines().forEach(_ -> onDropped.run());
             alarms.recordFailure(report, Acl.LOG_SERVICE, e);
             LOG.warn("Dropped access logs of bucket {}: {}. Check that bucket {} is writable and that its policy"
                     + " allows s3:PutObject to the service {}", source.bucket, e.getMessage(), target, Acl.LOG_SERVICE);
         }
     }
 
-    private String key(Partition partition) {
+    private String newLogObjectKey(Partition partition) {
         Source source = partition.source;
         Optional<XmlElement> partitioned = source.logging.find("TargetObjectKeyFormat", "PartitionedPrefix");
-        boolean eventTime = partitioned.flatMap(format -> format.optional("PartitionDateSource"))
+        boolean eventTime = partitioned.flatMap(format -> format.findText("PartitionDateSource"))
                 .equals(Optional.of("EventTime"));
         String time = TIME.format(eventTime ? partition.day : clock.instant());
         String folder = partitioned.isEmpty()
@@ -158,7 +158,7 @@ public final class AccessLogs implements RequestObserver {
                 : "%s/%s/%s/%s/".formatted(source.owner,
                         delivery.namespaces().region(source.bucket.namespace(), region), source.bucket.localName(),
                         time.substring(0, 10).replace('-', '/'));
-        return source.logging.required("TargetPrefix") + folder + time
+        return source.logging.requireText("TargetPrefix") + folder + time
                 + HexFormat.of().withUpperCase().toHexDigits(UUID.randomUUID().getLeastSignificantBits());
     }
 }

@@ -54,13 +54,14 @@ public final class BucketInventory {
 
     public S3Response list(S3Call call) throws ObjectStoreException {
         containers.statContainer(call.context(), call.bucket());
-        XmlOutput xml = XmlOutput.result("ListInventoryConfigurationsResult");
-        all(containers.configuration(call.bucket()).documents()).forEach(inventory -> inventory.writeTo(xml));
+        XmlOutput xml = XmlOutput.inS3Namespace("ListInventoryConfigurationsResult");
+        parseConfigurations(containers.configuration(call.bucket()).documents())
+                .forEach(inventory -> inventory.writeTo(xml));
         return S3Response.xml(xml.element("IsTruncated", false));
     }
 
     public S3Response get(S3Call call) throws S3Exception, ObjectStoreException {
-        return S3Response.xml(DOCUMENT.parse(containers.setting(call.context(), call.bucket(), kind(call))
+        return S3Response.xml(DOCUMENT.parse(containers.setting(call.context(), call.bucket(), documentKindFor(call))
                 .orElseThrow(() -> new S3Exception(S3ErrorCode.NO_SUCH_CONFIGURATION,
                         "The specified configuration does not exist.")))
                 .document());
@@ -68,39 +69,41 @@ public final class BucketInventory {
 
     public S3Response put(S3Call received) throws S3Exception, ObjectStoreException, IOException {
         XmlElement inventory = DOCUMENT.parseRequestBody(received);
-        S3Call call = received.with(keys -> inventory.find("OptionalFields")
-                .ifPresent(fields -> fields.texts("Field")
+        S3Call call = received.withConditionKeys(keys -> inventory.find("OptionalFields")
+                .ifPresent(fields -> fields.childTexts("Field")
                         .forEach(field -> keys.add("s3:InventoryAccessibleOptionalFields", field))));
         containers.statContainer(call.context(), call.bucket());
-        if (!inventory.optional("Id").equals(call.query().get("id"))) {
+        if (!inventory.findText("Id").equals(call.query().get("id"))) {
             throw new S3Exception(S3ErrorCode.ID_MISMATCH,
                     "Document ID does not match the specified configuration ID.");
         }
         destinationBucket(inventory);
         InventoryField.of(inventory);
-        if (!destination(inventory).required("Format").equals("CSV")) {
+        if (!destination(inventory).requireText("Format").equals("CSV")) {
             throw new S3Exception(S3ErrorCode.NOT_IMPLEMENTED, "ORC and Parquet reports are not implemented; use CSV");
         }
-        encryption(inventory);
+        parseEncryption(inventory);
         Map<String, String> documents = containers.configuration(call.bucket()).documents();
-        if (!documents.containsKey(kind(call)) && all(documents).size() >= MAX_CONFIGURATIONS) {
+        if (!documents.containsKey(documentKindFor(call))
+                && parseConfigurations(documents).size() >= MAX_CONFIGURATIONS) {
             throw new S3Exception(S3ErrorCode.TOO_MANY_CONFIGURATIONS,
                     "A bucket can have at most " + MAX_CONFIGURATIONS + " inventory configurations.");
         }
-        containers.configure(call.context(), call.bucket(), kind(call), Optional.of(BucketDocument.text(inventory)));
+        containers.configure(call.context(), call.bucket(), documentKindFor(call),
+                Optional.of(BucketDocument.toXmlText(inventory)));
         return S3Response.of(204);
     }
 
     public S3Response delete(S3Call call) throws S3Exception, ObjectStoreException {
         get(call);
-        containers.configure(call.context(), call.bucket(), kind(call), Optional.empty());
+        containers.configure(call.context(), call.bucket(), documentKindFor(call), Optional.empty());
         return S3Response.of(204);
     }
 
-    static List<XmlElement> all(Map<String, String> documents) {
+    static List<XmlElement> parseConfigurations(Map<String, String> documents) {
         return documents.entrySet().stream().filter(document -> document.getKey().startsWith(KIND))
                 .map(document -> DOCUMENT.parse(document.getValue()))
-                .sorted(Comparator.comparing(inventory -> inventory.required("Id"))).toList();
+                .sorted(Comparator.comparing(inventory -> inventory.requireText("Id"))).toList();
     }
 
     static XmlElement destination(XmlElement inventory) {
@@ -108,7 +111,7 @@ public final class BucketInventory {
     }
 
     /** The encryption of the report's files; empty for the destination's default. */
-    static Optional<Encryption> encryption(XmlElement inventory) throws S3Exception {
+    static Optional<Encryption> parseEncryption(XmlElement inventory) throws S3Exception {
         List<XmlElement> kinds = destination(inventory).find("Encryption").map(XmlElement::children).orElse(List.of());
         if (kinds.size() > 1) {
             throw XmlInput.malformed("Encryption holds either SSE-S3 or SSE-KMS");
@@ -116,7 +119,7 @@ public final class BucketInventory {
         if (kinds.isEmpty()) {
             return Optional.empty();
         }
-        Optional<String> keyId = kinds.getFirst().optional("KeyId");
+        Optional<String> keyId = kinds.getFirst().findText("KeyId");
         return Optional
                 .of(keyId.isEmpty()
                         ? Encryption.S3
@@ -125,16 +128,16 @@ public final class BucketInventory {
     }
 
     static ContainerName destinationBucket(XmlElement inventory) throws S3Exception {
-        String arn = destination(inventory).required("Bucket");
+        String arn = destination(inventory).requireText("Bucket");
         if (!arn.startsWith(ARN)) {
             throw new S3Exception(S3ErrorCode.INVALID_S3_DESTINATION_BUCKET,
                     "Invalid bucket ARN; write " + ARN + "BUCKET.");
         }
-        return ResourcePath.container(arn.substring(ARN.length()));
+        return ResourcePath.parseBucketName(arn.substring(ARN.length()));
     }
 
     /** An ID may be longer than a kind, and has a larger alphabet. */
-    private static String kind(S3Call call) {
+    private static String documentKindFor(S3Call call) {
         return KIND + "-"
                 + UUID.nameUUIDFromBytes(call.query().get("id").orElseThrow().getBytes(StandardCharsets.UTF_8));
     }

@@ -44,7 +44,8 @@ public final class BucketLogging {
     }
 
     public S3Response get(S3Call call) throws ObjectStoreException {
-        return DOCUMENT.get(containers, call).orElseGet(() -> S3Response.xml(XmlOutput.result("BucketLoggingStatus")));
+        return DOCUMENT.get(containers, call)
+                .orElseGet(() -> S3Response.xml(XmlOutput.inS3Namespace("BucketLoggingStatus")));
     }
 
     public S3Response put(S3Call call) throws S3Exception, ObjectStoreException, IOException {
@@ -56,7 +57,7 @@ public final class BucketLogging {
         if (status.find(ENABLED, "TargetObjectKeyFormat").filter(format -> format.children().size() > 1).isPresent()) {
             throw XmlInput.malformed("TargetObjectKeyFormat holds either SimplePrefix or PartitionedPrefix");
         }
-        ContainerName target = ResourcePath.container(status.required(ENABLED, "TargetBucket"))
+        ContainerName target = ResourcePath.parseBucketName(status.requireText(ENABLED, "TargetBucket"))
                 .inNamespace(call.namespace());
         AccountName owner = containers.configuration(call.bucket()).owner();
         try {
@@ -67,7 +68,7 @@ public final class BucketLogging {
         } catch (ObjectStoreException.NoSuchContainer _) {
             throw invalidTarget(target, "The target bucket for logging does not exist");
         }
-        Optional<Acl.Request> grants = grants(status.children().getFirst(), owner);
+        Optional<Acl.Request> grants = parseTargetGrants(status.children().getFirst(), owner);
         if (grants.isPresent()) {
             if (!containers.configuration(target).access().hasAcls()) {
                 throw S3Exception.invalidArgument("TargetGrants", "",
@@ -79,13 +80,13 @@ public final class BucketLogging {
     }
 
     /** The ACL of log objects, if the {@code LoggingEnabled} element has grants. */
-    static Optional<Acl.Request> grants(XmlElement logging, AccountName owner) throws S3Exception {
+    static Optional<Acl.Request> parseTargetGrants(XmlElement logging, AccountName owner) throws S3Exception {
         List<XmlElement> grants = logging.find("TargetGrants").map(XmlElement::children).orElse(List.of());
         return grants.isEmpty() ? Optional.empty() : Optional.of(AclSyntax.ofLogs(grants, owner));
     }
 
     private static S3Exception invalidTarget(ContainerName target, String message) {
-        return new S3Exception(S3ErrorCode.INVALID_TARGET_BUCKET_FOR_LOGGING, message).detail("TargetBucket",
+        return new S3Exception(S3ErrorCode.INVALID_TARGET_BUCKET_FOR_LOGGING, message).withDetail("TargetBucket",
                 target.localName());
     }
 }

@@ -19,10 +19,10 @@ public final class DeliveryAlarms {
 
     private final BucketCatalog buckets;
     private final BiConsumer<String, String> raise;
-    private final Consumer<String> clear;
+    private final Consumer<String> clearAlarm;
     /** One result for each configured report; the empty text is success. */
-    private final Map<Report, String> unsent = new ConcurrentHashMap<>();
-    private final Set<Report> failing = ConcurrentHashMap.newKeySet();
+    private final Map<Report, String> unsentResults = new ConcurrentHashMap<>();
+    private final Set<Report> failingReports = ConcurrentHashMap.newKeySet();
 
     /** @param inventory its ID; empty for the access log */
     record Report(ContainerName bucket, String inventory) {
@@ -31,46 +31,48 @@ public final class DeliveryAlarms {
         }
     }
 
-    public DeliveryAlarms(BucketCatalog buckets, BiConsumer<String, String> raise, Consumer<String> clear) {
+    public DeliveryAlarms(BucketCatalog buckets, BiConsumer<String, String> raise, Consumer<String> clearAlarm) {
         this.buckets = buckets;
         this.raise = raise;
-        this.clear = clear;
+        this.clearAlarm = clearAlarm;
     }
 
     void recordSuccess(Report report) {
-        unsent.put(report, "");
+        unsentResults.put(report, "");
     }
 
     void recordFailure(Report report, String service, Exception cause) {
-        unsent.put(report, "The last delivery failed. Check that the destination is writable and that its policy allows"
-                + " s3:PutObject to the service " + service + ". Cause: "
-                + String.valueOf(cause.getMessage()).replaceAll("\\s", " "));
+        unsentResults.put(report,
+                "The last delivery failed. Check that the destination is writable and that its policy allows"
+                        + " s3:PutObject to the service " + service + ". Cause: "
+                        + String.valueOf(cause.getMessage()).replaceAll("\\s", " "));
     }
 
     /**
-     * Sends new results to {@link #receive} on every node, and ends the alarms of reports that were turned off. For one
-     * thread.
+     * Sends new results to {@link #applyResults} on every node, and ends the alarms of reports that were turned off.
+     * For one thread.
      */
-    public void publish(Consumer<String> allNodes) {
-        List<String> lines = unsent.keySet().stream().limit(MAX_RESULTS_PER_MESSAGE).toList().stream()
-                .map(report -> report.bucket + "\t" + report.inventory + "\t" + unsent.remove(report)).toList();
+    public void broadcastResults(Consumer<String> allNodes) {
+        List<String> lines = unsentResults.keySet().stream().limit(MAX_RESULTS_PER_MESSAGE).toList().stream()
+                .map(report -> report.bucket + "\t" + report.inventory + "\t" + unsentResults.remove(report)).toList();
         if (!lines.isEmpty()) {
             allNodes.accept(String.join("\n", lines));
         }
-        failing.stream().filter(report -> !isEnabled(report)).toList().forEach(report -> updateAlarm(report, ""));
+        failingReports.stream().filter(report -> !isEnabled(report)).toList()
+                .forEach(report -> updateAlarm(report, ""));
     }
 
-    public void receive(String results) {
+    public void applyResults(String results) {
         results.lines().map(line -> line.split("\t", 3))
                 .forEach(fields -> updateAlarm(new Report(new ContainerName(fields[0]), fields[1]), fields[2]));
     }
 
     private synchronized void updateAlarm(Report report, String problem) {
         if (!problem.isEmpty()) {
-            failing.add(report);
+            failingReports.add(report);
             raise.accept(report.subject(), problem);
-        } else if (failing.remove(report)) {
-            clear.accept(report.subject());
+        } else if (failingReports.remove(report)) {
+            clearAlarm.accept(report.subject());
         }
     }
 
@@ -81,9 +83,9 @@ public final class DeliveryAlarms {
                             ? BucketLogging.DOCUMENT.findIn(documents)
                                     .flatMap(status -> status.find(BucketLogging.ENABLED))
                                     .isPresent()
-                            : BucketInventory.all(documents).stream().anyMatch(
-                                    one -> one.required("Id").equals(report.inventory)
-                                            && one.required("IsEnabled").equals("true")))
+                            : BucketInventory.parseConfigurations(documents).stream().anyMatch(
+                                    one -> one.requireText("Id").equals(report.inventory)
+                                            && one.requireText("IsEnabled").equals("true")))
                     .isPresent();
         } catch (ObjectStoreException _) {
             // Unknown, so the alarm stays.

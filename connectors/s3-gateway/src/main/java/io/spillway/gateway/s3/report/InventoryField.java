@@ -39,7 +39,7 @@ enum InventoryField {
 
     static Set<InventoryField> of(XmlElement inventory) throws S3Exception {
         Set<InventoryField> fields = EnumSet.noneOf(InventoryField.class);
-        for (String name : inventory.find("OptionalFields").map(all -> all.texts("Field")).orElse(List.of())) {
+        for (String name : inventory.find("OptionalFields").map(all -> all.childTexts("Field")).orElse(List.of())) {
             fields.add(Stream.of(values()).filter(field -> field.title.equals(name)).findFirst().orElseThrow(
                     () -> XmlInput.malformed("the field " + name + " is not one of " + List.of(values()))));
         }
@@ -54,7 +54,7 @@ enum InventoryField {
     String value(ObjectStat stat, Containers.BucketConfiguration bucket) {
         return switch (this) {
             case SIZE -> Long.toString(stat.size());
-            case LAST_MODIFIED -> HttpDates.xml(stat.modified());
+            case LAST_MODIFIED -> HttpDates.formatForXml(stat.modified());
             case ETAG -> stat.etag();
             case STORAGE_CLASS -> stat.storageClass();
             case MULTIPART -> Boolean.toString(stat.etag().contains("-"));
@@ -70,7 +70,8 @@ enum InventoryField {
                             : "DISABLED";
             case OWNER -> bucket.access().effectiveAcl(stat.attributes().system(Acl.NAME), bucket.owner()).owner()
                     .value();
-            case RETAIN_UNTIL -> stat.lock().retention().map(retention -> HttpDates.xml(retention.until())).orElse("");
+            case RETAIN_UNTIL ->
+                stat.lock().retention().map(retention -> HttpDates.formatForXml(retention.until())).orElse("");
             case LOCK_MODE -> stat.lock().retention().map(retention -> retention.mode().name()).orElse("");
             case LEGAL_HOLD -> stat.lock().hold().map(Enum::name).orElse("");
             case CHECKSUM -> stat.checksums().isEmpty() ? "" : stat.checksums().getFirst().algorithm().name();

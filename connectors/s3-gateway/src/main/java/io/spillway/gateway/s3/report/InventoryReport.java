@@ -71,20 +71,20 @@ final class InventoryReport {
         source = store.configuration(bucket);
         route = new ReportDelivery.Route(SERVICE, source.owner(), bucket,
                 BucketInventory.destinationBucket(inventory).inNamespace(bucket.namespace()), Optional.empty(),
-                BucketInventory.encryption(inventory));
+                BucketInventory.parseEncryption(inventory));
         fields = InventoryField.of(inventory);
-        allVersions = inventory.required("IncludedObjectVersions").equals("All");
-        folder = BucketInventory.destination(inventory).optional("Prefix").filter(prefix -> !prefix.isEmpty())
-                .map(prefix -> prefix + "/").orElse("") + bucket.localName() + "/" + inventory.required("Id") + "/";
+        allVersions = inventory.requireText("IncludedObjectVersions").equals("All");
+        folder = BucketInventory.destination(inventory).findText("Prefix").filter(prefix -> !prefix.isEmpty())
+                .map(prefix -> prefix + "/").orElse("") + bucket.localName() + "/" + inventory.requireText("Id") + "/";
     }
 
     void write() throws S3Exception, ObjectStoreException, IOException {
         String owner = store.configuration(route.destination()).owner().value();
-        if (!BucketInventory.destination(inventory).optional("AccountId").orElse(owner).equals(owner)) {
+        if (!BucketInventory.destination(inventory).findText("AccountId").orElse(owner).equals(owner)) {
             throw new S3Exception(S3ErrorCode.ACCESS_DENIED, "AccountId does not own the destination bucket");
         }
         Instant begun = clock.instant();
-        String prefix = inventory.optional("Filter", "Prefix").orElse("");
+        String prefix = inventory.findText("Filter", "Prefix").orElse("");
         VersionListing page = new VersionListing(List.of(), List.of(), Optional.of(""), Optional.empty());
         while (page.nextKey().isPresent()) {
             page = store.listVersions(context(), route.source(), new VersionListRequest(prefix, "",
@@ -99,7 +99,7 @@ final class InventoryReport {
             }
         }
         String manifest = folder + TIME.format(begun) + "/manifest";
-        byte[] json = manifest(begun);
+        byte[] json = buildManifest(begun);
         delivery.put(route, manifest + ".json", "application/json", json);
         delivery.put(route, manifest + ".checksum", "text/plain", (md5(json) + "\n").getBytes(StandardCharsets.UTF_8));
     }
@@ -115,7 +115,9 @@ final class InventoryReport {
         }
         switch (entry) {
             case VersionListing.Marker deleted -> fields.forEach(field -> row
-                    .add(field == InventoryField.LAST_MODIFIED ? HttpDates.xml(deleted.marker().modified()) : ""));
+                    .add(field == InventoryField.LAST_MODIFIED
+                            ? HttpDates.formatForXml(deleted.marker().modified())
+                            : ""));
             case VersionListing.Version version -> {
                 try {
                     ObjectStat stat = fields.stream().allMatch(InventoryField::isListed)
@@ -147,12 +149,12 @@ final class InventoryReport {
         return HexFormat.of().formatHex(ChecksumDigest.of(ChecksumAlgorithm.MD5, content));
     }
 
-    private byte[] manifest(Instant begun) throws IOException {
+    private byte[] buildManifest(Instant begun) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator json = new JsonFactory().createGenerator(bytes).useDefaultPrettyPrinter()) {
             json.writeStartObject();
             json.writeStringField("sourceBucket", route.source().localName());
-            json.writeStringField("destinationBucket", BucketInventory.destination(inventory).required("Bucket"));
+            json.writeStringField("destinationBucket", BucketInventory.destination(inventory).requireText("Bucket"));
             json.writeStringField("version", "2016-11-30");
             json.writeStringField("creationTimestamp", Long.toString(begun.toEpochMilli()));
             json.writeStringField("fileFormat", "CSV");

@@ -34,30 +34,30 @@ public final class InventoryScheduler {
     private final BucketCatalog buckets;
     private final StateStore checkpoints;
     private final Clock clock;
-    private final Runnable failed;
+    private final Runnable onFailure;
     private final DeliveryAlarms alarms;
-    private final Map<String, Instant> retries = new HashMap<>();
+    private final Map<String, Instant> retryTimes = new HashMap<>();
 
-    /** @param failed called for each report that could not be written */
+    /** @param onFailure called for each report that could not be written */
     public InventoryScheduler(ObjectStore store, BucketCatalog buckets, StateStore checkpoints, Clock clock,
-            Runnable failed, DeliveryAlarms alarms) {
+            Runnable onFailure, DeliveryAlarms alarms) {
         this.alarms = alarms;
         this.store = store;
         this.buckets = buckets;
         this.checkpoints = checkpoints;
         this.clock = clock;
-        this.failed = failed;
+        this.onFailure = onFailure;
     }
 
     /** Writes the reports that are due. Call it on the leader, from one thread at a time. */
     public void writeDue() throws ObjectStoreException {
-        retries.values().removeIf(clock.instant()::isAfter);
+        retryTimes.values().removeIf(clock.instant()::isAfter);
         Set<String> obsolete = new HashSet<>(checkpoints.list(CHECKPOINT).keySet());
         for (ContainerName bucket : buckets.names()) {
-            for (XmlElement inventory : inventories(bucket)) {
-                String name = CHECKPOINT + bucket + "/" + inventory.required("Id");
+            for (XmlElement inventory : loadInventoryConfigurations(bucket)) {
+                String name = CHECKPOINT + bucket + "/" + inventory.requireText("Id");
                 obsolete.remove(name);
-                if (inventory.required("IsEnabled").equals("true") && !retries.containsKey(name)) {
+                if (inventory.requireText("IsEnabled").equals("true") && !retryTimes.containsKey(name)) {
                     writeIfDue(name, bucket, inventory);
                 }
             }
@@ -68,9 +68,10 @@ public final class InventoryScheduler {
     }
 
     /** One damaged bucket must not stop the reports of the others. */
-    private List<XmlElement> inventories(ContainerName bucket) {
+    private List<XmlElement> loadInventoryConfigurations(ContainerName bucket) {
         try {
-            return buckets.find(bucket).map(found -> BucketInventory.all(found.documents())).orElse(List.of());
+            return buckets.find(bucket).map(found -> BucketInventory.parseConfigurations(found.documents()))
+                    .orElse(List.of());
         } catch (ObjectStoreException e) {
             LOG.debug("The inventory configurations of bucket {} are unavailable: {}", bucket, e.getMessage());
             return List.of();
@@ -79,25 +80,25 @@ public final class InventoryScheduler {
 
     private void writeIfDue(String name, ContainerName bucket, XmlElement inventory) {
         LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
-        String period = (inventory.required("Schedule", "Frequency").equals("Daily")
+        String period = (inventory.requireText("Schedule", "Frequency").equals("Daily")
                 ? today
                 : today.with(TemporalAdjusters.previousOrSame(DayOfWeek.SUNDAY))).toString();
         if (checkpoints.find(name).equals(Optional.of(period))) {
             return;
         }
-        var report = new DeliveryAlarms.Report(bucket, inventory.required("Id"));
+        var report = new DeliveryAlarms.Report(bucket, inventory.requireText("Id"));
         try {
             new InventoryReport(store, clock, bucket, inventory).write();
             checkpoints.save(name, period);
             alarms.recordSuccess(report);
         } catch (S3Exception | ObjectStoreException | IOException e) {
-            failed.run();
+            onFailure.run();
             alarms.recordFailure(report, InventoryReport.SERVICE, e);
-            retries.put(name, clock.instant().plus(RETRY));
+            retryTimes.put(name, clock.instant().plus(RETRY));
             LOG.warn(
                     "Inventory {} of bucket {} failed: {}. Check that the destination is writable and that its policy"
                             + " allows s3:PutObject to the service {}; retrying in 1 hour",
-                    inventory.required("Id"), bucket, e.getMessage(), InventoryReport.SERVICE);
+                    inventory.requireText("Id"), bucket, e.getMessage(), InventoryReport.SERVICE);
         }
     }
 }

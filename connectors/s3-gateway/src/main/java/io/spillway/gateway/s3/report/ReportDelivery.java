@@ -75,7 +75,7 @@ public final class ReportDelivery {
         return store.put(
                 new RequestContext(principal, route.service, Optional.empty(), clock.instant().plus(TIMEOUT), access)
                         .with(new Encryption.Request(route.encryption, Optional.empty(), Optional.empty())),
-                new PutRequest(route.destination, ResourcePath.key(key),
+                new PutRequest(route.destination, ResourcePath.parseKey(key),
                         new ObjectAttributes(Map.of("content-type", contentType), Map.of()), Set.of(), Optional.empty(),
                         WriteCondition.ALWAYS),
                 new Content(ByteBuffer.wrap(content)));

@@ -35,11 +35,11 @@ public record Endpoints(Namespaces namespaces, String region, Optional<String> d
         if (namespaces.all().isEmpty()) {
             return Optional.empty();
         }
-        String host = host(head);
+        String host = hostWithoutPort(head);
         return namespaces.all().values().stream().filter(namespace -> namespace.serves(host)).findFirst();
     }
 
-    static String host(RequestHead head) {
+    static String hostWithoutPort(RequestHead head) {
         return head.headers().get("host").orElse("").toLowerCase(Locale.ROOT).replaceFirst(":[0-9]+$", "");
     }
 }

@@ -30,7 +30,7 @@ public final class Headers {
     }
 
     /** Returns a copy with the given headers added or replaced. */
-    public Headers with(Map<String, String> others) {
+    public Headers withOverrides(Map<String, String> others) {
         Headers all = new Headers(others.entrySet(), tlsVersion);
         values.forEach(all.values::putIfAbsent);
         return all;
@@ -61,7 +61,7 @@ public final class Headers {
     }
 
     /** The value of a header that may be given once only. */
-    public Optional<String> single(String name) throws S3Exception {
+    public Optional<String> getSingleValue(String name) throws S3Exception {
         List<String> all = values.getOrDefault(name, List.of());
         if (all.size() > 1) {
             throw S3Exception.invalidRequest("The header " + name + " may be given once only");

@@ -31,7 +31,7 @@ public final class Query {
             if (pair.isEmpty()) {
                 continue;
             }
-            Parameter parameter = parameter(pair);
+            Parameter parameter = parseParameter(pair);
             if (!names.add(parameter.name())) {
                 throw S3Exception.invalidArgument(parameter.name(), parameter.value(),
                         "A query parameter may be given once only");
@@ -44,7 +44,7 @@ public final class Query {
         return new Query(List.copyOf(parameters));
     }
 
-    private static Parameter parameter(String pair) throws S3Exception {
+    private static Parameter parseParameter(String pair) throws S3Exception {
         int equals = pair.indexOf('=');
         byte[] name = PercentCoding.decode(equals < 0 ? pair : pair.substring(0, equals), true);
         byte[] value = PercentCoding.decode(equals < 0 ? "" : pair.substring(equals + 1), true);

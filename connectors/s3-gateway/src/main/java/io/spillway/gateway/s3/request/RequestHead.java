@@ -65,7 +65,7 @@ public record RequestHead(String method, byte[] path, Query query, Headers heade
         }
         return moved.isEmpty()
                 ? this
-                : new RequestHead(method, path, query.without(moved.keySet()), headers.with(moved));
+                : new RequestHead(method, path, query.without(moved.keySet()), headers.withOverrides(moved));
     }
 
     private static String originForm(String target) {

@@ -28,7 +28,7 @@ public sealed interface ResourcePath {
     }
 
     /** Returns this path with its bucket qualified by the namespace. */
-    default ResourcePath in(NamespaceName namespace) {
+    default ResourcePath inNamespace(NamespaceName namespace) {
         return switch (this) {
             case Service _ -> this;
             case Bucket(ContainerName bucket) -> new Bucket(bucket.inNamespace(namespace));
@@ -52,7 +52,7 @@ public sealed interface ResourcePath {
         }
         Optional<String> virtual = virtualHost(head, domain);
         if (virtual.isPresent()) {
-            return within(virtual.get(), Arrays.copyOfRange(path, 1, path.length));
+            return ofBucketAndKey(virtual.get(), Arrays.copyOfRange(path, 1, path.length));
         }
         if (path.length == 1) {
             return new Service();
@@ -62,7 +62,7 @@ public sealed interface ResourcePath {
             slash++;
         }
         String bucket = PercentCoding.utf8(Arrays.copyOfRange(path, 1, slash));
-        return within(bucket, Arrays.copyOfRange(path, Math.min(slash + 1, path.length), path.length));
+        return ofBucketAndKey(bucket, Arrays.copyOfRange(path, Math.min(slash + 1, path.length), path.length));
     }
 
     /** The bucket that the request's host names, if it is a name under the domain. */
@@ -70,29 +70,29 @@ public sealed interface ResourcePath {
         if (domain.isEmpty()) {
             return Optional.empty();
         }
-        String host = Endpoints.host(head);
+        String host = Endpoints.hostWithoutPort(head);
         String suffix = "." + domain.get();
         return host.endsWith(suffix)
                 ? Optional.of(host.substring(0, host.length() - suffix.length()))
                 : Optional.empty();
     }
 
-    private static ResourcePath within(String bucket, byte[] key) throws S3Exception {
-        ContainerName container = container(bucket);
-        return key.length == 0 ? new Bucket(container) : new Key(container, key(key));
+    private static ResourcePath ofBucketAndKey(String bucket, byte[] key) throws S3Exception {
+        ContainerName container = parseBucketName(bucket);
+        return key.length == 0 ? new Bucket(container) : new Key(container, parseKey(key));
     }
 
     /** Parses a bucket name, or throws S3's error for an invalid one. */
-    static ContainerName container(String name) throws S3Exception {
+    static ContainerName parseBucketName(String name) throws S3Exception {
         if (!ContainerName.isLegal(name)) {
             throw new S3Exception(S3ErrorCode.INVALID_BUCKET_NAME, "The specified bucket is not valid.")
-                    .detail("BucketName", name);
+                    .withDetail("BucketName", name);
         }
         return new ContainerName(name);
     }
 
     /** Parses a version ID, or throws S3's error for an invalid one. */
-    static VersionId version(String text) throws S3Exception {
+    static VersionId parseVersionId(String text) throws S3Exception {
         try {
             return VersionId.parse(text);
         } catch (IllegalArgumentException _) {
@@ -103,15 +103,15 @@ public sealed interface ResourcePath {
     }
 
     /** Parses an object key, or throws S3's error for an invalid one. */
-    static ObjectKey key(String key) throws S3Exception {
-        return key(key.getBytes(StandardCharsets.UTF_8));
+    static ObjectKey parseKey(String key) throws S3Exception {
+        return parseKey(key.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static ObjectKey key(byte[] utf8) throws S3Exception {
+    private static ObjectKey parseKey(byte[] utf8) throws S3Exception {
         if (utf8.length > ObjectKey.MAX_BYTES) {
             throw new S3Exception(S3ErrorCode.KEY_TOO_LONG, "Your key is too long")
-                    .detail("Size", Integer.toString(utf8.length))
-                    .detail("MaxSizeAllowed", Integer.toString(ObjectKey.MAX_BYTES));
+                    .withDetail("Size", Integer.toString(utf8.length))
+                    .withDetail("MaxSizeAllowed", Integer.toString(ObjectKey.MAX_BYTES));
         }
         String text = PercentCoding.utf8(utf8);
         if (text.isEmpty()) {

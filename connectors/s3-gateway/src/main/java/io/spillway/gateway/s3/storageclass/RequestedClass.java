@@ -52,7 +52,7 @@ public final class RequestedClass {
             case Destination.Open _ -> throw new S3Exception(S3ErrorCode.INVALID_STORAGE_CLASS,
                     "The target of this storage class is being evacuated or is out of service. Write the object"
                             + " as STANDARD")
-                    .detail("StorageClassRequested", name);
+                    .withDetail("StorageClassRequested", name);
             // The account sees this class because the operator's policy moves its objects there, and so it will the new
             // one.
             case Destination.Closed(String target) when repeated
@@ -68,7 +68,7 @@ public final class RequestedClass {
             case Destination.Missing _ -> throw new S3Exception(S3ErrorCode.INVALID_STORAGE_CLASS,
                     "The storage class you specified is not valid: no target here has it. Write the object as STANDARD,"
                             + " or ask the operator for a target of this class")
-                    .detail("StorageClassRequested", name);
+                    .withDetail("StorageClassRequested", name);
         };
     }
 

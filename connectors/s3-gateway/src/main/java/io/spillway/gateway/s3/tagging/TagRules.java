@@ -40,11 +40,11 @@ public enum TagRules {
 
     /** Parses the tagging header of a new object. */
     public static Tags ofNewObject(Headers headers) throws S3Exception {
-        Optional<String> header = headers.single(HEADER);
-        return header.isEmpty() ? Tags.NONE : OBJECT.validate(tags(header.get()));
+        Optional<String> header = headers.getSingleValue(HEADER);
+        return header.isEmpty() ? Tags.NONE : OBJECT.validate(parseTaggingHeader(header.get()));
     }
 
-    private static List<Tag> tags(String header) throws S3Exception {
+    private static List<Tag> parseTaggingHeader(String header) throws S3Exception {
         try {
             Query pairs = Query.parse(header);
             return pairs.names().stream().map(name -> new Tag(name, pairs.get(name).orElse(""))).toList();
@@ -64,7 +64,7 @@ public enum TagRules {
 
     /** The tags in the {@code Tags} element of a CreateBucket request. */
     public static Tags ofNewBucket(XmlInput xml) throws S3Exception {
-        return BUCKET.validate(tagSet(xml));
+        return BUCKET.validate(readTagSet(xml));
     }
 
     /** The tags that a {@code Tagging} document names. */
@@ -75,12 +75,12 @@ public enum TagRules {
             if (!xml.name().equals("TagSet") || tags.isPresent()) {
                 throw XmlInput.malformed("a Tagging holds one TagSet and nothing else");
             }
-            tags = Optional.of(tagSet(xml));
+            tags = Optional.of(readTagSet(xml));
         }
         return validate(tags.orElseThrow(() -> XmlInput.malformed("a Tagging needs a TagSet")));
     }
 
-    private static List<Tag> tagSet(XmlInput xml) throws S3Exception {
+    private static List<Tag> readTagSet(XmlInput xml) throws S3Exception {
         List<Tag> tags = new ArrayList<>();
         while (xml.nextChild()) {
             if (!xml.name().equals("Tag")) {
@@ -114,7 +114,7 @@ public enum TagRules {
                 throw invalid(reserved, tag);
             }
             if (!Tags.isValidValue(tag.value)) {
-                throw invalid("The TagValue you have provided is invalid", tag).detail("TagValue", tag.value);
+                throw invalid("The TagValue you have provided is invalid", tag).withDetail("TagValue", tag.value);
             }
             if (pairs.put(tag.key, tag.value) != null) {
                 throw invalid("Cannot provide multiple Tags with the same key", tag);
@@ -124,6 +124,6 @@ public enum TagRules {
     }
 
     private static S3Exception invalid(String message, Tag tag) {
-        return new S3Exception(S3ErrorCode.INVALID_TAG, message).detail("TagKey", tag.key);
+        return new S3Exception(S3ErrorCode.INVALID_TAG, message).withDetail("TagKey", tag.key);
     }
 }

@@ -27,7 +27,7 @@ public final class Tagging {
 
     public S3Response getObjectTags(S3Call call) throws S3Exception, ObjectStoreException {
         ObjectStat stat = store.stat(call.context(), call.object());
-        return document(stat.tags()).of(stat.publicId());
+        return toXmlResponse(stat.tags()).of(stat.publicId());
     }
 
     public S3Response putObjectTags(S3Call call) throws S3Exception, ObjectStoreException, IOException {
@@ -58,10 +58,10 @@ public final class Tagging {
     public S3Response getBucketTags(S3Call call) throws S3Exception, ObjectStoreException {
         Tags tags = store.containerTags(call.context(), call.bucket());
         if (tags.equals(Tags.NONE)) {
-            throw new S3Exception(S3ErrorCode.NO_SUCH_TAG_SET, "The TagSet does not exist").detail("BucketName",
+            throw new S3Exception(S3ErrorCode.NO_SUCH_TAG_SET, "The TagSet does not exist").withDetail("BucketName",
                     call.bucket().localName());
         }
-        return document(tags);
+        return toXmlResponse(tags);
     }
 
     public S3Response putBucketTags(S3Call call) throws S3Exception, ObjectStoreException, IOException {
@@ -75,8 +75,8 @@ public final class Tagging {
         return S3Response.of(204);
     }
 
-    private static S3Response document(Tags tags) {
-        XmlOutput xml = XmlOutput.result("Tagging").open("TagSet");
+    private static S3Response toXmlResponse(Tags tags) {
+        XmlOutput xml = XmlOutput.inS3Namespace("Tagging").open("TagSet");
         tags.pairs().forEach((key, value) -> xml.open("Tag").element("Key", key).element("Value", value).close());
         return S3Response.xml(xml.close());
     }

@@ -47,11 +47,11 @@ public final class BucketWebsite {
             throw S3Exception.invalidArgument("RedirectAllRequestsTo", "not null",
                     "RedirectAllRequestsTo cannot be provided in conjunction with other Routing Rules.");
         }
-        validateProtocol(site.optional("RedirectAllRequestsTo", "Protocol"));
-        if (rules(site).size() > MAX_RULES) {
+        validateProtocol(site.findText("RedirectAllRequestsTo", "Protocol"));
+        if (routingRules(site).size() > MAX_RULES) {
             throw S3Exception.invalidRequest("A website can have at most " + MAX_RULES + " routing rules.");
         }
-        for (XmlElement rule : rules(site)) {
+        for (XmlElement rule : routingRules(site)) {
             validateRule(rule);
         }
         return DOCUMENT.put(containers, call, site);
@@ -61,25 +61,25 @@ public final class BucketWebsite {
         return DOCUMENT.delete(containers, call);
     }
 
-    static List<XmlElement> rules(XmlElement site) {
+    static List<XmlElement> routingRules(XmlElement site) {
         return site.find("RoutingRules").map(XmlElement::children).orElse(List.of());
     }
 
     static S3Exception notConfigured(S3Call call) {
         return new S3Exception(S3ErrorCode.NO_SUCH_WEBSITE_CONFIGURATION,
                 "The specified bucket does not have a website configuration")
-                .detail("BucketName", call.bucket().localName());
+                .withDetail("BucketName", call.bucket().localName());
     }
 
     private static void validateDocuments(XmlElement site) throws S3Exception {
-        String suffix = site.optional("IndexDocument", "Suffix")
+        String suffix = site.findText("IndexDocument", "Suffix")
                 .orElseThrow(() -> S3Exception.invalidArgument("IndexDocument", "null",
                         "A value for IndexDocument Suffix must be provided if RedirectAllRequestsTo is empty"));
         if (suffix.isEmpty() || suffix.contains("/")) {
             throw S3Exception.invalidArgument("IndexDocument", suffix, "The IndexDocument Suffix is not well formed");
         }
         if (site.find("ErrorDocument").isPresent()) {
-            ResourcePath.key(site.required("ErrorDocument", "Key"));
+            ResourcePath.parseKey(site.requireText("ErrorDocument", "Key"));
         }
     }
 
@@ -93,10 +93,10 @@ public final class BucketWebsite {
                 && rule.find("Redirect", "ReplaceKeyPrefixWith").isPresent()) {
             throw S3Exception.invalidRequest("You can only define ReplaceKeyPrefix or ReplaceKey but not both.");
         }
-        validateProtocol(rule.optional("Redirect", "Protocol"));
-        require(rule.optional("Redirect", "HttpRedirectCode"), "30[1-578]",
+        validateProtocol(rule.findText("Redirect", "Protocol"));
+        require(rule.findText("Redirect", "HttpRedirectCode"), "30[1-578]",
                 "HttpRedirectCode must be 301 to 305, 307 or 308.");
-        require(rule.optional("Condition", "HttpErrorCodeReturnedEquals"), "[45][0-9][0-9]",
+        require(rule.findText("Condition", "HttpErrorCodeReturnedEquals"), "[45][0-9][0-9]",
                 "HttpErrorCodeReturnedEquals must be 4XX or 5XX.");
     }
 

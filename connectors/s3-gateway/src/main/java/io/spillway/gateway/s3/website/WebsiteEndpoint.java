@@ -43,7 +43,7 @@ public final class WebsiteEndpoint {
     }
 
     /** Returns the bucket and key that a request addresses, if it is for a website. */
-    public static Optional<ResourcePath> path(RequestHead head) throws S3Exception {
+    public static Optional<ResourcePath> parseWebsitePath(RequestHead head) throws S3Exception {
         String host = head.headers().get("host").orElse("");
         int label = host.lastIndexOf(LABEL);
         if (label < 0 || head.headers().has("authorization") || head.query().has("X-Amz-Signature")
@@ -72,33 +72,35 @@ public final class WebsiteEndpoint {
     private S3Response serve(S3Call call, XmlElement site) throws S3Exception {
         String key = call.path().objectKey().map(ObjectKey::value).orElse("");
         Optional<S3Response> redirect = site.find("RedirectAllRequestsTo").map(all -> redirect(call, all, key, ""))
-                .or(() -> route(call, site, key, ""));
+                .or(() -> applyRoutingRules(call, site, key, ""));
         if (redirect.isPresent()) {
             return redirect.get();
         }
-        String index = site.required("IndexDocument", "Suffix");
+        String index = site.requireText("IndexDocument", "Suffix");
         boolean folder = key.isEmpty() || key.endsWith("/");
         try {
             return read(call, folder ? key + index : key, CONDITIONS);
         } catch (S3Exception e) {
             int status = e.code().status();
             boolean missing = status == 403 || status == 404;
-            if (missing && !folder && exists(call, key + "/" + index)) {
+            if (missing && !folder && objectExists(call, key + "/" + index)) {
                 // A location that starts with two slashes would name another host.
-                return S3Response.of(302).with("location",
+                return S3Response.of(302).withHeader("location",
                         "/" + PercentCoding.encodeKey(key).replaceFirst("^/", "%2F") + "/");
             }
-            return route(call, site, key, Integer.toString(status)).or(() -> site.optional("ErrorDocument", "Key")
-                    .filter(_ -> missing).flatMap(document -> errorDocument(call, document, e))).orElseThrow(() -> e);
+            return applyRoutingRules(call, site, key, Integer.toString(status))
+                    .or(() -> site.findText("ErrorDocument", "Key")
+                            .filter(_ -> missing).flatMap(document -> errorDocument(call, document, e)))
+                    .orElseThrow(() -> e);
         }
     }
 
     /** Applies the first routing rule that matches; the status is empty before the object is read. */
-    private Optional<S3Response> route(S3Call call, XmlElement site, String key, String status) {
-        for (XmlElement rule : BucketWebsite.rules(site)) {
-            String prefix = rule.optional("Condition", "KeyPrefixEquals").orElse("");
+    private Optional<S3Response> applyRoutingRules(S3Call call, XmlElement site, String key, String status) {
+        for (XmlElement rule : BucketWebsite.routingRules(site)) {
+            String prefix = rule.findText("Condition", "KeyPrefixEquals").orElse("");
             if (key.startsWith(prefix)
-                    && rule.optional("Condition", "HttpErrorCodeReturnedEquals").orElse("").equals(status)) {
+                    && rule.findText("Condition", "HttpErrorCodeReturnedEquals").orElse("").equals(status)) {
                 return rule.find("Redirect").map(to -> redirect(call, to, key, prefix));
             }
         }
@@ -106,18 +108,18 @@ public final class WebsiteEndpoint {
     }
 
     private S3Response redirect(S3Call call, XmlElement to, String key, String prefix) {
-        String path = to.optional("ReplaceKeyWith").map(WebsiteEndpoint::printable)
-                .orElseGet(() -> to.optional("ReplaceKeyPrefixWith").map(WebsiteEndpoint::printable).orElse(
+        String path = to.findText("ReplaceKeyWith").map(WebsiteEndpoint::encodeNonPrintable)
+                .orElseGet(() -> to.findText("ReplaceKeyPrefixWith").map(WebsiteEndpoint::encodeNonPrintable).orElse(
                         PercentCoding.encodeKey(prefix)) + PercentCoding.encodeKey(key.substring(prefix.length())));
         String query = call.query().canonical("");
-        String host = to.optional("HostName").or(() -> call.headers().get("host")).orElseThrow();
-        return S3Response.of(Integer.parseInt(to.optional("HttpRedirectCode").orElse("301"))).with("location",
-                to.optional("Protocol").orElse(scheme) + "://" + host + "/" + path
+        String host = to.findText("HostName").or(() -> call.headers().get("host")).orElseThrow();
+        return S3Response.of(Integer.parseInt(to.findText("HttpRedirectCode").orElse("301"))).withHeader("location",
+                to.findText("Protocol").orElse(scheme) + "://" + host + "/" + path
                         + (query.isEmpty() || path.contains("?") ? "" : "?" + query));
     }
 
     /** Leaves {@code #} and {@code ?} alone, since single-page applications redirect to fragments. */
-    private static String printable(String replacement) {
+    private static String encodeNonPrintable(String replacement) {
         return Pattern.compile("[^!-~]+").matcher(replacement).replaceAll(run -> PercentCoding.encode(run.group()));
     }
 
@@ -132,15 +134,15 @@ public final class WebsiteEndpoint {
             if (response.body() instanceof S3Response.Content content) {
                 content.content().close();
             }
-            return S3Response.of(301).with("location", location);
+            return S3Response.of(301).withHeader("location", location);
         } catch (ObjectStoreException.NoSuchKey e) {
-            throw StoreErrors.translate(e).detail("Key", key);
+            throw StoreErrors.translate(e).withDetail("Key", key);
         } catch (ObjectStoreException e) {
             throw StoreErrors.translate(e);
         }
     }
 
-    private boolean exists(S3Call call, String key) {
+    private boolean objectExists(S3Call call, String key) {
         try {
             reads.head(objectCall(call, key, Set.of()));
             return true;
@@ -154,7 +156,7 @@ public final class WebsiteEndpoint {
             S3Response page = read(call, key, Set.of());
             return Optional.of(page.status() == 301
                     ? page
-                    : new S3Response(error.code().status(), page.headers(), page.body()).with("x-amz-error-code",
+                    : new S3Response(error.code().status(), page.headers(), page.body()).withHeader("x-amz-error-code",
                             error.code().code()));
         } catch (S3Exception _) {
             return Optional.empty();
@@ -168,7 +170,8 @@ public final class WebsiteEndpoint {
                 .flatMap(name -> page.headers().get(name).map(value -> Map.entry(name, value)).stream()).toList());
         return new S3Call(S3Operation.GET_OBJECT,
                 VerifiedRequest.anonymous(new RequestHead(page.method(), page.path(), Query.parse(""), kept)),
-                call.context(), new ResourcePath.Key(call.bucket(), ResourcePath.key(key)), call.raw(), call.heap(),
+                call.context(), new ResourcePath.Key(call.bucket(), ResourcePath.parseKey(key)), call.raw(),
+                call.heap(),
                 call.lookup());
     }
 
@@ -179,6 +182,7 @@ public final class WebsiteEndpoint {
         error.details().forEach((name, value) -> html.element("li", name + ": " + value));
         html.element("li", "RequestId: " + call.context().requestId());
         return new S3Response(error.code().status(), error.headers(), new S3Response.Xml(html.bytes()))
-                .with("content-type", "text/html; charset=utf-8").with("x-amz-error-code", error.code().code());
+                .withHeader("content-type", "text/html; charset=utf-8")
+                .withHeader("x-amz-error-code", error.code().code());
     }
 }

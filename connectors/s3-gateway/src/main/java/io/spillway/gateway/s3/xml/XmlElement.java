@@ -8,34 +8,34 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
         children = List.copyOf(children);
     }
 
-    public List<XmlElement> all(String child) {
+    public List<XmlElement> childrenNamed(String child) {
         return children.stream().filter(element -> element.name.equals(child)).toList();
     }
 
-    public List<String> texts(String child) {
-        return all(child).stream().map(XmlElement::text).toList();
+    public List<String> childTexts(String child) {
+        return childrenNamed(child).stream().map(XmlElement::text).toList();
     }
 
     /** Returns the first descendant along a path of names. */
     public Optional<XmlElement> find(String... path) {
         Optional<XmlElement> found = Optional.of(this);
         for (String step : path) {
-            found = found.flatMap(parent -> parent.all(step).stream().findFirst());
+            found = found.flatMap(parent -> parent.childrenNamed(step).stream().findFirst());
         }
         return found;
     }
 
-    public Optional<String> optional(String... path) {
+    public Optional<String> findText(String... path) {
         return find(path).map(XmlElement::text);
     }
 
     /** Returns the text of a descendant that the schema requires. */
-    public String required(String... path) {
-        return optional(path).orElseThrow();
+    public String requireText(String... path) {
+        return findText(path).orElseThrow();
     }
 
     public XmlOutput document() {
-        return writeContent(XmlOutput.result(name));
+        return writeContent(XmlOutput.inS3Namespace(name));
     }
 
     public void writeTo(XmlOutput xml) {
@@ -47,6 +47,6 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
 
     private XmlOutput writeContent(XmlOutput xml) {
         children.forEach(child -> child.writeTo(xml));
-        return xml.characters(text);
+        return xml.appendText(text);
     }
 }

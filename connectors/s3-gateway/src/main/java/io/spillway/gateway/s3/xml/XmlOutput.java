@@ -19,7 +19,7 @@ public final class XmlOutput {
     }
 
     /** A result, in S3's namespace. */
-    public static XmlOutput result(String root) {
+    public static XmlOutput inS3Namespace(String root) {
         return new XmlOutput(DECLARATION, root, NAMESPACE);
     }
 
@@ -30,11 +30,11 @@ public final class XmlOutput {
 
     /** An error, which has no namespace. */
     public static XmlOutput error() {
-        return plain("Error");
+        return withoutNamespace("Error");
     }
 
     /** A document without a namespace. */
-    public static XmlOutput plain(String root) {
+    public static XmlOutput withoutNamespace(String root) {
         return new XmlOutput(DECLARATION, root, "");
     }
 
@@ -62,7 +62,7 @@ public final class XmlOutput {
     }
 
     public XmlOutput element(String name, String value) {
-        return open(name).characters(value).close();
+        return open(name).appendText(value).close();
     }
 
     public XmlOutput element(String name, long value) {
@@ -81,7 +81,7 @@ public final class XmlOutput {
      * Writes escaped text. Like S3, it writes characters that XML 1.0 forbids as character references, so such keys are
      * readable only with {@code encoding-type=url}.
      */
-    public XmlOutput characters(String value) {
+    public XmlOutput appendText(String value) {
         int start = 0;
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);

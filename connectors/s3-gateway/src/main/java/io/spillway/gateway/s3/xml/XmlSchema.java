@@ -20,7 +20,7 @@ public final class XmlSchema {
     private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f]");
 
     private final SequencedMap<String, List<Child>> parents = new LinkedHashMap<>();
-    private final Map<String, Pattern> leaves = new HashMap<>();
+    private final Map<String, Pattern> leafPatterns = new HashMap<>();
 
     private record Child(String name, boolean optional, boolean repeated) {
         static Child parse(String term) {
@@ -32,7 +32,7 @@ public final class XmlSchema {
         for (String rule : grammar.lines().toList()) {
             String[] sides = rule.split(" = |: ?", 2);
             if (rule.contains(" = ")) {
-                leaves.put(sides[0], Pattern.compile(sides[1]));
+                leafPatterns.put(sides[0], Pattern.compile(sides[1]));
             } else {
                 parents.put(sides[0],
                         Stream.of(sides[1].split(" ")).filter(term -> !term.isEmpty()).map(Child::parse).toList());
@@ -49,7 +49,7 @@ public final class XmlSchema {
         String name = xml.name();
         List<Child> allowed = parents.get(name);
         if (allowed == null) {
-            return leaf(name, xml.text());
+            return validateLeaf(name, xml.text());
         }
         List<XmlElement> children = new ArrayList<>();
         while (xml.nextChild()) {
@@ -60,7 +60,7 @@ public final class XmlSchema {
         }
         XmlElement element = new XmlElement(name, "", children);
         for (Child child : allowed) {
-            int count = element.all(child.name).size();
+            int count = element.childrenNamed(child.name).size();
             if ((count == 0 && !child.optional) || (count > 1 && !child.repeated)) {
                 throw XmlInput.malformed(name + (count == 0 ? " lacks " : " repeats ") + child.name);
             }
@@ -68,8 +68,8 @@ public final class XmlSchema {
         return element;
     }
 
-    private XmlElement leaf(String name, String text) throws S3Exception {
-        Pattern values = leaves.get(name);
+    private XmlElement validateLeaf(String name, String text) throws S3Exception {
+        Pattern values = leafPatterns.get(name);
         if (values != null && !values.matcher(text).matches()) {
             throw XmlInput.malformed(name + " must match " + values);
         }

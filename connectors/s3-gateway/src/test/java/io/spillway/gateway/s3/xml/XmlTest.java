@@ -62,7 +62,7 @@ class XmlTest {
 
     @Test
     void whatIsWrittenIsEscaped() {
-        assertThat(new String(XmlOutput.result("r").element("k", "<&>\"'\r\u0001\uD83D\uDE00\uFFFF").bytes(),
+        assertThat(new String(XmlOutput.inS3Namespace("r").element("k", "<&>\"'\r\u0001\uD83D\uDE00\uFFFF").bytes(),
                 StandardCharsets.UTF_8)).isEqualTo("<?xml version=\"1.0\" encoding=\"UTF-8\"?>"
                         + "<r xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\"><k>&lt;&amp;&gt;\"'&#xd;&#x1;"
                         + "\uD83D\uDE00&#xffff;</k></r>");

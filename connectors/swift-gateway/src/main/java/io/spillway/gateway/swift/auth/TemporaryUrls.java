@@ -135,7 +135,7 @@ public record TemporaryUrls(Containers store, ContainerNames names, SwiftDirecto
             }
             headers.putIfAbsent("content-disposition",
                     "attachment" + filename(Stream.of(path.object().split("/")).reduce("", (_, last) -> last)));
-            headers.put("expires", HttpDates.header(Instant.ofEpochSecond(expires(head.query()))));
+            headers.put("expires", HttpDates.formatForHeader(Instant.ofEpochSecond(expires(head.query()))));
         }
         return new S3Response(response.status(), headers, response.body());
     }

@@ -21,7 +21,7 @@ public record ContainerCors(Containers store, ContainerNames names) {
     private static final String META = "x-container-meta-access-control-";
 
     public S3Response options(SwiftCall call) throws SwiftException, ObjectStoreException {
-        S3Response response = S3Response.of(200).with("allow", METHODS);
+        S3Response response = S3Response.of(200).withHeader("allow", METHODS);
         if (call.header("origin").isEmpty() || call.path().container().isEmpty()) {
             return response;
         }
@@ -47,15 +47,17 @@ public record ContainerCors(Containers store, ContainerNames names) {
             return UnaryOperator.identity();
         }
         StoredHeaders rules = rules(call);
-        return response -> allowedOrigin(call, rules).map(origin -> response.with("access-control-allow-origin", origin)
-                .with("vary", "Origin")
-                .with("access-control-expose-headers", Stream.concat(
-                        Stream.of(
-                                ("cache-control content-language content-type expires last-modified pragma etag"
-                                        + " x-timestamp x-trans-id x-openstack-request-id "
-                                        + Metadata.encodeHeaderValue(rules.get(META + "expose-headers"))).split(" +")),
-                        response.headers().keySet().stream().filter(name -> name.contains("-meta-")))
-                        .collect(Collectors.joining(", "))))
+        return response -> allowedOrigin(call, rules)
+                .map(origin -> response.withHeader("access-control-allow-origin", origin)
+                        .withHeader("vary", "Origin")
+                        .withHeader("access-control-expose-headers", Stream.concat(
+                                Stream.of(
+                                        ("cache-control content-language content-type expires last-modified pragma etag"
+                                                + " x-timestamp x-trans-id x-openstack-request-id "
+                                                + Metadata.encodeHeaderValue(rules.get(META + "expose-headers")))
+                                                .split(" +")),
+                                response.headers().keySet().stream().filter(name -> name.contains("-meta-")))
+                                .collect(Collectors.joining(", "))))
                 .orElse(response);
     }
 

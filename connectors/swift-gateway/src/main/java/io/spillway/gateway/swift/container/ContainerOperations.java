@@ -53,7 +53,7 @@ public final class ContainerOperations {
         headers.put("x-container-object-count", Long.toString(usage.objects()));
         headers.put("x-container-bytes-used", Long.toString(usage.bytes()));
         headers.put("x-timestamp", Metadata.timestamp(created));
-        headers.put("last-modified", HttpDates.header(Metadata.lastModified(created)));
+        headers.put("last-modified", HttpDates.formatForHeader(Metadata.lastModified(created)));
         headers.put("x-storage-policy", POLICY);
         headers.put("x-spillway-bucket", bucket.localName());
         Versioning versioning = store.versioning(call.systemContext(), bucket);

@@ -104,7 +104,7 @@ public final class ListingPage {
                     ? xml("account", SwiftPath.ACCOUNT_PREFIX + call.path().account(), "container", ordered)
                     : xml("container", call.path().container(), "object", ordered);
         };
-        return format.response(body.isEmpty() ? 204 : 200, headers, body).with("accept-ranges", "bytes");
+        return format.response(body.isEmpty() ? 204 : 200, headers, body).withHeader("accept-ranges", "bytes");
     }
 
     private static String xml(String root, String name, String element, Deque<ObjectNode> entries) {

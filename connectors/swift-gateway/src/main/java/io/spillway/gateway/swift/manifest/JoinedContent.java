@@ -16,7 +16,7 @@ public final class JoinedContent implements ObjectContent {
     private final ObjectStat stat;
     private final Pieces pieces;
     private final Runnable release;
-    private @Nullable Iterator<Piece> remaining;
+    private @Nullable Iterator<Piece> remainingPieces;
     private @Nullable ObjectContent open;
     private ByteBuffer literal = ByteBuffer.allocate(0);
     private boolean closed;
@@ -84,13 +84,13 @@ public final class JoinedContent implements ObjectContent {
 
     private void advance() throws IOException, ObjectStoreException {
         closePiece();
-        if (remaining == null) {
-            remaining = pieces.load().iterator();
+        if (remainingPieces == null) {
+            remainingPieces = pieces.load().iterator();
         }
-        Piece piece = remaining.next();
+        Piece piece = remainingPieces.next();
         while (skip >= length(piece)) {
             skip -= length(piece);
-            piece = remaining.next();
+            piece = remainingPieces.next();
         }
         long length = Math.min(unopened, length(piece) - skip);
         switch (piece) {

@@ -89,7 +89,7 @@ final class ObjectMetadata {
     }
 
     /** The headers of a response to a write. */
-    static Map<String, String> writeResponseHeaders(ObjectStat object) {
+    static Map<String, String> headersForWriteResponse(ObjectStat object) {
         Map<String, String> headers = new HashMap<>();
         headers.put("etag", isComposite(object) ? '"' + Manifest.hash(object) + '"' : object.etag());
         headers.put("last-modified", lastModified(object));
@@ -99,12 +99,12 @@ final class ObjectMetadata {
     }
 
     static String lastModified(ObjectStat object) {
-        return HttpDates.header(Metadata.lastModified(object.modified()));
+        return HttpDates.formatForHeader(Metadata.lastModified(object.modified()));
     }
 
     /** The headers of a response to a read. */
     static Map<String, String> headers(ObjectStat object) {
-        Map<String, String> headers = writeResponseHeaders(object);
+        Map<String, String> headers = headersForWriteResponse(object);
         headers.putAll(object.attributes().visible().headers());
         headers.put(TYPE, type(object));
         headers.put("accept-ranges", "bytes");

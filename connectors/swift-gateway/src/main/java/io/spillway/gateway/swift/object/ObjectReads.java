@@ -84,8 +84,9 @@ public record ObjectReads(ObjectReader store, ContainerNames names) {
         String etag = Manifest.md5(json.getBytes(UTF_8));
         int status = precondition(call, etag, stored.stat());
         S3Response response = Format.JSON
-                .response(status, ObjectMetadata.headers(stored.stat()), status == 200 ? json : "").with("etag", etag);
-        return raw ? response.with(ObjectMetadata.TYPE, ObjectMetadata.type(stored.stat())) : response;
+                .response(status, ObjectMetadata.headers(stored.stat()), status == 200 ? json : "")
+                .withHeader("etag", etag);
+        return raw ? response.withHeader(ObjectMetadata.TYPE, ObjectMetadata.type(stored.stat())) : response;
     }
 
     private S3Response respond(SwiftCall call, ObjectRef ref, ObjectStat stat, Optional<ObjectContent> content)
@@ -107,7 +108,7 @@ public record ObjectReads(ObjectReader store, ContainerNames names) {
         }
         if (ranges.get().isEmpty()) {
             headers.remove("content-encoding");
-            return Format.TEXT.response(416, headers, "The range is outside the object").with("content-range",
+            return Format.TEXT.response(416, headers, "The range is outside the object").withHeader("content-range",
                     "bytes */" + stat.size());
         }
         if (ranges.get().size() > 1) {
@@ -169,7 +170,7 @@ public record ObjectReads(ObjectReader store, ContainerNames names) {
         long length = pieces.stream().mapToLong(JoinedContent::length).sum();
         return new S3Response(206, ObjectMetadata.headers(stat),
                 new S3Response.Content(new JoinedContent(content::close, stat, length, () -> pieces), length))
-                .with(ObjectMetadata.TYPE, "multipart/byteranges;boundary=" + boundary);
+                .withHeader(ObjectMetadata.TYPE, "multipart/byteranges;boundary=" + boundary);
     }
 
     private static boolean isUnchanged(SwiftCall call, ObjectStat stat) {

@@ -61,7 +61,7 @@ public final class ObjectWrites {
             requireNoBody(call);
             ObjectRef current = names.object(call.path());
             return S3Response.of(201,
-                    ObjectMetadata.writeResponseHeaders(archive.copy(call,
+                    ObjectMetadata.headersForWriteResponse(archive.copy(call,
                             current.atVersion(call.version("version-id")), current)));
         }
         ObjectAttributes attributes = ObjectMetadata.of(call, ObjectAttributes.NONE);
@@ -79,7 +79,7 @@ public final class ObjectWrites {
     private S3Response writeManifest(SwiftCall call, SwiftPath path, ObjectAttributes attributes, byte[] json)
             throws SwiftException, ObjectStoreException, IOException {
         StaticManifests.ValidatedManifest checked = manifests.check(call, path, json);
-        return write(call, path, checked.manifest().mark(attributes), Upload.of(checked.json())).with("etag",
+        return write(call, path, checked.manifest().mark(attributes), Upload.of(checked.json())).withHeader("etag",
                 '"' + checked.hash() + '"');
     }
 
@@ -95,7 +95,7 @@ public final class ObjectWrites {
             archive.beforeWrite(call, path, ref);
         }
         return S3Response.of(201,
-                ObjectMetadata.writeResponseHeaders(store.put(
+                ObjectMetadata.headersForWriteResponse(store.put(
                         call.needing("s3:PutObject").with(keys -> keys.add("s3:ObjectCreationOperation", true)),
                         new PutRequest(ref.container(), ref.key(), attributes, Set.of(), Optional.empty(), condition),
                         upload)));
@@ -199,9 +199,9 @@ public final class ObjectWrites {
                             StaticManifests.asUploaded(Manifest.segments(content)).toString().getBytes(UTF_8))
                     : write(call, to, kept == null ? attributes : kept.mark(attributes), selectCopyRange(call, ref,
                             content));
-            return written.with("x-copied-from", PercentCoding.encodeKey(from.withinAccount()))
-                    .with("x-copied-from-account", SwiftPath.ACCOUNT_PREFIX + from.account())
-                    .with("x-copied-from-last-modified", ObjectMetadata.lastModified(source));
+            return written.withHeader("x-copied-from", PercentCoding.encodeKey(from.withinAccount()))
+                    .withHeader("x-copied-from-account", SwiftPath.ACCOUNT_PREFIX + from.account())
+                    .withHeader("x-copied-from-last-modified", ObjectMetadata.lastModified(source));
         }
     }
 
@@ -268,6 +268,7 @@ public final class ObjectWrites {
         S3Response response = existed || deletion.marker() && ref.version().isPresent()
                 ? S3Response.of(204)
                 : new SwiftException(404, "The object does not exist").response();
-        return deletion.publicId().map(id -> response.with(ObjectMetadata.VERSION, id.toString())).orElse(response);
+        return deletion.publicId().map(id -> response.withHeader(ObjectMetadata.VERSION, id.toString()))
+                .orElse(response);
     }
 }

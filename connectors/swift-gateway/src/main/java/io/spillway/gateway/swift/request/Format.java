@@ -58,7 +58,7 @@ public enum Format {
     }
 
     public S3Response response(int status, Map<String, String> headers, String body) {
-        return new S3Response(status, headers, new S3Response.Xml(body.getBytes(UTF_8))).with("content-type",
+        return new S3Response(status, headers, new S3Response.Xml(body.getBytes(UTF_8))).withHeader("content-type",
                 type + "; charset=utf-8");
     }
 

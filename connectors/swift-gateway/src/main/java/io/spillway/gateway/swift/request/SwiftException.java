@@ -44,7 +44,8 @@ public final class SwiftException extends Exception {
     }
 
     public S3Response response() {
-        return Format.TEXT.response(status, Map.of(), Format.escape(String.valueOf(getMessage()))).with("content-type",
+        return Format.TEXT.response(status, Map.of(), Format.escape(String.valueOf(getMessage()))).withHeader(
+                "content-type",
                 "text/html; charset=UTF-8");
     }
 }

@@ -49,7 +49,7 @@ public record Acl(AccountName owner, List<Grant> grants) {
     /** The values of x-amz-acl. */
     public enum Canned implements Request {
         PRIVATE, PUBLIC_READ, PUBLIC_READ_WRITE, AUTHENTICATED_READ, BUCKET_OWNER_READ, BUCKET_OWNER_FULL_CONTROL,
-                LOG_DELIVERY_WRITE;
+        LOG_DELIVERY_WRITE;
 
         @Override
         public Acl resolve(AccountName owner, AccountName bucketOwner) {

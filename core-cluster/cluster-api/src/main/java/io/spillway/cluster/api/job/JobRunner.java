@@ -56,9 +56,9 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
     private int pollsToSkip;
 
     /** The node that a runner is on. */
-    public record Host(StateStore texts, BooleanSupplier leads, InstantSource clock, Ticker ticker) {
-        public Host(StateStore texts, BooleanSupplier leads, InstantSource clock) {
-            this(texts, leads, clock, Ticker.SYSTEM);
+    public record Host(StateStore stateStore, BooleanSupplier leads, InstantSource clock, Ticker ticker) {
+        public Host(StateStore stateStore, BooleanSupplier leads, InstantSource clock) {
+            this(stateStore, leads, clock, Ticker.SYSTEM);
         }
     }
 
@@ -124,12 +124,12 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
 
     /** All rows, by ID. A kind overrides this and {@link #row} if its jobs can exist without a stored row. */
     protected Map<String, String> rows() {
-        return host.texts.list(prefix).entrySet().stream()
+        return host.stateStore.list(prefix).entrySet().stream()
                 .collect(Collectors.toMap(row -> row.getKey().substring(prefix.length()), Map.Entry::getValue));
     }
 
     protected Optional<String> row(String id) {
-        return host.texts.find(prefix + id);
+        return host.stateStore.find(prefix + id);
     }
 
     protected final Host host() {
@@ -271,12 +271,12 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         // Even a write that fails may have been applied.
         pollsToSkip = 0;
         String row = write(job);
-        host.texts.save(prefix + job.id(), row);
+        host.stateStore.save(prefix + job.id(), row);
         return row;
     }
 
     protected void remove(String id) throws ObjectStoreException {
-        host.texts.delete(prefix + id);
+        host.stateStore.delete(prefix + id);
     }
 
     private boolean ownsRun(JobRun<J> run) {

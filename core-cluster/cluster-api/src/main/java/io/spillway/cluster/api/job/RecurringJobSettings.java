@@ -17,7 +17,7 @@ import io.spillway.cluster.api.state.UnreadableRowException;
 public record RecurringJobSettings(String id, boolean isPaused, long bytesPerSecond, Optional<String> problem)
         implements
             StoredJob<RecurringJobSettings> {
-    static final RowCodec<RecurringJobSettings> ROW_PREFIX = RowLayout.JOB_ORDER.ofFields(
+    static final RowCodec<RecurringJobSettings> ROWS = RowLayout.JOB_ORDER.ofFields(
             (id, row) -> new RecurringJobSettings(id, row.text("state").equals("paused"), row.number("rate"),
                     Optional.empty()),
             order -> List.of(order.isPaused ? "paused" : "runs", order.bytesPerSecond));
@@ -25,9 +25,9 @@ public record RecurringJobSettings(String id, boolean isPaused, long bytesPerSec
     static final String DEFAULT_ROW = "runs 0";
 
     /** Reads a job's order. An unreadable order counts as a pause, because it may have been one. */
-    public static RecurringJobSettings of(StateStore texts, String job) {
+    public static RecurringJobSettings of(StateStore stateStore, String job) {
         try {
-            return ROW_PREFIX.in(texts).find(job).orElseGet(() -> ROW_PREFIX.decode(job, DEFAULT_ROW));
+            return ROWS.in(stateStore).find(job).orElseGet(() -> ROWS.decode(job, DEFAULT_ROW));
         } catch (UnreadableRowException e) {
             return new RecurringJobSettings(job, true, 0, Optional.ofNullable(e.getMessage()));
         }

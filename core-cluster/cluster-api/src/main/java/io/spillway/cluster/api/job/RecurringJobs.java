@@ -23,7 +23,7 @@ public abstract class RecurringJobs extends JobRunner<RecurringJobSettings> {
     private final Set<String> wokenJobs = ConcurrentHashMap.newKeySet();
 
     protected RecurringJobs(String noun, Host host) {
-        super(noun, RecurringJobSettings.ROW_PREFIX, 0, host);
+        super(noun, RecurringJobSettings.ROWS, 0, host);
     }
 
     /** The jobs that exist now. */
@@ -99,7 +99,7 @@ public abstract class RecurringJobs extends JobRunner<RecurringJobSettings> {
         try {
             return find(id);
         } catch (UnreadableRowException _) {
-            return Optional.of(RecurringJobSettings.of(host().texts(), id));
+            return Optional.of(RecurringJobSettings.of(host().stateStore(), id));
         }
     }
 }

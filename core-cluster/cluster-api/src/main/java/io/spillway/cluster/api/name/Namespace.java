@@ -17,7 +17,7 @@ public record Namespace(NamespaceName name, String region, Optional<String> doma
     }
 
     /** Whether a storage policy with these slots may be used. One without slots uses all volumes. */
-    public boolean allows(List<String> policySlots) {
+    public boolean allowsPolicySlots(List<String> policySlots) {
         return slots.isEmpty() || (!policySlots.isEmpty() && slots.containsAll(policySlots));
     }
 

@@ -433,8 +433,8 @@ public abstract sealed class ObjectStoreException extends Exception {
 
     /** Stored bytes fail their checksums on every copy, or a container's file is missing or damaged. */
     public static final class Damaged extends ObjectStoreException {
-        public static final String LOST_BUCKET =
-                "the bucket's metadata is lost on every node; salvage and then discard it,"
+        public static final String LOST_BUCKET = "the bucket's metadata is lost on every node; salvage and"
+                + " then discard it,"
                 + " see \"spillway bucket salvage --help\"";
 
         /** Recognises a lost bucket by the message, because only the message is sent between nodes. */

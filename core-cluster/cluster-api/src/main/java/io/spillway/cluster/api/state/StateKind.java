@@ -27,26 +27,27 @@ public enum StateKind {
     // spotless:off
     // Buckets.
     OBJECTS("object metadata, locks, exemptions and reads",
-            bucket("version", "former", "attributes", "metachunk", "write", "renamed", "file_time", "heat", "pack",
+            inBucketTables("version", "former", "attributes", "metachunk", "write", "renamed", "file_time", "heat",
+            "pack",
             "proof"),
             Secrecy.PLAIN, Restore.RESTORED, Site.WITH_BUCKET),
     INLINE_DATA("data of inline objects",
-            bucket("body"), Secrecy.PLAIN, Restore.UNLESS_HELD, Site.WITH_BUCKET),
+            inBucketTables("body"), Secrecy.PLAIN, Restore.UNLESS_HELD, Site.WITH_BUCKET),
     CHUNKS("data of other objects on volumes",
             localFiles("volume"), Secrecy.PLAIN, Restore.NOT_BACKED_UP, Site.WITH_BUCKET),
     BUCKET_SETTINGS("bucket settings and lifecycle rules",
-            bucket("container", "tag", "lifecycle", "notification", "setting"),
+            inBucketTables("container", "tag", "lifecycle", "notification", "setting"),
             Secrecy.PLAIN, Restore.RESTORED, Site.WITH_BUCKET),
     BUCKET_WORK("open uploads and moves, garbage, undelete records and divergent writes",
-            bucket("upload", "part", "intent", "cohort", "open_cohort", "garbage", "expired", "expiry", "brake",
+            inBucketTables("upload", "part", "intent", "cohort", "open_cohort", "garbage", "expired", "expiry", "brake",
             "review",
                     "divergent", "epoch", "stream", "late", "move_total", "pack_total"),
             Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     HISTORY("history of overwrites and deletes, and the recovery point",
-            bucket("protection", "history", "history_batch", "history_activity", "history_note", "unprotected"),
+            inBucketTables("protection", "history", "history_batch", "history_activity", "history_note", "unprotected"),
             Secrecy.PLAIN, Restore.RESTORED, Site.WITH_BUCKET),
     BUCKET_LOGS("undelivered events, retry records and indexes",
-            bucket("change", "follower", "carried", "operation", "token", "handoff", "fill", "holding", "held",
+            inBucketTables("change", "follower", "carried", "operation", "token", "handoff", "fill", "holding", "held",
             "journal"),
             Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
     BUCKETS("bucket names and usage",
@@ -160,12 +161,12 @@ public enum StateKind {
 
     // Files. Encryption keys stay outside the directory, because its backups would defeat shredding.
     ENCRYPTION_KEYS("account encryption keys",
-            sharedFiles("encryption"), Secrecy.SEALED, Restore.WRAPPED, Site.WITH_BUCKET),
+            inSharedFiles("encryption"), Secrecy.SEALED, Restore.WRAPPED, Site.WITH_BUCKET),
     ROOT_SECRETS("master key, root credentials and admin token",
-            sharedFiles("master.key", "credentials", "admin-token"),
+            inSharedFiles("master.key", "credentials", "admin-token"),
             Secrecy.PRIVATE, Restore.NOT_BACKED_UP, Site.LOCAL),
     ADMIN_KEY_FILE("admin keys below format level 25",
-            sharedFiles("admin-keys"), Secrecy.PRIVATE, Restore.NOT_BACKED_UP, Site.LOCAL),
+            inSharedFiles("admin-keys"), Secrecy.PRIVATE, Restore.NOT_BACKED_UP, Site.LOCAL),
     MEMBERSHIP("node identity, cluster CA and certificates",
             localFiles("identity", "identity.new", "cluster", "machine", "adopted-volumes"),
             Secrecy.PRIVATE, Restore.NOT_BACKED_UP, Site.LOCAL),
@@ -308,11 +309,11 @@ public enum StateKind {
         return new StateLocation.Tables(owner, List.of(names));
     }
 
-    private static StateLocation bucket(String... tables) {
+    private static StateLocation inBucketTables(String... tables) {
         return new StateLocation.BucketTables(List.of(tables));
     }
 
-    private static StateLocation sharedFiles(String... names) {
+    private static StateLocation inSharedFiles(String... names) {
         return new StateLocation.DataFiles(true, List.of(names));
     }
 

@@ -42,7 +42,8 @@ class DirectoryUsageTest {
 
     @BeforeEach
     void open(@TempDir Path folder) throws Exception {
-        directory = DirectoryEngine.open(DirectorySettings.in(folder), Clock.systemUTC(), System::nanoTime,
+        directory = DirectoryEngine.open(DirectorySettings.defaultsForFolder(folder), Clock.systemUTC(),
+                System::nanoTime,
                 new Random(2));
         bucket = ((Outcome.Created) directory.createContainer(ACCOUNT, new ContainerName("bucket"), Optional.empty()))
                 .container().ref();

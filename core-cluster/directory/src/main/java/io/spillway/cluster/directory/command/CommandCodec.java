@@ -56,7 +56,7 @@ public final class CommandCodec {
         if (bytes.length > offset && CommitCodec.canDecode(bytes[offset])) {
             return CommitCodec.decode(bytes, offset);
         }
-        Body body = Cbor.decode(content(bytes, offset), Body.class);
+        Body body = Cbor.decode(checkFormatAndSlice(bytes, offset), Body.class);
         return new Operation(body.id, body.time, body.command, body.lag, body.ahead, body.origin);
     }
 
@@ -69,7 +69,7 @@ public final class CommandCodec {
     public static Outcome decodeOutcome(byte[] bytes) {
         return bytes.length > 0 && bytes[0] == CommitCodec.BATCH_OUTCOME_FORMAT
                 ? CommitCodec.decodeEach(bytes)
-                : Cbor.decode(content(bytes, 0), Outcome.class);
+                : Cbor.decode(checkFormatAndSlice(bytes, 0), Outcome.class);
     }
 
     private static byte[] prependFormat(byte[] content) {
@@ -79,7 +79,7 @@ public final class CommandCodec {
         return framed;
     }
 
-    private static ByteBuffer content(byte[] bytes, int offset) {
+    private static ByteBuffer checkFormatAndSlice(byte[] bytes, int offset) {
         if (bytes.length == 0 || bytes[offset] != FORMAT) {
             throw new IllegalArgumentException("a command of format " + (bytes.length == 0 ? "none" : bytes[offset])
                     + "; this release reads formats " + FORMAT + " and " + CommitCodec.FORMAT + " to "

@@ -60,7 +60,7 @@ public final class RemoteCalls {
     }
 
     /** The methods of the result throw the transport's failure, unchecked unless they declare it. */
-    public static <Q> Q client(Class<Q> queries, Transport transport) {
+    public static <Q> Q createProxy(Class<Q> queries, Transport transport) {
         return queries.cast(Proxy.newProxyInstance(queries.getClassLoader(), new Class<?>[]{queries},
                 (_, method, arguments) -> {
                     try {

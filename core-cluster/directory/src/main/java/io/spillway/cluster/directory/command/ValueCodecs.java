@@ -57,16 +57,16 @@ final class ValueCodecs {
         registerHex(module, IntentId.class, IntentId::value, IntentId::new);
         registerHex(module, WriteId.class, WriteId::value, WriteId::new);
         registerHex(module, OperationId.class, OperationId::value, OperationId::new);
-        registerBytes(module, NodeId.class, id -> uuidBytes(id.value()), bytes -> new NodeId(uuid(bytes)));
-        registerBytes(module, ClusterId.class, id -> uuidBytes(id.value()), bytes -> new ClusterId(uuid(bytes)));
-        registerBytes(module, VolumeId.class, id -> uuidBytes(id.value()), bytes -> new VolumeId(uuid(bytes)));
+        registerBytes(module, NodeId.class, id -> uuidBytes(id.value()), bytes -> new NodeId(decodeUuid(bytes)));
+        registerBytes(module, ClusterId.class, id -> uuidBytes(id.value()), bytes -> new ClusterId(decodeUuid(bytes)));
+        registerBytes(module, VolumeId.class, id -> uuidBytes(id.value()), bytes -> new VolumeId(decodeUuid(bytes)));
         registerBytes(module, BlockCrcs.class, BlockCrcs::bytes, BlockCrcs::new);
         registerBytes(module, InlineBytes.class, InlineBytes::bytes, InlineBytes::new);
         registerBytes(module, SealedSecret.class, SealedSecret::bytes, SealedSecret::new);
         registerBytes(module, PackEntry.class,
                 value -> ByteBuffer.allocate(16).putLong(value.offset()).putLong(value.length()).array(),
                 ValueCodecs::packEntry);
-        registerBytes(module, Instant.class, ValueCodecs::instantBytes, ValueCodecs::instant);
+        registerBytes(module, Instant.class, ValueCodecs::instantBytes, ValueCodecs::decodeInstant);
         registerBytes(module, Duration.class, value -> longBytes(value.toMillis()),
                 bytes -> Duration.ofMillis(ByteBuffer.wrap(bytes).getLong()));
     }
@@ -108,7 +108,7 @@ final class ValueCodecs {
         return ByteBuffer.allocate(12).putLong(instant.getEpochSecond()).putInt(instant.getNano()).array();
     }
 
-    private static Instant instant(byte[] bytes) {
+    private static Instant decodeInstant(byte[] bytes) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         return Instant.ofEpochSecond(buffer.getLong(), buffer.getInt());
     }
@@ -127,7 +127,7 @@ final class ValueCodecs {
                 .array();
     }
 
-    private static UUID uuid(byte[] bytes) {
+    private static UUID decodeUuid(byte[] bytes) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         return new UUID(buffer.getLong(), buffer.getLong());
     }

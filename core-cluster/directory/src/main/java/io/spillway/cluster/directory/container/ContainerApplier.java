@@ -99,16 +99,16 @@ public final class ContainerApplier {
             case HistoryCommand.CorrectHistoryTimes _ -> HistoryClock.correctIfAhead(tx);
             case HistoryCommand.NoteWave note -> HistoryActivity.noteWave(tx, note.wave());
             case HistoryCommand.SettleWave _ -> HistoryActivity.settleWave(tx);
-            case HistoryCommand.SeedProtection _ -> UnprotectedTable.seed(tx);
-            case HistoryCommand.MarkUnprotected mark -> UnprotectedTable.mark(tx, mark);
-            case HistoryCommand.PublishRecoveryPoint publish -> ProtectionRow.publish(tx, publish);
+            case HistoryCommand.SeedProtection _ -> UnprotectedTable.enqueueExistingVersions(tx);
+            case HistoryCommand.MarkUnprotected mark -> UnprotectedTable.markUnprotected(tx, mark);
+            case HistoryCommand.PublishRecoveryPoint publish -> ProtectionRow.publishRecoveryPoint(tx, publish);
             case HistoryCommand.NoteReleased(_, long batch) -> HistoryBatches.markReleased(tx, batch);
             case HistoryCommand.DropCopies drop -> UnprotectedTable.dropCopies(tx, drop);
             case FileCommand.Handoff _ -> throw new IllegalStateException("HandoffState applies this command");
             case FileCommand.CloseFile close -> close(tx, close);
             case FileCommand.DropFile _ -> drop(tx);
             case ObjectCommand.BeginWrite begin -> WriteTable.begin(tx, begin);
-            case ObjectCommand.StageMetachunks stage -> WriteTable.stage(tx, stage);
+            case ObjectCommand.StageMetachunks stage -> WriteTable.stageMetachunks(tx, stage);
             case ObjectCommand.CommitObject commit -> ObjectCommands.commit(tx, commit);
             case ObjectCommand.ImportObject imported ->
                 ObjectCommands.importObject(tx, imported);
@@ -119,7 +119,7 @@ public final class ContainerApplier {
             case FileCommand.SetDocument document -> SettingTable.store(tx, document);
             case UpkeepCommand.IndexFileTimes _ -> FileTimeTable.backfill(tx);
             case UpkeepCommand.IndexChunks _ -> ReverseDirectoryTable.backfill(tx);
-            case UpkeepCommand.FillTotals _ -> TotalTables.fill(tx);
+            case UpkeepCommand.FillTotals _ -> TotalTables.backfill(tx);
             case ObjectCommand.AbandonWrite abandon -> WriteTable.abandon(tx, abandon);
             case ObjectCommand.DeleteObject delete -> ObjectCommands.delete(tx, delete);
             case ObjectCommand.ReplaceAttributes replace -> ObjectCommands.replaceAttributes(tx, replace);
@@ -130,8 +130,8 @@ public final class ContainerApplier {
             case ObjectCommand.TagObject tag -> ObjectCommands.replaceTags(tx, tag);
             case FileCommand.TagContainer(_, Tags tags) -> TagTable.store(tx, tags);
             case FileCommand.SetVersioning(_, Versioning versioning) -> VersionLock.setVersioning(tx, versioning);
-            case ObjectCommand.LockObject lock -> VersionLock.change(tx, lock);
-            case FileCommand.LockContainer lock -> VersionLock.configure(tx, lock);
+            case ObjectCommand.LockObject lock -> VersionLock.changeLock(tx, lock);
+            case FileCommand.LockContainer lock -> VersionLock.configureBucketLock(tx, lock);
             case FileCommand.SetNotifications(_, var rules) -> NotificationTable.store(tx, rules);
             case FileCommand.SetLifecycle(_, Optional<StoredLifecycle> lifecycle) ->
                 LifecycleTable.store(tx, lifecycle);
@@ -142,7 +142,7 @@ public final class ContainerApplier {
             case TieringCommand.NoteReads reads -> VersionTable.noteReads(tx, reads);
             case TieringCommand.NoteRestore restore -> ChangeTable.noteRestore(tx, restore);
             case TieringCommand.CountReads reads -> ReadTable.countReads(tx, reads);
-            case TieringCommand.RetainVersions retain -> VersionLock.retain(tx, retain);
+            case TieringCommand.RetainVersions retain -> VersionLock.retainVersions(tx, retain);
             case TieringCommand.Stay stay -> tx.inBatch(() -> VersionTable.exemptFromRules(tx, stay));
             case TieringCommand.ChangeStoragePolicy change -> VersionTable.changeStoragePolicy(tx, change);
             case TieringCommand.NoteReview(_, Review review) -> ReviewTable.store(tx, review);
@@ -187,10 +187,10 @@ public final class ContainerApplier {
                 }
                 yield new Outcome.Done();
             }
-            case UpkeepCommand.SettleGarbage settle -> tx.inBatch(() -> GarbageTable.settle(tx, settle));
+            case UpkeepCommand.SettleGarbage settle -> tx.inBatch(() -> GarbageTable.settleGarbage(tx, settle));
             case UpkeepCommand.ExpectCopies expect -> new Outcome.Drawn(GarbageTable.noteUncommitted(tx, expect));
             case UpkeepCommand.TakeCopies take -> MetachunkTable.replaceReplicas(tx, take);
-            case UpkeepCommand.DeferGarbage defer -> GarbageTable.defer(tx, defer);
+            case UpkeepCommand.DeferGarbage defer -> GarbageTable.deferGarbage(tx, defer);
             case TieringCommand.GiveUpShares shares -> GarbageTable.releasePackShares(tx, shares);
             case TieringCommand.NoteProofs proofs -> VerificationTable.recordResults(tx, proofs);
             case TieringCommand.ExpireVersions expire -> ExpiredTable.expire(tx, expire);
@@ -199,14 +199,14 @@ public final class ContainerApplier {
             case StreamCommand.DropLeftBehind drop -> ExpiredTable.deleteDivergent(tx, drop);
             case TieringCommand.DropExpired drop -> ExpiredTable.drop(tx, drop);
             case TieringCommand.AllowExpiry allow -> ExpiryBrake.release(tx, allow);
-            case TieringCommand.PlanIntents plan -> tx.inBatch(() -> IntentCommands.plan(tx, plan));
+            case TieringCommand.PlanIntents plan -> tx.inBatch(() -> IntentCommands.planIntents(tx, plan));
             case TieringCommand.ExpectPack expect -> new Outcome.Drawn(GarbageTable.noteUncommitted(tx, expect));
-            case TieringCommand.CommitPack commit -> tx.inBatch(() -> IntentCommands.commit(tx, commit));
+            case TieringCommand.CommitPack commit -> tx.inBatch(() -> IntentCommands.commitPack(tx, commit));
             case TieringCommand.Repack repack -> IntentCommands.repack(tx, repack);
             case TieringCommand.MoveCopy copy -> IntentCommands.moveCopy(tx, copy);
-            case TieringCommand.ReleaseIntents release -> tx.inBatch(() -> IntentCommands.release(tx, release));
+            case TieringCommand.ReleaseIntents release -> tx.inBatch(() -> IntentCommands.releaseIntents(tx, release));
             case TieringCommand.CommitRecalls recalls -> tx.inBatch(() -> RecallCommit.apply(tx, recalls));
-            case TieringCommand.AdvanceIntent advance -> IntentCommands.advance(tx, advance);
+            case TieringCommand.AdvanceIntent advance -> IntentCommands.advanceIntent(tx, advance);
             case UpkeepCommand.RecordBackup backup -> Backups.record(tx, backup);
             case UpkeepCommand.StartJournal _ -> BackupJournal.start(tx);
             case FileCommand.ResumeFile _ -> new Outcome.Done();
@@ -217,7 +217,7 @@ public final class ContainerApplier {
             case StreamCommand.StopWriting stop -> ReplicationCommands.demote(tx, stop);
             case StreamCommand.ApplyDivergent apply -> DivergentReplay.apply(tx, apply);
             case StreamCommand.SettleDivergent settle -> DivergentTable.settle(tx, settle);
-            case UpkeepCommand.TrimOperations _ -> OperationTable.trim(tx);
+            case UpkeepCommand.TrimOperations _ -> OperationTable.deleteExpired(tx);
             case StreamCommand.GoBack back -> ReplicationCommands.rewind(tx, back);
             case StreamCommand.StartWriting start -> ReplicationCommands.promote(tx, start);
             case FileCommand.LimitContainer(_, Optional<Long> objects, Optional<Long> bytes) -> {
@@ -244,30 +244,34 @@ public final class ContainerApplier {
             case TieringCommand.NoteRestore _,TieringCommand.CountReads _,TieringCommand.RetainVersions _ -> true;
             case StreamCommand.SettleDivergent _,UpkeepCommand.TrimOperations _,FileCommand.Handoff _ ->
                 false;
-            case ObjectCommand.BeginWrite _,ObjectCommand.StageMetachunks _,ObjectCommand.CommitObject _,
-                    ObjectCommand.DeleteObject _,ObjectCommand.ReplaceAttributes _,ObjectCommand.TagObject _,
-                    ObjectCommand.SetObjectAcl _,ObjectCommand.RenameObjects _,ObjectCommand.UpdateAttributes _,
-                    FileCommand.TagContainer _,FileCommand.SetVersioning _,FileCommand.SetNotifications _,
-                    FileCommand.SetLifecycle _,ObjectCommand.LockObject _,FileCommand.LockContainer _,
-                    ObjectCommand.BeginUpload _,ObjectCommand.CommitPart _,ObjectCommand.CompleteUpload _,
-                    ObjectCommand.AbortUpload _,TieringCommand.NoteReads _,TieringCommand.Stay _,
-                    TieringCommand.ChangeStoragePolicy _,TieringCommand.NoteReview _,TieringCommand.ExpireVersions _,
-                    TieringCommand.BringBack _,TieringCommand.AllowExpiry _,TieringCommand.PlanIntents _,
-                    TieringCommand.ExpectPack _,TieringCommand.CommitPack _,TieringCommand.Repack _,
-                    TieringCommand.MoveCopy _,UpkeepCommand.RecordBackup _,FileCommand.LimitContainer _,
-                    StreamCommand.Follow _,StreamCommand.TakeSection _,StreamCommand.TakeLate _,StreamCommand.GoBack _,
-                    StreamCommand.StopWriting _,StreamCommand.StartWriting _,ObjectCommand.ImportObject _,
-                    ObjectCommand.EncryptObject _,ObjectCommand.ImportMarker _,FileCommand.SetDocument _ ->
+            // spotless:off
+            case ObjectCommand.BeginWrite _, ObjectCommand.StageMetachunks _, ObjectCommand.CommitObject _,
+                    ObjectCommand.DeleteObject _, ObjectCommand.ReplaceAttributes _, ObjectCommand.TagObject _,
+                    ObjectCommand.SetObjectAcl _, ObjectCommand.RenameObjects _, ObjectCommand.UpdateAttributes _,
+                    FileCommand.TagContainer _, FileCommand.SetVersioning _, FileCommand.SetNotifications _,
+                    FileCommand.SetLifecycle _, ObjectCommand.LockObject _, FileCommand.LockContainer _,
+                    ObjectCommand.BeginUpload _, ObjectCommand.CommitPart _, ObjectCommand.CompleteUpload _,
+                    ObjectCommand.AbortUpload _, TieringCommand.NoteReads _, TieringCommand.Stay _,
+                    TieringCommand.ChangeStoragePolicy _, TieringCommand.NoteReview _, TieringCommand.ExpireVersions _,
+                    TieringCommand.BringBack _, TieringCommand.AllowExpiry _, TieringCommand.PlanIntents _,
+                    TieringCommand.ExpectPack _, TieringCommand.CommitPack _, TieringCommand.Repack _,
+                    TieringCommand.MoveCopy _, UpkeepCommand.RecordBackup _, FileCommand.LimitContainer _,
+                    StreamCommand.Follow _, StreamCommand.TakeSection _, StreamCommand.TakeLate _,
+                    StreamCommand.GoBack _, StreamCommand.StopWriting _, StreamCommand.StartWriting _,
+                    ObjectCommand.ImportObject _, ObjectCommand.EncryptObject _, ObjectCommand.ImportMarker _,
+                    FileCommand.SetDocument _ ->
                 true;
-            case FileCommand.CreateFile _,FileCommand.CloseFile _,FileCommand.DropFile _,ObjectCommand.AbandonWrite _,
-                    StreamCommand.AcknowledgeChanges _,StreamCommand.CarryOut _,StreamCommand.StopFollowing _,
-                    StreamCommand.KeepCopy _,StreamCommand.EndCopy _,StreamCommand.DropFollower _,
-                    UpkeepCommand.NoteCount _,UpkeepCommand.CorrectUsage _,TieringCommand.RemoveExpired _,
-                    StreamCommand.DropLeftBehind _,TieringCommand.DropExpired _,UpkeepCommand.SettleGarbage _,
-                    UpkeepCommand.DeferGarbage _,UpkeepCommand.ExpectCopies _,UpkeepCommand.TakeCopies _,
-                    TieringCommand.GiveUpShares _,TieringCommand.NoteProofs _,TieringCommand.ReleaseIntents _,
-                    TieringCommand.AdvanceIntent _,UpkeepCommand.IndexFileTimes _,UpkeepCommand.IndexChunks _ ->
+            case FileCommand.CreateFile _, FileCommand.CloseFile _, FileCommand.DropFile _,
+                    ObjectCommand.AbandonWrite _, StreamCommand.AcknowledgeChanges _, StreamCommand.CarryOut _,
+                    StreamCommand.StopFollowing _, StreamCommand.KeepCopy _, StreamCommand.EndCopy _,
+                    StreamCommand.DropFollower _, UpkeepCommand.NoteCount _, UpkeepCommand.CorrectUsage _,
+                    TieringCommand.RemoveExpired _, StreamCommand.DropLeftBehind _, TieringCommand.DropExpired _,
+                    UpkeepCommand.SettleGarbage _, UpkeepCommand.DeferGarbage _, UpkeepCommand.ExpectCopies _,
+                    UpkeepCommand.TakeCopies _, TieringCommand.GiveUpShares _, TieringCommand.NoteProofs _,
+                    TieringCommand.ReleaseIntents _, TieringCommand.AdvanceIntent _, UpkeepCommand.IndexFileTimes _,
+                    UpkeepCommand.IndexChunks _ ->
                 false;
+            // spotless:on
             case UpkeepCommand.StartJournal _,FileCommand.ResumeFile _,FileCommand.AbandonFile _ -> false;
             case UpkeepCommand.FillTotals _ -> false;
         };

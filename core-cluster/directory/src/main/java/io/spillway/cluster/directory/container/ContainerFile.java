@@ -60,8 +60,8 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
     private @Nullable Header header;
     /** Cached at each commit, so that readers need not read the container's row for each object. */
     private volatile Versioning versioning;
-    private volatile Optional<ObjectLock.Settings> locking;
-    private volatile boolean followed;
+    private volatile Optional<ObjectLock.Settings> objectLockSettings;
+    private volatile boolean hasFollowers;
     private volatile boolean inUse;
     private volatile HandoffState handoff;
     /** The cached lifecycle deadlines; empty without a lifecycle configuration. */
@@ -75,8 +75,8 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
     private ContainerFile(LoggedFile file, Header header, boolean lifecycle) {
         this.file = file;
         this.versioning = header.versioning;
-        this.locking = Optional.ofNullable(header.locking);
-        this.followed = header.followers > 0;
+        this.objectLockSettings = Optional.ofNullable(header.locking);
+        this.hasFollowers = header.followers > 0;
         this.inUse = header.isInUse();
         this.handoff = file.write(database -> HandoffState.load(database, header));
         this.deadlines = lifecycle ? Optional.of(new DeadlineCache()) : Optional.empty();
@@ -163,12 +163,12 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         if (header.applied.index() >= position.index()) {
             return new Applied(
                     operations.stream().map(operation -> OperationTable.storedOutcome(database, operation)).toList(),
-                    work(database, header, deadlines.isPresent()), header.usageNow());
+                    readPendingWork(database, header, deadlines.isPresent()), header.usageNow());
         }
         this.header = null;
         header.newLifecycle = false;
         header.newDocuments = false;
-        Applied done = database.transaction(() -> {
+        Applied done = database.inTransaction(() -> {
             List<byte[]> outcomes = new ArrayList<>(operations.size());
             long before = header.time;
             HandoffState moving = handoff;
@@ -200,7 +200,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                     new Transaction(database, header, header.time, passed, header.time, Origin.APPLIANCE), before);
             header.applied = position;
             header.store(database);
-            return new Applied(outcomes, work(database, header,
+            return new Applied(outcomes, readPendingWork(database, header,
                     header.newLifecycle ? LifecycleTable.isSet(database) : deadlines.isPresent()), header.usageNow());
         });
         if (header.newDocuments) {
@@ -211,8 +211,8 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         }
         this.header = header;
         versioning = header.versioning;
-        locking = Optional.ofNullable(header.locking);
-        followed = header.followers > 0;
+        objectLockSettings = Optional.ofNullable(header.locking);
+        hasFollowers = header.followers > 0;
         inUse = header.isInUse();
         file.markCommitted(position.index());
         for (Operation operation : operations) {
@@ -242,10 +242,10 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         };
         return withoutSavepoint.test(command)
                 ? OperationTable.applyOnceWithoutSavepoint(database, operation, header.time, work)
-                : OperationTable.applyOnce(database, operation, header.time, work, () -> header.restore(counts));
+                : OperationTable.applyOnce(database, operation, header.time, work, () -> header.restoreCounts(counts));
     }
 
-    public static ContainerWork work(Database database, Header header, boolean lifecycle) {
+    public static ContainerWork readPendingWork(Database database, Header header, boolean lifecycle) {
         if (header.state == Header.State.DROPPED) {
             // The work of an evicted file is another group's now.
             return new ContainerWork(0, 0, OptionalLong.empty(), 0, 0, false, false, false, true, true);
@@ -287,7 +287,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
     /** Returns the cached Object Lock configuration, if any. */
     @Override
     public Optional<ObjectLock.Settings> locking() {
-        return locking;
+        return objectLockSettings;
     }
 
     /** The settings documents. Every request asks, so they are cached while memory allows. */
@@ -306,7 +306,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
     /** Returns whether the change log has a follower, without reading the file. */
     @Override
     public boolean isFollowed() {
-        return followed;
+        return hasFollowers;
     }
 
     /** Returns the lifecycle deadlines. Without rules it returns empty and does not read the file. */
@@ -321,7 +321,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
     }
 
     /** Runs a query over all rows, on a connection of its own. Such queries make their own short transactions. */
-    public <T> T scan(Function<ContainerReads, T> reads) {
+    public <T> T readOnNewConnection(Function<ContainerReads, T> reads) {
         try (Database database = file.connect()) {
             return reads.apply(new FileReads(file, database, versioning));
         }
@@ -333,7 +333,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
     }
 
     public ContainerWork work() {
-        return file.read(database -> work(database, Header.load(database), deadlines.isPresent()));
+        return file.read(database -> readPendingWork(database, Header.load(database), deadlines.isPresent()));
     }
 
     @Override

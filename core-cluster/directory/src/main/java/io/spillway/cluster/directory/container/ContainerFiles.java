@@ -52,10 +52,10 @@ public final class ContainerFiles implements AutoCloseable {
     private final int maxOpenFiles;
     private final ConcurrentHashMap<ContainerRef, OpenFile> open = new ConcurrentHashMap<>();
     /** Bounded by the number of containers that the group has. */
-    private final Map<ContainerRef, String> damaged = new ConcurrentHashMap<>();
+    private final Map<ContainerRef, String> damageReasons = new ConcurrentHashMap<>();
     /** The damage to report in alarms, with at most one entry per container. */
     private final Map<ContainerRef, Damage> damageReports = new ConcurrentHashMap<>();
-    private final AtomicLong uses = new AtomicLong();
+    private final AtomicLong useCounter = new AtomicLong();
     /**
      * The files that are used most often, by Caffeine's W-TinyLFU. They are closed last, so a walk over all buckets
      * spares them.
@@ -99,7 +99,7 @@ public final class ContainerFiles implements AutoCloseable {
             throw VolumeFailedException.ofCreateFailure(next, e);
         }
         create(next, command, applied, time);
-        swap(ref, next);
+        swapFileWhenIdle(ref, next);
     }
 
     private void create(Path path, CreateFile command, LogPosition applied, long time) {
@@ -120,8 +120,8 @@ public final class ContainerFiles implements AutoCloseable {
      *
      * @throws DamagedFileException if the file is missing or damaged, now or earlier since the start
      */
-    public <T> T use(ContainerRef ref, Function<ContainerFile, T> work) {
-        String known = damaged.get(ref);
+    public <T> T withOpenFile(ContainerRef ref, Function<ContainerFile, T> work) {
+        String known = damageReasons.get(ref);
         if (known != null) {
             throw new DamagedFileException(known);
         }
@@ -166,12 +166,12 @@ public final class ContainerFiles implements AutoCloseable {
         Database.sync(whole);
         Files.move(whole, path);
         Database.syncFolderOf(path);
-        damaged.remove(ref);
+        damageReasons.remove(ref);
         damageReports.remove(ref);
     }
 
     /** Atomically puts a closed file in the place of one that serves no requests, once its last users are done. */
-    public void swap(ContainerRef ref, Path next) {
+    public void swapFileWhenIdle(ContainerRef ref, Path next) {
         Database.sync(next);
         while (open.compute(ref, (_, entry) -> {
             if (entry != null && entry.file.logged().isUsed()) {
@@ -185,7 +185,7 @@ public final class ContainerFiles implements AutoCloseable {
         }) != null) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
-        damaged.remove(ref);
+        damageReasons.remove(ref);
         damageReports.remove(ref);
     }
 
@@ -216,8 +216,8 @@ public final class ContainerFiles implements AutoCloseable {
                 used.file.logged().retain();
                 return used;
             });
-            entry.lastUse = uses.incrementAndGet();
-            if (entry.uses.incrementAndGet() > MIN_USES_FOR_HOT && open.size() > maxOpenFiles / 2) {
+            entry.lastUse = useCounter.incrementAndGet();
+            if (entry.useCounter.incrementAndGet() > MIN_USES_FOR_HOT && open.size() > maxOpenFiles / 2) {
                 Boolean _ = busy.get(ref, _ -> true);
             }
             return entry;
@@ -230,7 +230,7 @@ public final class ContainerFiles implements AutoCloseable {
 
     /** Sets the remains of a lost file aside, durably: it lacks entries, and must not be opened after a restart. */
     public void abandon(ContainerRef ref) {
-        damaged.put(ref, ABANDONED);
+        damageReasons.put(ref, ABANDONED);
         damageReports.put(ref, new Damage(ABANDONED, clock.instant(), 1));
         OpenFile entry = open.remove(ref);
         Path path = pathOf(ref);
@@ -261,7 +261,7 @@ public final class ContainerFiles implements AutoCloseable {
     /** Returns whether the file opens and is not quarantined. */
     public boolean isIntact(ContainerRef ref) {
         try {
-            return exists(ref) && use(ref, _ -> true);
+            return exists(ref) && withOpenFile(ref, _ -> true);
         } catch (DamagedFileException _) {
             return false;
         }
@@ -282,12 +282,12 @@ public final class ContainerFiles implements AutoCloseable {
 
     /** Ends a quarantine; the alarm stays. */
     public void endQuarantine(ContainerRef ref) {
-        damaged.remove(ref);
+        damageReasons.remove(ref);
     }
 
     /** Takes a container out of use until the next start. */
     public void quarantine(ContainerRef ref, DamagedFileException e) {
-        damaged.putIfAbsent(ref, Objects.requireNonNullElse(e.getMessage(), "the bucket's file is damaged"));
+        damageReasons.putIfAbsent(ref, Objects.requireNonNullElse(e.getMessage(), "the bucket's file is damaged"));
         recordDamage(ref, e);
     }
 
@@ -406,7 +406,7 @@ public final class ContainerFiles implements AutoCloseable {
         }
         Database.deleteWithCompanions(pathOf(ref));
         if (Files.deleteIfExists(lostFilePath(ref))) {
-            damaged.remove(ref);
+            damageReasons.remove(ref);
             damageReports.remove(ref);
         }
         return true;
@@ -422,7 +422,7 @@ public final class ContainerFiles implements AutoCloseable {
 
     private static final class OpenFile {
         final ContainerFile file;
-        final AtomicLong uses = new AtomicLong();
+        final AtomicLong useCounter = new AtomicLong();
         volatile long lastUse;
 
         OpenFile(ContainerFile file) {

@@ -132,12 +132,12 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public Optional<ObjectVersion> current(ObjectKey key) {
-        return VersionTable.current(file, key).map(this::withPublicId);
+        return VersionTable.findCurrent(file, key).map(this::withPublicId);
     }
 
     @Override
     public Optional<ObjectVersion> exact(ObjectKey key, VersionId version) {
-        return VersionTable.exact(file, key, version).map(this::withPublicId);
+        return VersionTable.findVersionById(file, key, version).map(this::withPublicId);
     }
 
     @Override
@@ -155,7 +155,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
                 ? NoncurrentTable.find(file, key, version.get()).filter(VersionRow::isMarker).map(VersionRow::marker)
                 : VersionTable.findRow(file, key, null).isPresent()
                         ? Optional.empty()
-                        : NoncurrentTable.latest(file, key).filter(VersionRow::isMarker).map(VersionRow::marker);
+                        : NoncurrentTable.findNewest(file, key).filter(VersionRow::isMarker).map(VersionRow::marker);
     }
 
     @Override
@@ -165,7 +165,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<Metachunk> metachunks(VersionId version, long offset, int limit) {
-        return MetachunkTable.listFromOffset(file, Ids.raw(version), offset, limit);
+        return MetachunkTable.listFromOffset(file, Ids.toBytes(version), offset, limit);
     }
 
     @Override
@@ -178,7 +178,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
         return kept(generation.key(), generation.version())
                 .filter(found -> found.head().size() == generation.length()
                         && found.digest().equals(generation.digest()))
-                .map(found -> MetachunkTable.requireAll(file, Ids.raw(generation.version()), found.metachunks()));
+                .map(found -> MetachunkTable.requireAll(file, Ids.toBytes(generation.version()), found.metachunks()));
     }
 
     @Override
@@ -205,12 +205,12 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public FileOperations.DetailedListing listDetails(ListRequest request) {
-        return Listings.details(file, request);
+        return Listings.listWithDetails(file, request);
     }
 
     @Override
     public VersionPage list(ListRequest request) {
-        return Listings.versions(file, request);
+        return Listings.listVersionPage(file, request);
     }
 
     @Override
@@ -220,12 +220,12 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<PartStat> parts(UploadId upload, int after, int limit) {
-        return UploadTable.parts(file, upload, after, limit).stream().map(UploadTable.Part::stat).toList();
+        return UploadTable.listParts(file, upload, after, limit).stream().map(UploadTable.Part::stat).toList();
     }
 
     @Override
     public UploadListing uploads(UploadListRequest request) {
-        return Listings.uploads(file, request);
+        return Listings.listUploads(file, request);
     }
 
     @Override
@@ -240,7 +240,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public Optional<Section> section(Section.Ask ask) {
-        return SectionBuilder.next(file, ask);
+        return SectionBuilder.buildNext(file, ask);
     }
 
     @Override
@@ -291,7 +291,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public int staged(WriteId write) {
-        return MetachunkTable.firstMissing(file, Ids.raw(write));
+        return MetachunkTable.firstMissing(file, Ids.toBytes(write));
     }
 
     @Override
@@ -301,7 +301,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public Page page(Optional<Mark> after, int limit) {
-        return ChangeTable.page(file, after, limit);
+        return ChangeTable.readListingPage(file, after, limit);
     }
 
     @Override
@@ -330,12 +330,12 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<ContainerBackups.Recorded> backups() {
-        return Backups.recorded(Header.load(file));
+        return Backups.listRecordedBackups(Header.load(file));
     }
 
     @Override
     public long copyBytes() {
-        long file = this.file.one("""
+        long file = this.file.queryFirst("""
                 SELECT (page_count - freelist_count) * page_size
                   FROM pragma_page_count, pragma_freelist_count, pragma_page_size""", row -> row.number(1)).orElse(0L);
         // The last upload may be compressed, an increment, or without bodies that the scratch file holds at first.
@@ -363,16 +363,16 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
         String select = "SELECT lower(hex(version)), key FROM %s WHERE version IN (SELECT unhex(value) FROM"
                 + " json_each(?))";
         Map<String, ObjectKey> keys = new HashMap<>();
-        Row.Reader<Boolean> found = row -> keys.put(row.text(1), Ids.key(row.bytes(2))) == null;
+        Row.Reader<Boolean> found = row -> keys.put(row.text(1), Ids.toObjectKey(row.bytes(2))) == null;
         Optional<byte[]> next = Optional.of(new byte[0]);
         while (next.isPresent() && keys.size() < versions.size()) {
             byte[] from = next.get();
-            next = logged.step(file, _ -> true, _ -> {
+            next = logged.runReadStep(file, _ -> true, _ -> {
                 file.forEachRow(select.formatted(
                         "(SELECT version, key FROM version WHERE key>=? ORDER BY key LIMIT ?)"),
                         found, from,
                         ROWS_PER_TRANSACTION, ids);
-                return file.one("SELECT key FROM version WHERE key>=? ORDER BY key LIMIT 1 OFFSET ?",
+                return file.queryFirst("SELECT key FROM version WHERE key>=? ORDER BY key LIMIT 1 OFFSET ?",
                         row -> row.bytes(1), from,
                         ROWS_PER_TRANSACTION);
             });
@@ -390,7 +390,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<Copies> held(List<Holding> holdings, String owner, int index, int limit) {
-        return ReverseDirectoryTable.page(file, holdings, owner, index, limit);
+        return ReverseDirectoryTable.listMetachunksAfter(file, holdings, owner, index, limit);
     }
 
     @Override
@@ -425,7 +425,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public Optional<Held> remoteObject(VersionId version) {
-        return VerificationTable.findByVersion(file, Ids.raw(version));
+        return VerificationTable.findByVersion(file, Ids.toBytes(version));
     }
 
     @Override
@@ -440,7 +440,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public Optional<Intent> latestIntent(VersionId version) {
-        return IntentTable.latest(file, version);
+        return IntentTable.findLatestForVersion(file, version);
     }
 
     @Override
@@ -490,27 +490,28 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<Candidate> candidates(CandidateWalk walk, int limit) {
-        return walk.step(file, limit);
+        return walk.nextPage(file, limit);
     }
 
     @Override
     public List<Candidate> candidates(ChangedWalk walk, int limit) {
-        return walk.step(file, limit);
+        return walk.nextPage(file, limit);
     }
 
     @Override
     public Optional<ObjectKey> locked(LockedWalk walk) {
-        return walk.step(file);
+        return walk.findLockedInNextPage(file);
     }
 
     @Override
     public List<RemoteObjects.Packed> packed(PackedWalk walk) {
-        return walk.next(file);
+        return walk.nextPage(file);
     }
 
     @Override
     public List<Retained> retained(LockedWalk walk) {
-        return walk.retained(file).entrySet().stream().map(each -> new Retained(each.getKey(), each.getValue()))
+        return walk.retainedPacksInNextPage(file).entrySet().stream()
+                .map(each -> new Retained(each.getKey(), each.getValue()))
                 .toList();
     }
 
@@ -526,7 +527,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<Outline> outlines(OutlinePart part) {
-        return part.next(file);
+        return part.nextPage(file);
     }
 
     @Override
@@ -536,12 +537,12 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public FolderScan.Sums folders(List<String> prefixes, Folder.Query query, String from) {
-        return FolderScan.sum(file, prefixes, query, from);
+        return FolderScan.sumFolders(file, prefixes, query, from);
     }
 
     @Override
     public FolderScan.Prefixes folderPrefixes(int depth, String from) {
-        return FolderScan.prefixes(file, depth, from);
+        return FolderScan.listPrefixes(file, depth, from);
     }
 
     @Override
@@ -567,12 +568,12 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<Candidate> former(Optional<VersionId> after, int limit) {
-        return CandidatePage.listNoncurrent(file, after.map(Ids::raw).orElse(new byte[0]), limit);
+        return CandidatePage.listNoncurrent(file, after.map(Ids::toBytes).orElse(new byte[0]), limit);
     }
 
     @Override
     public List<Placed> placed(PlacedVersions walk, int limit) {
-        return walk.step(file, limit);
+        return walk.nextPage(file, limit);
     }
 
     @Override
@@ -607,7 +608,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<DivergentChange> divergentChanges(long after, int limit) {
-        return DivergentTable.page(file, after, limit);
+        return DivergentTable.listAfter(file, after, limit);
     }
 
     @Override
@@ -632,12 +633,12 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public Optional<Candidate> candidate(ObjectKey key) {
-        return CandidatePage.current(file, key);
+        return CandidatePage.findCurrent(file, key);
     }
 
     @Override
     public List<Optional<Candidate>> candidates(List<ObjectKey> keys) {
-        return CandidatePage.current(file, keys);
+        return CandidatePage.findCurrent(file, keys);
     }
 
     @Override
@@ -650,6 +651,6 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<Candidate> manifests(String prefix, Optional<ObjectKey> after, Optional<Instant> changedSince) {
-        return CandidatePage.manifests(file, prefix, after, changedSince);
+        return CandidatePage.listManifests(file, prefix, after, changedSince);
     }
 }

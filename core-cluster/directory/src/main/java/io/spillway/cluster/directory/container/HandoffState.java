@@ -44,13 +44,13 @@ public record HandoffState(long move, Step step) {
     }
 
     /** Puts a closed file at a position of its new group's log. With the old index it would skip entries. */
-    public static void rebase(Path path, LogPosition applied) {
+    public static void setAppliedPosition(Path path, LogPosition applied) {
         try (Database file = Database.open(path, ContainerSchema.FORMAT)) {
             Header header = Header.load(file);
             header.applied = applied;
             header.store(file);
             // A checkpoint at closing would fail silently.
-            file.one("PRAGMA wal_checkpoint(TRUNCATE)", row -> row.number(1));
+            file.queryFirst("PRAGMA wal_checkpoint(TRUNCATE)", row -> row.number(1));
         }
     }
 
@@ -77,7 +77,7 @@ public record HandoffState(long move, Step step) {
     static HandoffState load(Database file, Header header) {
         return !header.level.isAtLeast(FormatLevel.V24)
                 ? NEVER_MOVED
-                : file.one("SELECT move, step, crc FROM handoff", row -> {
+                : file.queryFirst("SELECT move, step, crc FROM handoff", row -> {
                     row.startChecksum();
                     long move = row.number(1);
                     String step = row.text(2);

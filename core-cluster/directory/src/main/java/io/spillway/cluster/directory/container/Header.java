@@ -115,7 +115,7 @@ public final class Header {
 
     public static Header load(Database file) {
         Header header = file
-                .one("""
+                .queryFirst("""
                         SELECT ref, account, name, applied_term, applied_index, log_time, state, versioning, objects, \
                         bytes,
                           last_change, open_uploads, part_bytes, open_intents, garbage_notes, last_note, last_body, \
@@ -259,7 +259,7 @@ public final class Header {
                 lastNote);
     }
 
-    void restore(Counts counts) {
+    void restoreCounts(Counts counts) {
         protection = null;
         state = counts.state;
         objects = counts.objects;

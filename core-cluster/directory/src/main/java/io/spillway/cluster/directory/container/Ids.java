@@ -20,35 +20,35 @@ public final class Ids {
 
     private Ids() {}
 
-    public static byte[] raw(VersionId id) {
+    public static byte[] toBytes(VersionId id) {
         return HEX.parseHex(id.value());
     }
 
-    public static byte[] raw(WriteId id) {
+    public static byte[] toBytes(WriteId id) {
         return HEX.parseHex(id.value());
     }
 
-    public static byte[] raw(UploadId id) {
+    public static byte[] toBytes(UploadId id) {
         return HEX.parseHex(id.value());
     }
 
-    public static byte[] raw(IntentId id) {
+    public static byte[] toBytes(IntentId id) {
         return HEX.parseHex(id.value());
     }
 
-    public static byte[] digest(String hex) {
+    public static byte[] parseHexDigest(String hex) {
         return HEX.parseHex(hex);
     }
 
-    public static String hex(byte[] raw) {
+    public static String toHex(byte[] raw) {
         return HEX.formatHex(raw);
     }
 
-    public static VersionId version(byte[] raw) {
-        return new VersionId(hex(raw));
+    public static VersionId toVersionId(byte[] raw) {
+        return new VersionId(toHex(raw));
     }
 
-    public static ObjectKey key(byte[] utf8) {
+    public static ObjectKey toObjectKey(byte[] utf8) {
         return ObjectKey.fromUtf8(utf8);
     }
 

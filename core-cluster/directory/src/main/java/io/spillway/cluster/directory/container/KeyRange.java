@@ -26,7 +26,7 @@ public final class KeyRange {
         this.high = high;
     }
 
-        /** Returns a bound that sorts after every key. */
+    /** Returns a bound that sorts after every key. */
     public static byte[] afterAllKeys() {
         return AFTER_ALL_KEYS.clone();
     }

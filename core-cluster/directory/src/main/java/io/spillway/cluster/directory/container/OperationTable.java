@@ -119,7 +119,7 @@ public final class OperationTable {
     }
 
     private static Optional<byte[]> find(Database file, OperationId id) {
-        return file.one("SELECT id, time, outcome, crc FROM operation WHERE id=?", row -> {
+        return file.queryFirst("SELECT id, time, outcome, crc FROM operation WHERE id=?", row -> {
             row.startChecksum();
             row.bytes(1);
             row.number(2);
@@ -134,11 +134,11 @@ public final class OperationTable {
                                 "the operation was already processed, but its result is unreadable: "
                                         + e.getMessage()));
             }
-        }, raw(id));
+        }, idBytes(id));
     }
 
     private static void insert(Database file, OperationId id, long now, byte[] outcome) {
-        file.updateChecked("INSERT INTO operation VALUES (?,?,?,?)", raw(id), now, outcome);
+        file.updateChecked("INSERT INTO operation VALUES (?,?,?,?)", idBytes(id), now, outcome);
     }
 
     public static void pruneExpired(Database file, FormatLevel level, long now, int added) {
@@ -148,17 +148,18 @@ public final class OperationTable {
 
     /** Whether a trim would remove at least half a page. */
     static boolean needsTrim(Database file, long now) {
-        return file.one("SELECT count(*) FROM (SELECT time FROM operation ORDER BY id LIMIT ?) WHERE time < ?",
+        return file.queryFirst("SELECT count(*) FROM (SELECT time FROM operation ORDER BY id LIMIT ?) WHERE time < ?",
                 row -> row.number(1), TRIM_BATCH_SIZE, now - RETENTION.toMillis()).orElse(0L) >= TRIM_BATCH_SIZE / 2;
     }
 
-    static Outcome trim(Transaction tx) {
+    static Outcome deleteExpired(Transaction tx) {
         delete(tx.file(), tx.now() - RETENTION.toMillis(), TRIM_BATCH_SIZE);
         return new Outcome.Done();
     }
 
     private static void pruneBefore(Database file, long kept, int limit) {
-        if (file.one("SELECT time FROM operation ORDER BY id LIMIT 1", row -> row.number(1)).orElse(kept) < kept) {
+        if (file.queryFirst("SELECT time FROM operation ORDER BY id LIMIT 1", row -> row.number(1))
+                .orElse(kept) < kept) {
             delete(file, kept, limit);
         }
     }
@@ -168,7 +169,7 @@ public final class OperationTable {
                 limit, before);
     }
 
-    private static byte[] raw(OperationId id) {
+    private static byte[] idBytes(OperationId id) {
         return HexFormat.of().parseHex(id.value());
     }
 }

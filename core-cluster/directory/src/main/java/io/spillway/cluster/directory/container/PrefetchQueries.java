@@ -21,12 +21,12 @@ final class PrefetchQueries {
 
     /** Leaves out the first operation, which the writer starts at once. */
     static List<Consumer<Database>> of(List<Operation> operations) {
-        return operations.stream().skip(1).flatMap(operation -> key(operation).stream())
+        return operations.stream().skip(1).flatMap(operation -> objectKeyOf(operation).stream())
                 .<Consumer<Database>>map(key -> file -> file.forEachRow(CURRENT_VERSION, _ -> true, key.utf8()))
                 .toList();
     }
 
-    private static Optional<ObjectKey> key(Operation operation) {
+    private static Optional<ObjectKey> objectKeyOf(Operation operation) {
         return switch (operation.command()) {
             case ObjectCommand.CommitObject commit -> Optional.of(commit.head().key());
             case ObjectCommand.ImportObject imported -> Optional.of(imported.commit().head().key());

@@ -62,7 +62,7 @@ final class Recount {
         while (more) {
             byte[] after = passed;
             // A reader finds the page's end, so the writer never waits for the disk.
-            Optional<byte[]> end = file.read(reader -> reader.one(
+            Optional<byte[]> end = file.read(reader -> reader.queryFirst(
                     "SELECT key FROM " + table + " WHERE key>? ORDER BY key LIMIT 1 OFFSET ?", row -> row.bytes(1),
                     after, PAGE_SIZE));
             more = file.write(writer -> {

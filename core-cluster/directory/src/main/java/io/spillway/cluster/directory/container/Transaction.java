@@ -47,7 +47,7 @@ public record Transaction(Database file, Header header, long now, long safeTime,
         return new Transaction(file, header, now, trusted, trusted, origin, imported);
     }
 
-    public Transaction importing(Instant modified) {
+    public Transaction withImportTime(Instant modified) {
         return new Transaction(file, header, now, safeTime, clock, origin, Optional.of(modified));
     }
 

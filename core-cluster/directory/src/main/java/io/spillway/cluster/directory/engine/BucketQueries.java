@@ -94,7 +94,7 @@ public abstract sealed class BucketQueries extends RootQueries permits Directory
     public Optional<ObjectRef> lockedObject(AccountName account) throws ObjectStoreException {
         for (ContainerEntry container : containersOf(account)) {
             LockedWalk walk = new LockedWalk(router.time().now(), router.time().passed());
-            boolean locks = locking(container.ref()).isPresent();
+            boolean locks = objectLockSettings(container.ref()).isPresent();
             while (locks && !walk.isOver()) {
                 Optional<ObjectKey> locked = router.read(container.ref(), reads -> reads.locked(walk));
                 if (locked.isPresent()) {
@@ -106,14 +106,14 @@ public abstract sealed class BucketQueries extends RootQueries permits Directory
     }
 
     @Override
-    public List<NotificationRule> notifications(ContainerRef container) throws ObjectStoreException {
+    public List<NotificationRule> notificationRules(ContainerRef container) throws ObjectStoreException {
         return router.read(container, ContainerReads::notifications);
     }
 
     @Override
     public boolean isFollowed(ContainerRef container) {
         try {
-            return router.setting(container, ContainerSettings::isFollowed);
+            return router.readBucketSetting(container, ContainerSettings::isFollowed);
         } catch (ObjectStoreException _) {
             // The write itself will report the same failure.
             return false;
@@ -126,12 +126,13 @@ public abstract sealed class BucketQueries extends RootQueries permits Directory
     }
 
     @Override
-    public Optional<ObjectVersion> current(ContainerRef container, ObjectKey key) throws ObjectStoreException {
+    public Optional<ObjectVersion> findCurrentVersion(ContainerRef container, ObjectKey key)
+            throws ObjectStoreException {
         return router.read(container, reads -> reads.current(key));
     }
 
     @Override
-    public Optional<ObjectVersion> exact(ContainerRef container, ObjectKey key, VersionId version)
+    public Optional<ObjectVersion> findVersionById(ContainerRef container, ObjectKey key, VersionId version)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.exact(key, version));
     }
@@ -171,19 +172,19 @@ public abstract sealed class BucketQueries extends RootQueries permits Directory
     }
 
     @Override
-    public Optional<DeleteMarker> marker(ContainerRef container, ObjectKey key, Optional<VersionId> version)
+    public Optional<DeleteMarker> findDeleteMarker(ContainerRef container, ObjectKey key, Optional<VersionId> version)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.marker(key, version));
     }
 
     @Override
-    public Optional<StoredLifecycle> lifecycle(ContainerRef container) throws ObjectStoreException {
+    public Optional<StoredLifecycle> findLifecycle(ContainerRef container) throws ObjectStoreException {
         return router.read(container, ContainerReads::lifecycle);
     }
 
     @Override
-    public Optional<Deadlines> deadlines(ContainerRef container) throws ObjectStoreException {
-        return router.setting(container, ContainerSettings::deadlines);
+    public Optional<Deadlines> lifecycleDeadlines(ContainerRef container) throws ObjectStoreException {
+        return router.readBucketSetting(container, ContainerSettings::deadlines);
     }
 
     @Override
@@ -192,23 +193,23 @@ public abstract sealed class BucketQueries extends RootQueries permits Directory
     }
 
     @Override
-    public Optional<ObjectLock.Settings> locking(ContainerRef container) throws ObjectStoreException {
-        return router.setting(container, ContainerSettings::locking);
+    public Optional<ObjectLock.Settings> objectLockSettings(ContainerRef container) throws ObjectStoreException {
+        return router.readBucketSetting(container, ContainerSettings::locking);
     }
 
     @Override
-    public Optional<UploadEntry> upload(ContainerRef container, UploadId upload) throws ObjectStoreException {
+    public Optional<UploadEntry> findUpload(ContainerRef container, UploadId upload) throws ObjectStoreException {
         return router.read(container, reads -> reads.upload(upload));
     }
 
     @Override
-    public List<PartStat> parts(ContainerRef container, UploadId upload, int after, int limit)
+    public List<PartStat> listParts(ContainerRef container, UploadId upload, int after, int limit)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.parts(upload, after, limit));
     }
 
     @Override
-    public UploadListing uploads(ContainerRef container, UploadListRequest request) throws ObjectStoreException {
+    public UploadListing listUploads(ContainerRef container, UploadListRequest request) throws ObjectStoreException {
         return router.read(container, reads -> reads.uploads(request));
     }
 

@@ -126,7 +126,7 @@ public final class ContainerCreation {
             return router.root().replica()
                     .map(replica -> replica.proposals().runOnLeader(DirectoryService.CONTAINER, first,
                             () -> runAsLeader(first)))
-                    .orElseGet(() -> forward(first));
+                    .orElseGet(() -> forwardToRootLeader(first));
         }
         return runAsLeader(first);
     }
@@ -165,11 +165,11 @@ public final class ContainerCreation {
                     return outcome;
                 }
             }
-            return drain(term, ref);
+            return dropIfDrained(term, ref);
         });
     }
 
-    private Outcome forward(Command first) {
+    private Outcome forwardToRootLeader(Command first) {
         Outcome outcome = new RoutedProposal(router, router.newOperation(), Origin.APPLIANCE, first,
                 OptionalLong.empty())
                 .forward(GroupMap.ROOT, DirectoryService.CONTAINER, Directory.PROPOSAL_TIMEOUT);
@@ -182,7 +182,7 @@ public final class ContainerCreation {
             case Outcome.Created(ContainerEntry entry) -> {
                 Outcome made = resumePending(entry.ref());
                 yield switch (made) {
-                    case Outcome.Done _ -> new Outcome.Created(active(entry));
+                    case Outcome.Done _ -> new Outcome.Created(withActiveState(entry));
                     // The name is reserved, and the next maintenance round finishes the creation.
                     case Outcome.Refused(Refusal.Busy(String reason)) -> new Outcome.Unknown(reason);
                     case Outcome.Applied _,Outcome.Refused _,Outcome.Unknown _ -> made;
@@ -197,7 +197,7 @@ public final class ContainerCreation {
         };
     }
 
-    private static ContainerEntry active(ContainerEntry entry) {
+    private static ContainerEntry withActiveState(ContainerEntry entry) {
         return new ContainerEntry(entry.ref(), entry.account(), entry.name(), entry.incarnation(), entry.created(),
                 entry.storagePolicy(), ContainerEntry.State.ACTIVE);
     }
@@ -252,10 +252,10 @@ public final class ContainerCreation {
         if (!router.root().leads()) {
             return;
         }
-        List<ContainerEntry> unsettled = router.namespace().unsettled(Optional.empty(), pageSize);
+        List<ContainerEntry> unsettled = router.namespace().listInactiveContainers(Optional.empty(), pageSize);
         while (!unsettled.isEmpty()) {
             unsettled.forEach(entry -> resumePending(entry.ref()));
-            unsettled = router.namespace().unsettled(Optional.of(unsettled.getLast().ref()), pageSize);
+            unsettled = router.namespace().listInactiveContainers(Optional.of(unsettled.getLast().ref()), pageSize);
         }
     }
 
@@ -265,11 +265,11 @@ public final class ContainerCreation {
             case CREATING, CREATING_LOCKING, CREATING_FOLLOWING -> finishCreating(term, entry);
             case ACTIVE -> new Outcome.Done();
             case CLOSING -> finishClosing(term, ref);
-            case DRAINING -> drain(term, ref);
+            case DRAINING -> dropIfDrained(term, ref);
         }).orElse(new Outcome.Done()));
     }
 
-    private Outcome drain(long term, ContainerRef ref) {
+    private Outcome dropIfDrained(long term, ContainerRef ref) {
         if (!router.index().isDrained(ref)) {
             return new Outcome.Done();
         }

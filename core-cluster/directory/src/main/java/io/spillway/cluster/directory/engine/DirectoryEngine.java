@@ -147,7 +147,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
         if (replica.isPresent()) {
             replica.get().catchUp().join(joining, members, replaced, () -> router.root().replica().isEmpty());
         } else if (!groups.isListed(joining.name())) {
-            boolean _ = router.root().remote(GroupMap.ROOT).leader().admit(joining.node(), replaced);
+            boolean _ = router.root().remoteGroup(GroupMap.ROOT).leaderCalls().admit(joining.node(), replaced);
         }
     }
 
@@ -167,7 +167,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
         if (replica.isPresent()) {
             replica.get().catchUp().awaitQuorum(() -> router.root().replica().isEmpty());
         }
-        NodeAdmission.confirm(router.root(), groups.map());
+        NodeAdmission.confirmMembership(router.root(), groups.map());
     }
 
     @Override
@@ -476,7 +476,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
 
     @Override
     public Map<Limit, Long> usageByLimit(AccountName account) {
-        return usage.holdings(account);
+        return usage.usageByLimit(account);
     }
 
     @Override

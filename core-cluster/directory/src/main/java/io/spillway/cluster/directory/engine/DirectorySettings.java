@@ -35,7 +35,7 @@ public record DirectorySettings(Path folder, int openFiles, ReplicatedLogSetting
      * The defaults: 256 files, a flush every two seconds, an hour for readers, seven days for remote objects, and 32
      * MiB in reserve.
      */
-    public static DirectorySettings in(Path folder) {
+    public static DirectorySettings defaultsForFolder(Path folder) {
         return new DirectorySettings(folder, 256, ReplicatedLogSettings.SMALL, Duration.ofSeconds(2),
                 new Graces(Duration.ofDays(7)), new ClusterId(new UUID(0, 0)), Map.of(), 32 << 20);
     }

@@ -49,9 +49,9 @@ final class DirectoryUsage {
     /** Buckets take turns, so that busy ones starve no others. */
     private Optional<ContainerRef> cursor = Optional.empty();
     /** Buckets whose unconditional counts were proposed since leadership was last checked. */
-    private final Set<ContainerRef> published = new HashSet<>();
+    private final Set<ContainerRef> publishedBuckets = new HashSet<>();
     private boolean uploadsCounted;
-    private List<ContainerRef> uploading = List.of();
+    private List<ContainerRef> bucketsWithUploads = List.of();
 
     DirectoryUsage(DirectoryRouter router) {
         this.router = router;
@@ -76,7 +76,7 @@ final class DirectoryUsage {
             for (var page = router.index().withOpenUploads(Optional.empty(), limit); !page.isEmpty(); page = router
                     .index()
                     .withOpenUploads(Optional.of(page.getLast()), limit)) {
-                int _ = count(page, led);
+                int _ = countBuckets(page, led);
             }
             uploadsCounted = true;
         }
@@ -85,7 +85,7 @@ final class DirectoryUsage {
             publishRecent();
         }
         cursor = page.size() < limit ? Optional.empty() : Optional.of(page.getLast());
-        int counted = count(page, led);
+        int counted = countBuckets(page, led);
         return cursor.isPresent() ? limit : counted;
     }
 
@@ -102,9 +102,9 @@ final class DirectoryUsage {
         });
         List<ContainerRef> page = router.index().uncounted(Optional.empty(), limit);
         // The end of a bucket's last upload must be counted too.
-        Set<ContainerRef> urgent = new HashSet<>(uploading);
-        uploading = router.index().withOpenUploads(Optional.empty(), limit);
-        urgent.addAll(uploading);
+        Set<ContainerRef> urgent = new HashSet<>(bucketsWithUploads);
+        bucketsWithUploads = router.index().withOpenUploads(Optional.empty(), limit);
+        urgent.addAll(bucketsWithUploads);
         while (!page.isEmpty()) {
             Map<Integer, Long> terms = router.hosted().ledTerms();
             List<ContainerRef> needed = page.stream().filter(bucket -> urgent.size() >= limit || urgent.contains(bucket)
@@ -114,7 +114,7 @@ final class DirectoryUsage {
                 if (!needed.isEmpty() && page.size() == limit) {
                     publishRecent();
                 }
-                int _ = count(needed, terms.keySet());
+                int _ = countBuckets(needed, terms.keySet());
             } finally {
                 recountIfDeposed(terms);
             }
@@ -133,10 +133,10 @@ final class DirectoryUsage {
                 List<NamespaceCommand.Count> counts = group.getValue().applier().usage().removeOldest(RECENT_BATCH_SIZE)
                         .entrySet()
                         .stream()
-                        .filter(bucket -> router.root().home(bucket.getKey()).group() == group.getKey())
+                        .filter(bucket -> router.root().bucketHomeOf(bucket.getKey()).group() == group.getKey())
                         .map(bucket -> countOf(bucket.getKey(), bucket.getValue())).toList();
                 if (!counts.isEmpty()) {
-                    boolean _ = publish(counts, seen);
+                    boolean _ = publishCounts(counts, seen);
                 }
             }
         }
@@ -159,9 +159,10 @@ final class DirectoryUsage {
     }
 
     /** Returns false if another count came first. */
-    private boolean publish(List<NamespaceCommand.Count> counts, Optional<Long> seen) throws ObjectStoreException {
+    private boolean publishCounts(List<NamespaceCommand.Count> counts, Optional<Long> seen)
+            throws ObjectStoreException {
         if (seen.isEmpty()) {
-            counts.forEach(count -> published.add(count.container()));
+            counts.forEach(count -> publishedBuckets.add(count.container()));
         }
         Outcome outcome = router.propose(new NamespaceCommand.CountUsage(counts, seen));
         if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
@@ -184,11 +185,12 @@ final class DirectoryUsage {
      * uncounted.
      */
     private void recountIfDeposed(Map<Integer, Long> terms) {
-        if (!published.isEmpty() && !router.hosted().ledTerms().entrySet().containsAll(terms.entrySet())) {
+        if (!publishedBuckets.isEmpty() && !router.hosted().ledTerms().entrySet().containsAll(terms.entrySet())) {
             proposeAll(
-                    published.stream().map(bucket -> new UpkeepCommand.CorrectUsage(bucket, Usage.NONE)).toList());
+                    publishedBuckets.stream().map(bucket -> new UpkeepCommand.CorrectUsage(bucket, Usage.NONE))
+                            .toList());
         }
-        published.clear();
+        publishedBuckets.clear();
     }
 
     private NamespaceCommand.Count countOf(ContainerRef bucket, ContainerReads.Counted now) {
@@ -201,7 +203,7 @@ final class DirectoryUsage {
     }
 
     /** Skips the buckets of groups that this node does not lead: its counts could overwrite their leader's. */
-    private int count(List<ContainerRef> buckets, Set<Integer> led) throws ObjectStoreException {
+    private int countBuckets(List<ContainerRef> buckets, Set<Integer> led) throws ObjectStoreException {
         if (buckets.isEmpty()) {
             return 0;
         }
@@ -209,7 +211,7 @@ final class DirectoryUsage {
         List<NamespaceCommand.Count> counts = new ArrayList<>();
         List<UpkeepCommand.NoteCount> notes = new ArrayList<>();
         for (ContainerRef bucket : buckets) {
-            if (!led.contains(router.root().home(bucket).group())) {
+            if (!led.contains(router.root().bucketHomeOf(bucket).group())) {
                 continue;
             }
             try {
@@ -221,14 +223,14 @@ final class DirectoryUsage {
                 LOG.debug("Bucket {} is counted in a later pass", bucket, e);
             }
         }
-        if (!counts.isEmpty() && publish(counts, seen)) {
+        if (!counts.isEmpty() && publishCounts(counts, seen)) {
             // A bucket whose count or note fails is counted again.
             proposeAll(notes);
         }
         return counts.size();
     }
 
-    Map<Limit, Long> holdings(AccountName account) {
+    Map<Limit, Long> usageByLimit(AccountName account) {
         NamespaceFile namespace = router.namespace();
         AccountUsage usage = namespace.usage(account).orElse(new AccountUsage(account, 0, Usage.NONE));
         // Below level 24 there is one group, and only its work index knows the uploads.

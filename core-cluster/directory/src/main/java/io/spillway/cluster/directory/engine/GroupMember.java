@@ -21,7 +21,7 @@ public record GroupMember(String name, NodeAddress address, NodeCertificates cer
         this(name, address, certificates, false);
     }
 
-    public GroupMember named(String replica) {
+    public GroupMember withReplicaName(String replica) {
         return new GroupMember(replica, address, certificates, storageOnly);
     }
 
@@ -29,11 +29,11 @@ public record GroupMember(String name, NodeAddress address, NodeCertificates cer
         return new GroupMap.Node(name, address.toString(), storageOnly);
     }
 
-    public static GroupMap.Replica replica(Peer member) {
+    public static GroupMap.Replica toReplica(Peer member) {
         return new GroupMap.Replica(member.name(), addressOf(member).toString());
     }
 
-    public static Peer peer(String name, String address) {
+    public static Peer toRaftPeer(String name, String address) {
         return new Peer(name, NodeAddress.parse(address).raftAddress().toString(), 0);
     }
 

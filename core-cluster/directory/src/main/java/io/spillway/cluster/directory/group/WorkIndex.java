@@ -86,7 +86,7 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
             return;
         }
         boolean _ = file.write(database -> {
-            boolean done = database.transaction(() -> {
+            boolean done = database.inTransaction(() -> {
                 works.forEach((ref, work) -> upsert(database, ref, position, work));
                 if (works.values().stream().anyMatch(ContainerWork::dropped)) {
                     database.update("DELETE FROM work WHERE dropped=" + DROPPED_FILE_DELETED + " AND applied_index<?",
@@ -121,12 +121,13 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
 
     /** Returns the group's time as of the last flush. Log replay supplies later times. */
     public long time() {
-        return file.read(database -> database.one("SELECT time FROM clock", row -> row.number(1))).orElseThrow();
+        return file.read(database -> database.queryFirst("SELECT time FROM clock", row -> row.number(1))).orElseThrow();
     }
 
     /** Returns the time that has certainly passed, at most about an hour out of date, or 0 if it was never stored. */
     public long safeTime() {
-        return file.read(database -> database.one("SELECT passed FROM clock", row -> row.number(1))).orElseThrow();
+        return file.read(database -> database.queryFirst("SELECT passed FROM clock", row -> row.number(1)))
+                .orElseThrow();
     }
 
     /** Stores the group's time and the time that has certainly passed, so that they outlive the log entry. */
@@ -142,14 +143,16 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
 
     /** Returns whether the container's file was never created, was created, or has been dropped. */
     public FileState fileState(ContainerRef ref) {
-        return file.read(database -> database.one("SELECT dropped FROM work WHERE ref=?",
+        return file.read(database -> database.queryFirst("SELECT dropped FROM work WHERE ref=?",
                 row -> row.integer(1) > 0 ? FileState.DROPPED : FileState.MADE, ref.value()).orElse(FileState.NEVER));
     }
 
     /** Whether a later entry than this one has changed the container's row. */
     public boolean isAhead(ContainerRef ref, long index) {
-        return file.read(database -> database.one("SELECT 1 FROM work WHERE ref=? AND applied_index>?", _ -> true,
-                ref.value(), index)).isPresent();
+        return file
+                .read(database -> database.queryFirst("SELECT 1 FROM work WHERE ref=? AND applied_index>?", _ -> true,
+                        ref.value(), index))
+                .isPresent();
     }
 
     /** States whether a container's file was never created, was created, or was dropped. */
@@ -159,23 +162,23 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
 
     /** All containers that should have a file, in order. */
     public List<ContainerRef> containersWithFiles() {
-        return refs("dropped = 0", Optional.empty(), Integer.MAX_VALUE);
+        return listContainersWhere("dropped = 0", Optional.empty(), Integer.MAX_VALUE);
     }
 
     @Override
     public List<ContainerRef> withOpenIntents(Optional<ContainerRef> after, int limit) {
-        return refs("open_intents > 0", after, limit);
+        return listContainersWhere("open_intents > 0", after, limit);
     }
 
     @Override
     public List<ContainerRef> withOpenUploads(Optional<ContainerRef> after, int limit) {
-        return refs("open_uploads > 0", after, limit);
+        return listContainersWhere("open_uploads > 0", after, limit);
     }
 
     /** The uploads that are open in these containers. */
     public OpenUploads openUploads(List<ContainerRef> containers) {
         return file.read(database -> containers.stream()
-                .flatMap(ref -> database.one("SELECT open_uploads, part_bytes FROM work WHERE ref=?",
+                .flatMap(ref -> database.queryFirst("SELECT open_uploads, part_bytes FROM work WHERE ref=?",
                         row -> new OpenUploads(row.number(1), row.number(2)), ref.value()).stream())
                 .reduce(new OpenUploads(0, 0),
                         (one, other) -> new OpenUploads(one.count() + other.count(), one.bytes() + other.bytes())));
@@ -183,7 +186,7 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
 
     @Override
     public List<ContainerRef> withGarbageDue(long now, Optional<ContainerRef> after, int limit) {
-        return file.read(database -> database.all("""
+        return file.read(database -> database.queryAll("""
                 SELECT ref FROM work WHERE garbage_notes > 0 AND oldest_due <= ? AND ref > ? ORDER BY ref LIMIT ?""",
                 row -> new ContainerRef(row.text(1)), now, after.map(ContainerRef::value).orElse(""), limit));
     }
@@ -191,36 +194,36 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
     /** Lists the containers whose usage has changed since the namespace last counted it. */
     @Override
     public List<ContainerRef> uncounted(Optional<ContainerRef> after, int limit) {
-        return refs("uncounted = 1", after, limit);
+        return listContainersWhere("uncounted = 1", after, limit);
     }
 
     @Override
     public List<ContainerRef> withUnreadChanges(Optional<ContainerRef> after, int limit) {
-        return refs("unread = 1", after, limit);
+        return listContainersWhere("unread = 1", after, limit);
     }
 
     @Override
     public List<ContainerRef> withLifecycle(Optional<ContainerRef> after, int limit) {
-        return refs("lifecycle = 1", after, limit);
+        return listContainersWhere("lifecycle = 1", after, limit);
     }
 
     /** Returns whether a container is closed and has no pending work. */
     @Override
     public boolean isDrained(ContainerRef ref) {
-        return file.read(database -> database.one("""
+        return file.read(database -> database.queryFirst("""
                 SELECT 1 FROM work WHERE ref=? AND closed=1 AND open_intents=0 AND garbage_notes=0
                   AND unread=0""", row -> true, ref.value()).orElse(false));
     }
 
-    private List<ContainerRef> refs(String condition, Optional<ContainerRef> after, int limit) {
-        return file.read(database -> database.all(
+    private List<ContainerRef> listContainersWhere(String condition, Optional<ContainerRef> after, int limit) {
+        return file.read(database -> database.queryAll(
                 "SELECT ref FROM work WHERE " + condition + " AND ref > ? ORDER BY ref LIMIT ?",
                 row -> new ContainerRef(row.text(1)), after.map(ContainerRef::value).orElse(""), limit));
     }
 
     /** Dropped containers whose drop is at or before this entry: no replay will ask for their files again. */
     public List<ContainerRef> droppedUpTo(long index, int limit) {
-        return file.read(database -> database.all(
+        return file.read(database -> database.queryAll(
                 "SELECT ref FROM work WHERE dropped=1 AND applied_index<=? ORDER BY ref LIMIT ?",
                 row -> new ContainerRef(row.text(1)), index, limit));
     }

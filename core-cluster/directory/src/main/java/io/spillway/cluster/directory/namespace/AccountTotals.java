@@ -36,14 +36,14 @@ final class AccountTotals {
               former INTEGER DEFAULT 0, former_bytes INTEGER DEFAULT 0, uploads INTEGER DEFAULT 0,
               part_bytes INTEGER DEFAULT 0) STRICT, WITHOUT ROWID;
             """
-            + sum("meta1", BUCKET) + sum("usage", USAGE);
+            + summingTriggersSql("meta1", BUCKET) + summingTriggersSql("usage", USAGE);
 
     private AccountTotals() {}
 
     /**
      * Adds up the existing rows, and follows later changes. The template takes a sign, a row's name and a FROM clause.
      */
-    private static String sum(String table, String template) {
+    private static String summingTriggersSql(String table, String template) {
         return template.formatted("+", table, "FROM " + table) + """
                 CREATE TRIGGER %1$s_insert AFTER INSERT ON %1$s BEGIN %2$s END;
                 CREATE TRIGGER %1$s_delete AFTER DELETE ON %1$s BEGIN %3$s END;
@@ -51,13 +51,13 @@ final class AccountTotals {
                 """.formatted(table, template.formatted("+", "new", ""), template.formatted("-", "old", ""));
     }
 
-    static boolean exist(Database file) {
+    static boolean tableExists(Database file) {
         return NamespaceSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24);
     }
 
     /** Counts the account's buckets that reserve a name. It works at any format level. */
-    static long buckets(Database file, AccountName account) {
-        return file.one(exist(file)
+    static long countBuckets(Database file, AccountName account) {
+        return file.queryFirst(tableExists(file)
                 ? "SELECT named FROM account_total WHERE account=?"
                 : "SELECT count(*) FROM meta1 WHERE account=? AND state<>'DRAINING'", row -> row.number(1),
                 account.value())
@@ -65,7 +65,7 @@ final class AccountTotals {
     }
 
     static Optional<AccountUsage> usage(Database file, AccountName account) {
-        return file.one("""
+        return file.queryFirst("""
                 SELECT listed, objects, bytes, former, former_bytes
                 FROM account a LEFT JOIN account_total t ON t.account=a.name WHERE a.name=?""",
                 row -> new AccountUsage(account, row.number(1),
@@ -73,8 +73,8 @@ final class AccountTotals {
                 account.value());
     }
 
-    static OpenUploads uploads(Database file, AccountName account) {
-        return file.one("SELECT uploads, part_bytes FROM account_total WHERE account=?",
+    static OpenUploads openUploads(Database file, AccountName account) {
+        return file.queryFirst("SELECT uploads, part_bytes FROM account_total WHERE account=?",
                 row -> new OpenUploads(row.number(1), row.number(2)), account.value()).orElse(OpenUploads.NONE);
     }
 }

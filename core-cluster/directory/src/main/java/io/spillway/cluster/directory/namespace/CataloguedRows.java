@@ -11,28 +11,29 @@ import io.spillway.cluster.directory.sqlite.Database;
 final class CataloguedRows {
     private CataloguedRows() {}
 
-    static boolean exist(Database file, StateKind kind) {
-        return !settings(file, kind).isEmpty() || tables(kind).stream()
-                .anyMatch(table -> file.one("SELECT 1 FROM " + table + " LIMIT 1", _ -> true).isPresent());
+    static boolean hasRowsOf(Database file, StateKind kind) {
+        return !settingNamesOf(file, kind).isEmpty() || tableNamesOf(kind).stream()
+                .anyMatch(table -> file.queryFirst("SELECT 1 FROM " + table + " LIMIT 1", _ -> true).isPresent());
     }
 
     static void delete(Database file, StateKind kind) {
-        settings(file, kind).forEach(name -> file.update("DELETE FROM setting WHERE name=?", name));
-        tables(kind).forEach(table -> file.update("DELETE FROM " + table));
+        settingNamesOf(file, kind).forEach(name -> file.update("DELETE FROM setting WHERE name=?", name));
+        tableNamesOf(kind).forEach(table -> file.update("DELETE FROM " + table));
     }
 
-    private static List<String> settings(Database file, StateKind kind) {
+    private static List<String> settingNamesOf(Database file, StateKind kind) {
         return kind.place() instanceof StateLocation.Rows rows
                 ? rows.prefixes().stream()
                         .flatMap(prefix -> file
-                                .all("SELECT name FROM setting WHERE name GLOB ?", row -> row.text(1), prefix + "*")
+                                .queryAll("SELECT name FROM setting WHERE name GLOB ?", row -> row.text(1),
+                                        prefix + "*")
                                 .stream())
                         .filter(name -> StateKind.ofRow(name).equals(Optional.of(kind))).toList()
                 : List.of();
     }
 
     /** Credentials share a row with their target, which is useless without them. */
-    private static List<String> tables(StateKind kind) {
+    private static List<String> tableNamesOf(StateKind kind) {
         return kind == StateKind.TARGET_CREDENTIALS
                 ? List.of("target WHERE secrets>0")
                 : kind.place() instanceof StateLocation.Tables tables ? tables.names() : List.of();

@@ -37,7 +37,7 @@ public final class GroupRows {
                 .orElse(GroupMap.EMPTY);
     }
 
-    static Outcome swap(Database file, NamespaceCommand.SwapSetting swap) {
+    static Outcome compareAndSwapSetting(Database file, NamespaceCommand.SwapSetting swap) {
         return RegistryRows.findSetting(file, swap.name()).orElse("").equals(swap.expected())
                 ? RegistryCommands.putSetting(file, swap.name(), Optional.of(swap.value())
                         .filter(text -> !text.isEmpty()))
@@ -48,7 +48,7 @@ public final class GroupRows {
         return map;
     }
 
-    public BucketHome home(ContainerRef bucket) {
+    public BucketHome bucketHomeOf(ContainerRef bucket) {
         BucketHome home = map.exists() ? homes.get(bucket) : BucketHome.ROOT;
         if (home == null) {
             home = file.read(database -> RegistryRows.findSetting(database, BucketHome.PREFIX + bucket.value()))
@@ -61,8 +61,8 @@ public final class GroupRows {
     }
 
     /** A page of a group's buckets that have a file, deleted ones included. */
-    public List<ContainerRef> buckets(int group, Optional<ContainerRef> after, int limit) {
-        return file.read(database -> database.all(
+    public List<ContainerRef> listBucketsOfGroup(int group, Optional<ContainerRef> after, int limit) {
+        return file.read(database -> database.queryAll(
                 "SELECT m.ref" + FROM_BUCKET_HOMES + "WHERE m.ref>? AND m.state NOT GLOB 'CREATING*' AND " + GROUP
                         + "=? ORDER BY m.ref LIMIT ?",
                 row -> new ContainerRef(row.text(1)), after.map(ContainerRef::value).orElse(""), group, limit));
@@ -70,7 +70,7 @@ public final class GroupRows {
 
     /** Returns the last counted load of every active bucket. */
     public List<BucketLoad> loads() {
-        return file.read(database -> database.all(
+        return file.read(database -> database.queryAll(
                 "SELECT m.ref, " + GROUP + ", coalesce(u.objects + u.former, 0)" + FROM_BUCKET_HOMES
                         + "LEFT JOIN usage u ON u.ref=m.ref WHERE m.state='ACTIVE'",
                 row -> new BucketLoad(new ContainerRef(row.text(1)), row.integer(2), row.number(3))));

@@ -29,7 +29,7 @@ public final class IdentityRows {
         if (creates) {
             file.update("INSERT OR IGNORE INTO account VALUES (?)", account.value());
         }
-        if (file.one("SELECT 1 FROM account WHERE name=?", _ -> true, account.value()).isEmpty()) {
+        if (file.queryFirst("SELECT 1 FROM account WHERE name=?", _ -> true, account.value()).isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchAccount());
         }
         if (!RegistryRows.findSetting(file, REVISION_PREFIX + account).orElse("").equals(creates

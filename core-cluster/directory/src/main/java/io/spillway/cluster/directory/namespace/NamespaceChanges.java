@@ -61,12 +61,14 @@ final class NamespaceChanges {
             case NamespaceCommand.SwapSetting _ -> Optional.empty();
             case NamespaceCommand.OfNamespace _ -> Optional.empty();
             // Intermediate steps and statistics are not logged.
-            case NamespaceCommand.ReserveName _,NamespaceCommand.AdoptContainer _,NamespaceCommand.ReclaimName _,
-                    NamespaceCommand.PutSite _,NamespaceCommand.RemoveSite _,NamespaceCommand.BeginClosing _,
-                    NamespaceCommand.Forget _,NamespaceCommand.SealAccessKeys _,NamespaceCommand.CountUsage _,
-                    NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,
-                    NamespaceCommand.RaiseLevel _,NamespaceCommand.NoteMissed _ ->
+            // spotless:off
+            case NamespaceCommand.ReserveName _, NamespaceCommand.AdoptContainer _, NamespaceCommand.ReclaimName _,
+                    NamespaceCommand.PutSite _, NamespaceCommand.RemoveSite _, NamespaceCommand.BeginClosing _,
+                    NamespaceCommand.Forget _, NamespaceCommand.SealAccessKeys _, NamespaceCommand.CountUsage _,
+                    NamespaceCommand.RecordRun _, NamespaceCommand.DrawTerm _, NamespaceCommand.KeepSetting _,
+                    NamespaceCommand.RaiseLevel _, NamespaceCommand.NoteMissed _ ->
                 Optional.empty();
+            // spotless:on
         };
     }
 
@@ -77,6 +79,6 @@ final class NamespaceChanges {
     }
 
     static long lastPosition(Database file) {
-        return file.one("SELECT coalesce(max(position), 0) FROM change", row -> row.number(1)).orElse(0L);
+        return file.queryFirst("SELECT coalesce(max(position), 0) FROM change", row -> row.number(1)).orElse(0L);
     }
 }

@@ -42,7 +42,7 @@ final class NamespaceCommands {
         }
         return switch (command) {
             case NamespaceCommand.OfNamespace change -> NamespaceTable.apply(file, change);
-            case ReserveName reserve -> reserve(file, reserve, now);
+            case ReserveName reserve -> reserveName(file, reserve, now);
             case NamespaceCommand.Activate(ContainerRef ref) -> changeState(file, ref, State.ACTIVE);
             case NamespaceCommand.BeginClosing(ContainerRef ref) -> changeState(file, ref, State.CLOSING);
             case NamespaceCommand.FreeName(ContainerRef ref) -> changeState(file, ref, State.DRAINING);
@@ -65,8 +65,8 @@ final class NamespaceCommands {
             case NamespaceCommand.RemoveWebhook(String name) -> RegistryCommands.removeWebhook(file, name);
             case NamespaceCommand.PutSite(var site) -> RegistryCommands.putSite(file, site);
             case NamespaceCommand.RemoveSite _ -> RegistryCommands.removeSite(file);
-            case NamespaceCommand.AdoptContainer(ContainerEntry container) -> adopt(file, container);
-            case NamespaceCommand.ReclaimName reclaim -> reclaim(file, reclaim);
+            case NamespaceCommand.AdoptContainer(ContainerEntry container) -> adoptContainer(file, container);
+            case NamespaceCommand.ReclaimName reclaim -> reclaimName(file, reclaim);
             case NamespaceCommand.NoteMissed(String webhook, var event) -> RegistryCommands.recordMissedEvent(file,
                     webhook, event);
             case RegisterPolicy register -> RegistryCommands.registerPolicy(file, register, now);
@@ -80,13 +80,14 @@ final class NamespaceCommands {
                 yield new Outcome.Done();
             }
             case NamespaceCommand.KeepSetting(String name, var value) -> RegistryCommands.putSetting(file, name, value);
-            case NamespaceCommand.SwapSetting swap -> GroupRows.swap(file, swap);
+            case NamespaceCommand.SwapSetting swap -> GroupRows.compareAndSwapSetting(file, swap);
             case NamespaceCommand.DrawTerm _ -> allocateTerm(file);
         };
     }
 
-    private static Outcome reserve(Database file, ReserveName command, long now) {
-        if (NamespaceTable.site(file, command.name().namespace()).filter(site -> site.role() != SealedSite.Role.WRITES)
+    private static Outcome reserveName(Database file, ReserveName command, long now) {
+        if (NamespaceTable.findSitePairing(file, command.name().namespace())
+                .filter(site -> site.role() != SealedSite.Role.WRITES)
                 .isPresent()) {
             return new Outcome.Refused(new Refusal.Following());
         }
@@ -95,15 +96,17 @@ final class NamespaceCommands {
             return new Outcome.Refused(new Refusal.NameTaken(holder.get().account()));
         }
         long maxBuckets = NamespaceRows.limits(file, command.account()).getOrDefault(Limit.BUCKETS, command.most());
-        if (AccountTotals.buckets(file, command.account()) >= maxBuckets) {
+        if (AccountTotals.countBuckets(file, command.account()) >= maxBuckets) {
             return new Outcome.Refused(new Refusal.TooManyContainers(maxBuckets));
         }
         addAccount(file, command.account());
-        long incarnation = file.one("SELECT last FROM incarnation WHERE account=? AND name=?", row -> row.number(1),
-                command.account().value(), command.name().value()).orElse(0L) + 1;
+        long incarnation = file
+                .queryFirst("SELECT last FROM incarnation WHERE account=? AND name=?", row -> row.number(1),
+                        command.account().value(), command.name().value())
+                .orElse(0L) + 1;
         file.update("INSERT OR REPLACE INTO incarnation VALUES (?,?,?)", command.account().value(),
                 command.name().value(), incarnation);
-        ContainerRef ref = reference(command.account(), command.name(), incarnation);
+        ContainerRef ref = deriveContainerRef(command.account(), command.name(), incarnation);
         ContainerEntry entry = new ContainerEntry(ref, command.account(), command.name(), incarnation,
                 Instant.ofEpochMilli(now), command.storagePolicy(),
                 command.locking() ? State.CREATING_LOCKING : State.CREATING);
@@ -115,7 +118,7 @@ final class NamespaceCommands {
      * Registers another site's container with its incarnation number, so that both sites number the name's next use
      * alike.
      */
-    private static Outcome adopt(Database file, ContainerEntry container) {
+    private static Outcome adoptContainer(Database file, ContainerEntry container) {
         Optional<ContainerEntry> known = NamespaceRows.byRef(file, container.ref());
         if (known.isPresent()) {
             return new Outcome.Created(known.get());
@@ -135,14 +138,14 @@ final class NamespaceCommands {
         return new Outcome.Created(entry);
     }
 
-    private static Outcome reclaim(Database file, NamespaceCommand.ReclaimName command) {
+    private static Outcome reclaimName(Database file, NamespaceCommand.ReclaimName command) {
         Optional<ContainerEntry> known = NamespaceRows.byRef(file, command.container())
                 .filter(entry -> NamespaceTable.exists(file, entry.name().namespace()));
         if (known.isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchContainer());
         }
         if (known.get().state() == State.DRAINING) {
-            if (!command.following() && NamespaceTable.site(file, known.get().name().namespace())
+            if (!command.following() && NamespaceTable.findSitePairing(file, known.get().name().namespace())
                     .filter(site -> site.role() != SealedSite.Role.WRITES).isPresent()) {
                 return new Outcome.Refused(new Refusal.Following());
             }
@@ -159,7 +162,7 @@ final class NamespaceCommands {
     }
 
     /** A bucket that is made again is another container, so that it never inherits the former one's garbage notes. */
-    static ContainerRef reference(AccountName account, ContainerName name, long incarnation) {
+    static ContainerRef deriveContainerRef(AccountName account, ContainerName name, long incarnation) {
         MessageDigest sha256 = Digests.sha256();
         String text = account.value() + "\0" + name.value() + "\0" + incarnation;
         return new ContainerRef(HexFormat.of().formatHex(sha256.digest(text.getBytes(StandardCharsets.UTF_8))));
@@ -195,7 +198,7 @@ final class NamespaceCommands {
     }
 
     private static Outcome addAccessKey(Database file, AddAccessKey command, long now) {
-        boolean taken = file.one("SELECT 1 FROM access_key WHERE id=?", row -> true, command.id()).orElse(false);
+        boolean taken = file.queryFirst("SELECT 1 FROM access_key WHERE id=?", row -> true, command.id()).orElse(false);
         if (taken) {
             return new Outcome.Refused(new Refusal.AccessKeyTaken());
         }
@@ -211,7 +214,7 @@ final class NamespaceCommands {
     }
 
     private static Outcome endAccessKey(Database file, String id, Optional<Instant> end) {
-        Optional<NamespaceFile.SealedKey> found = NamespaceRows.key(file, id);
+        Optional<NamespaceFile.SealedKey> found = NamespaceRows.findAccessKey(file, id);
         if (found.isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchAccessKey());
         }
@@ -222,14 +225,14 @@ final class NamespaceCommands {
     }
 
     private static Outcome replaceSecrets(Database file, Map<String, SealedSecret> secrets) {
-        secrets.forEach((id, secret) -> NamespaceRows.key(file, id)
+        secrets.forEach((id, secret) -> NamespaceRows.findAccessKey(file, id)
                 .ifPresent(key -> NamespaceRows.storeKey(file, key.entry(), secret)));
         return new Outcome.Done();
     }
 
     private static Outcome setLimit(Database file, NamespaceCommand.LimitAccount command) {
         String account = command.account().value();
-        if (file.one("SELECT 1 FROM account WHERE name=?", row -> true, account).isEmpty()) {
+        if (file.queryFirst("SELECT 1 FROM account WHERE name=?", row -> true, account).isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchAccount());
         }
         if (command.most().isPresent()) {
@@ -242,10 +245,10 @@ final class NamespaceCommands {
     }
 
     private static Outcome removeAccount(Database file, String account) {
-        if (file.one("SELECT 1 FROM account WHERE name=?", row -> true, account).isEmpty()) {
+        if (file.queryFirst("SELECT 1 FROM account WHERE name=?", row -> true, account).isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchAccount());
         }
-        long containers = file.one("SELECT count(*) FROM meta1 WHERE account=? AND state<>'DRAINING'",
+        long containers = file.queryFirst("SELECT count(*) FROM meta1 WHERE account=? AND state<>'DRAINING'",
                 row -> row.number(1), account).orElse(0L);
         if (containers > 0) {
             return new Outcome.Refused(new Refusal.AccountNotEmpty(containers));
@@ -266,8 +269,9 @@ final class NamespaceCommands {
     private static Outcome storeUsage(Database file, List<Count> counts, Optional<Long> seen) {
         boolean ordered = NamespaceSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25);
         if (ordered && seen.isPresent()
-                && counts.stream().anyMatch(count -> file.one("SELECT 1 FROM usage WHERE ref=? AND counted_after>=?",
-                        row -> row.number(1), count.container().value(), seen.get()).isPresent())) {
+                && counts.stream()
+                        .anyMatch(count -> file.queryFirst("SELECT 1 FROM usage WHERE ref=? AND counted_after>=?",
+                                row -> row.number(1), count.container().value(), seen.get()).isPresent())) {
             return new Outcome.Refused(new Refusal.ConditionFailed());
         }
         for (Count count : counts) {
@@ -286,13 +290,14 @@ final class NamespaceCommands {
 
     private static Outcome allocateTerm(Database file) {
         file.update("UPDATE namespace SET term=term+1");
-        return new Outcome.Drawn(file.one("SELECT term FROM namespace", row -> row.number(1)).orElseThrow());
+        return new Outcome.Drawn(file.queryFirst("SELECT term FROM namespace", row -> row.number(1)).orElseThrow());
     }
 
     private static Outcome changeFunctions(Database file, NamespaceCommand.ChangeFunctions change) {
         if (change.createsAccount()) {
             addAccount(file, change.account());
-        } else if (file.one("SELECT 1 FROM account WHERE name=?", _ -> true, change.account().value()).isEmpty()) {
+        } else if (file.queryFirst("SELECT 1 FROM account WHERE name=?", _ -> true, change.account().value())
+                .isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchAccount());
         }
         new TreeMap<>(change.rows()).forEach((id, value) -> RegistryCommands.putSetting(file,

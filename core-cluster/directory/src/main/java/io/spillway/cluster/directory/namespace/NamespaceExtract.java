@@ -16,22 +16,22 @@ import io.spillway.cluster.directory.sqlite.Database;
 public final class NamespaceExtract {
     private NamespaceExtract() {}
 
-    public static void reduce(Path copy, NamespaceName namespace) {
+    public static void keepOnlyNamespace(Path copy, NamespaceName namespace) {
         try (Database file = Database.open(copy, NamespaceSchema.FORMAT)) {
             file.update("BEGIN IMMEDIATE");
             // Pauses refer to buckets, and triggers of other tables write to account_total.
-            file.all(
+            file.queryAll(
                     "SELECT name FROM sqlite_schema WHERE type='table' ORDER BY name='account_total',"
                             + " name='lifecycle_pause'",
                     row -> row.text(1))
-                    .forEach(table -> reduce(file, table, namespace));
+                    .forEach(table -> keepOnlyNamespace(file, table, namespace));
             file.update("COMMIT");
             // Deleted rows would stay readable in free pages.
             file.update("VACUUM");
         }
     }
 
-    private static void reduce(Database file, String table, NamespaceName namespace) {
+    private static void keepOnlyNamespace(Database file, String table, NamespaceName namespace) {
         String names = namespace.prefix() + "*";
         if (table.equals("setting")) {
             RegistryRows.settingNames(file, "").forEach(row -> reduceRow(file, row, namespace));
@@ -41,7 +41,7 @@ public final class NamespaceExtract {
                     DELETE FROM lifecycle_pause WHERE account<>'' AND account NOT GLOB ?
                       OR container<>'' AND container NOT IN (SELECT ref FROM meta1)""", names);
         } else if (hasOwner(table, StateLocation.Owner.NAME)) {
-            String column = file.one("SELECT name FROM pragma_table_info(?) WHERE name IN ('account','webhook')",
+            String column = file.queryFirst("SELECT name FROM pragma_table_info(?) WHERE name IN ('account','webhook')",
                     row -> row.text(1), table).orElse("name");
             file.update("DELETE FROM " + table + " WHERE " + column + " NOT GLOB ?", names);
         } else if (!hasOwner(table, StateLocation.Owner.ALL)) {
@@ -56,7 +56,7 @@ public final class NamespaceExtract {
 
     /** Reads without checksums, so that another tenant's damaged row stops no backup. */
     private static void reduceRow(Database file, String row, NamespaceName namespace) {
-        Function<String, Optional<String>> values = name -> file.one("SELECT value FROM setting WHERE name=?",
+        Function<String, Optional<String>> values = name -> file.queryFirst("SELECT value FROM setting WHERE name=?",
                 found -> found.text(1), name);
         Optional<String> value = values.apply(row);
         Optional<String> part = StateKind.ofRow(row)

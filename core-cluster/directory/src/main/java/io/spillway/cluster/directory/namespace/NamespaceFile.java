@@ -56,7 +56,7 @@ public final class NamespaceFile implements AutoCloseable {
      * Caches entries by name, since every request needs one. A commit that changes a name replaces the map before it is
      * acknowledged, so a stale reader fills only the discarded map.
      */
-    private volatile Map<ContainerName, ContainerEntry> names = new ConcurrentHashMap<>();
+    private volatile Map<ContainerName, ContainerEntry> containersByName = new ConcurrentHashMap<>();
 
     private volatile FormatLevel level;
     private volatile GroupRows groups;
@@ -98,7 +98,8 @@ public final class NamespaceFile implements AutoCloseable {
 
     /** The last entry that changed this file; -1 for none. */
     public long appliedIndex() {
-        return read(database -> database.one("SELECT applied_index FROM namespace", row -> row.number(1))).orElse(-1L);
+        return read(database -> database.queryFirst("SELECT applied_index FROM namespace", row -> row.number(1)))
+                .orElse(-1L);
     }
 
     public Object functionStamp() {
@@ -133,25 +134,26 @@ public final class NamespaceFile implements AutoCloseable {
     /** The last entry of the log that a closed file has applied. */
     public static long appliedIndexOf(Path closed) {
         try (Database database = Database.open(closed, NamespaceSchema.FORMAT)) {
-            return database.one("SELECT applied_index FROM namespace", row -> row.number(1)).orElseThrow();
+            return database.queryFirst("SELECT applied_index FROM namespace", row -> row.number(1)).orElseThrow();
         }
     }
 
     /** Applies operations of one log entry in one transaction; what was applied before is passed over. */
     public List<byte[]> apply(LogPosition position, List<Operation> operations) {
         return file.write(database -> {
-            long applied = database.one("SELECT applied_index FROM namespace", row -> row.number(1)).orElseThrow();
+            long applied = database.queryFirst("SELECT applied_index FROM namespace", row -> row.number(1))
+                    .orElseThrow();
             if (applied >= position.index()) {
                 return operations.stream().map(operation -> OperationTable.storedOutcome(database, operation)).toList();
             }
-            List<byte[]> outcomes = database.transaction(() -> applyAll(database, position, operations));
+            List<byte[]> outcomes = database.inTransaction(() -> applyAll(database, position, operations));
             if (operations.stream().map(Operation::command).anyMatch(
                     command -> command instanceof NamespaceCommand.SwapSetting
                             || command instanceof NamespaceCommand.Forget)) {
                 groups = new GroupRows(file);
             }
             if (operations.stream().anyMatch(NamespaceFile::changesNames)) {
-                names = new ConcurrentHashMap<>();
+                containersByName = new ConcurrentHashMap<>();
                 bucketStamp = new Object();
             }
             if (operations.stream().map(Operation::command)
@@ -182,26 +184,28 @@ public final class NamespaceFile implements AutoCloseable {
         return switch ((NamespaceCommand) operation.command()) {
             case NamespaceCommand.SwapSetting _ -> false;
             case NamespaceCommand.OfNamespace _ -> false;
-            case NamespaceCommand.ReserveName _,NamespaceCommand.AdoptContainer _,NamespaceCommand.ReclaimName _,
-                    NamespaceCommand.Activate _,NamespaceCommand.BeginClosing _,NamespaceCommand.FreeName _,
+            // spotless:off
+            case NamespaceCommand.ReserveName _, NamespaceCommand.AdoptContainer _, NamespaceCommand.ReclaimName _,
+                    NamespaceCommand.Activate _, NamespaceCommand.BeginClosing _, NamespaceCommand.FreeName _,
                     NamespaceCommand.Forget _ ->
                 true;
-            case NamespaceCommand.AddAccessKey _,NamespaceCommand.RemoveAccount _,NamespaceCommand.ChangeIdentities _,
-                    NamespaceCommand.ChangeFunctions _,NamespaceCommand.EndAccessKey _,
-                    NamespaceCommand.SealAccessKeys _,NamespaceCommand.RemoveAccessKey _,
-                    NamespaceCommand.LimitAccount _,NamespaceCommand.CountUsage _,NamespaceCommand.PutTarget _,
-                    NamespaceCommand.RemoveTarget _,NamespaceCommand.RegisterPolicy _,NamespaceCommand.RemovePolicy _,
-                    NamespaceCommand.TimePolicy _,NamespaceCommand.PauseLifecycles _,
-                    NamespaceCommand.ResumeLifecycles _,NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,
-                    NamespaceCommand.KeepSetting _,NamespaceCommand.RaiseLevel _,NamespaceCommand.PutWebhook _,
-                    NamespaceCommand.RemoveWebhook _,NamespaceCommand.NoteMissed _,NamespaceCommand.PutSite _,
+            case NamespaceCommand.AddAccessKey _, NamespaceCommand.RemoveAccount _, NamespaceCommand.ChangeIdentities _,
+                    NamespaceCommand.ChangeFunctions _, NamespaceCommand.EndAccessKey _,
+                    NamespaceCommand.SealAccessKeys _, NamespaceCommand.RemoveAccessKey _,
+                    NamespaceCommand.LimitAccount _, NamespaceCommand.CountUsage _, NamespaceCommand.PutTarget _,
+                    NamespaceCommand.RemoveTarget _, NamespaceCommand.RegisterPolicy _, NamespaceCommand.RemovePolicy _,
+                    NamespaceCommand.TimePolicy _, NamespaceCommand.PauseLifecycles _,
+                    NamespaceCommand.ResumeLifecycles _, NamespaceCommand.RecordRun _, NamespaceCommand.DrawTerm _,
+                    NamespaceCommand.KeepSetting _, NamespaceCommand.RaiseLevel _, NamespaceCommand.PutWebhook _,
+                    NamespaceCommand.RemoveWebhook _, NamespaceCommand.NoteMissed _, NamespaceCommand.PutSite _,
                     NamespaceCommand.RemoveSite _ ->
                 false;
+            // spotless:on
         };
     }
 
     private List<byte[]> applyAll(Database database, LogPosition position, List<Operation> operations) {
-        long now = database.one("SELECT log_time FROM namespace", row -> row.number(1)).orElseThrow();
+        long now = database.queryFirst("SELECT log_time FROM namespace", row -> row.number(1)).orElseThrow();
         List<byte[]> outcomes = new ArrayList<>(operations.size());
         for (Operation operation : operations) {
             long time = Math.max(now, operation.time().toEpochMilli());
@@ -257,7 +261,7 @@ public final class NamespaceFile implements AutoCloseable {
 
     /** Finds the creating, active or closing container with this name. */
     public Optional<ContainerEntry> byName(ContainerName name) {
-        Map<ContainerName, ContainerEntry> kept = names;
+        Map<ContainerName, ContainerEntry> kept = containersByName;
         ContainerEntry known = kept.get(name);
         if (known != null) {
             return Optional.of(known);
@@ -278,9 +282,10 @@ public final class NamespaceFile implements AutoCloseable {
         return read(database -> NamespaceRows.containersOf(database, this::reportDamage, account));
     }
 
-    public List<ContainerEntry> active(Optional<ContainerName> after, int limit) {
-        return read(database -> NamespaceRows.active(database, this::reportDamage, after.map(ContainerName::value)
-                .orElse(""),
+    public List<ContainerEntry> listActiveContainers(Optional<ContainerName> after, int limit) {
+        return read(database -> NamespaceRows.listActiveContainers(database, this::reportDamage,
+                after.map(ContainerName::value)
+                        .orElse(""),
                 limit));
     }
 
@@ -291,10 +296,11 @@ public final class NamespaceFile implements AutoCloseable {
     }
 
     /** Lists the containers that are being created or deleted, ordered by reference. */
-    public List<ContainerEntry> unsettled(Optional<ContainerRef> after, int limit) {
+    public List<ContainerEntry> listInactiveContainers(Optional<ContainerRef> after, int limit) {
         return read(
-                database -> NamespaceRows.unsettled(database, this::reportDamage, after.map(ContainerRef::value)
-                        .orElse(""),
+                database -> NamespaceRows.listInactiveContainers(database, this::reportDamage,
+                        after.map(ContainerRef::value)
+                                .orElse(""),
                         limit));
     }
 
@@ -304,16 +310,16 @@ public final class NamespaceFile implements AutoCloseable {
 
     /** Returns an account's open uploads as last counted. It needs format level 24. */
     public OpenUploads openUploads(AccountName account) {
-        return read(database -> AccountTotals.uploads(database, account));
+        return read(database -> AccountTotals.openUploads(database, account));
     }
 
     /** Returns each bucket's usage as last counted. */
     public List<BucketUsage> usages() {
-        return read(NamespaceRows::usages);
+        return read(NamespaceRows::listBucketUsage);
     }
 
     public List<SealedKey> keys() {
-        return read(database -> NamespaceRows.keys(database, this::reportDamage));
+        return read(database -> NamespaceRows.listAccessKeys(database, this::reportDamage));
     }
 
     public List<SealedTarget> targets() {
@@ -331,7 +337,7 @@ public final class NamespaceFile implements AutoCloseable {
 
     /** The other site of each paired namespace. */
     public Map<NamespaceName, SealedSite> sites() {
-        return read(NamespaceTable::sites);
+        return read(NamespaceTable::listSitePairings);
     }
 
     public List<SealedWebhook> webhooks() {
@@ -361,7 +367,7 @@ public final class NamespaceFile implements AutoCloseable {
     /** Returns whether the file holds anything sealed with the master key. */
     public boolean holdsSecrets() {
         return read(database -> StateKind.where(StateKind::isSealed).stream()
-                .anyMatch(kind -> CataloguedRows.exist(database, kind)));
+                .anyMatch(kind -> CataloguedRows.hasRowsOf(database, kind)));
     }
 
     /** The limits that an account has of its own. */
@@ -370,7 +376,7 @@ public final class NamespaceFile implements AutoCloseable {
     }
 
     public List<AccountName> accounts() {
-        return read(database -> database.all("SELECT name FROM account ORDER BY name",
+        return read(database -> database.queryAll("SELECT name FROM account ORDER BY name",
                 row -> new AccountName(row.text(1))));
     }
 

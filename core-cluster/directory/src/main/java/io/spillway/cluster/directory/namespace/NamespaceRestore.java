@@ -51,7 +51,7 @@ public final class NamespaceRestore implements AutoCloseable {
     public static void verifyBackup(Path copy) throws UnusableBackupException {
         try (Database file = Database.open(copy, NamespaceSchema.FORMAT)) {
             file.requireIntegrity();
-            if (file.one("SELECT term FROM namespace", row -> row.number(1)).isEmpty()) {
+            if (file.queryFirst("SELECT term FROM namespace", row -> row.number(1)).isEmpty()) {
                 throw new UnusableBackupException("its header row is missing");
             }
         } catch (DamagedFileException e) {
@@ -73,12 +73,12 @@ public final class NamespaceRestore implements AutoCloseable {
     }
 
     public List<ContainerEntry> entries() {
-        return NamespaceRows.all(file);
+        return NamespaceRows.listAllContainers(file);
     }
 
     /** Returns how many containers of the account have had this name, according to this file. */
     public long lastIncarnation(AccountName account, ContainerName name) {
-        return file.one("SELECT last FROM incarnation WHERE account=? AND name=?", row -> row.number(1),
+        return file.queryFirst("SELECT last FROM incarnation WHERE account=? AND name=?", row -> row.number(1),
                 account.value(), name.value()).orElse(0L);
     }
 
@@ -88,7 +88,7 @@ public final class NamespaceRestore implements AutoCloseable {
      */
     public static Optional<Long> incarnationOf(ContainerRef ref, AccountName account, ContainerName name) {
         for (long incarnation = 1; incarnation <= MAX_INCARNATIONS; incarnation++) {
-            if (NamespaceCommands.reference(account, name, incarnation).equals(ref)) {
+            if (NamespaceCommands.deriveContainerRef(account, name, incarnation).equals(ref)) {
                 return Optional.of(incarnation);
             }
         }
@@ -116,7 +116,7 @@ public final class NamespaceRestore implements AutoCloseable {
     }
 
     /** Frees the name of a container that is to drain. */
-    public void drain(ContainerRef container) {
+    public void markDraining(ContainerRef container) {
         NamespaceRows.byRef(file, container)
                 .ifPresent(entry -> NamespaceRows.updateState(file, entry, ContainerEntry.State.DRAINING));
     }
@@ -138,7 +138,7 @@ public final class NamespaceRestore implements AutoCloseable {
     }
 
     public List<NamespaceFile.SealedKey> keys() {
-        return NamespaceRows.keys(file, damage -> LOG.error("{}", damage.getMessage()));
+        return NamespaceRows.listAccessKeys(file, damage -> LOG.error("{}", damage.getMessage()));
     }
 
     public List<SealedTarget> targets() {
@@ -151,7 +151,7 @@ public final class NamespaceRestore implements AutoCloseable {
         targets().stream().filter(target -> !target.credentials().isEmpty())
                 .forEach(target -> settings.put(target.name(), target.settings()));
         var dropped = new RebuildResult.Dropped(keys().stream().map(NamespaceFile.SealedKey::id).toList(), settings,
-                StateKind.where(kind -> kind.isSealed() && CataloguedRows.exist(file, kind)));
+                StateKind.where(kind -> kind.isSealed() && CataloguedRows.hasRowsOf(file, kind)));
         dropped.kinds().stream().filter(kind -> kind.restore() != StateKind.Restore.RESTORED_CLOSED)
                 .forEach(kind -> CataloguedRows.delete(file, kind));
         return dropped;
@@ -169,8 +169,8 @@ public final class NamespaceRestore implements AutoCloseable {
 
     /** Blocks writes in paired namespaces, because the peer site may be ahead of the backup. */
     public void fence() {
-        NamespaceTable.sites(file).forEach((namespace, site) -> NamespaceCommands.apply(file,
-                NamespaceCommand.pairing(namespace, Optional.of(site.withRole(SealedSite.Role.RESTORED))), 0));
+        NamespaceTable.listSitePairings(file).forEach((namespace, site) -> NamespaceCommands.apply(file,
+                NamespaceCommand.forSitePairing(namespace, Optional.of(site.withRole(SealedSite.Role.RESTORED))), 0));
     }
 
     /** Resets the log position and commits. The next term will exceed both the given one and the file's own. */

@@ -27,15 +27,15 @@ import io.spillway.cluster.directory.sqlite.Row;
 
 /** Rows of the namespace's tables. */
 final class NamespaceRows {
-    private static final String SELECT_ENTRY =
-            "SELECT ref, account, name, incarnation, created, policy, state, crc FROM meta1 ";
+    private static final String SELECT_ENTRY = "SELECT ref, account, name, incarnation, created, policy, state,"
+            + " crc FROM meta1 ";
     private static final String SELECT_KEY = """
             SELECT id, account, secret, access, container, prefix, created, expires, stopped, crc FROM access_key
             """;
 
     private NamespaceRows() {}
 
-    private static ContainerEntry entry(Row row) throws SQLException {
+    private static ContainerEntry readEntry(Row row) throws SQLException {
         row.startChecksum();
         String ref = row.text(1);
         String account = row.text(2);
@@ -70,7 +70,7 @@ final class NamespaceRows {
     /** Returns a query's intact rows. Damaged rows are reported and skipped, so that they do not block the others. */
     private static <T> List<T> readIntactRows(Database file, Consumer<DamagedRowException> damage, String query,
             Row.Reader<T> reader, Object... values) {
-        return file.all(query, row -> {
+        return file.queryAll(query, row -> {
             try {
                 return Optional.of(reader.read(row));
             } catch (DamagedRowException e) {
@@ -80,50 +80,53 @@ final class NamespaceRows {
         }, values).stream().flatMap(Optional::stream).toList();
     }
 
-    static List<ContainerEntry> all(Database file) {
-        return file.all(SELECT_ENTRY + "ORDER BY ref", NamespaceRows::entry);
+    static List<ContainerEntry> listAllContainers(Database file) {
+        return file.queryAll(SELECT_ENTRY + "ORDER BY ref", NamespaceRows::readEntry);
     }
 
     /** Finds the creating, active or closing container with this name. */
     static Optional<ContainerEntry> byName(Database file, ContainerName name) {
-        return file.one(SELECT_ENTRY + "WHERE name=? AND state<>'DRAINING'", NamespaceRows::entry, name.value());
+        return file.queryFirst(SELECT_ENTRY + "WHERE name=? AND state<>'DRAINING'", NamespaceRows::readEntry,
+                name.value());
     }
 
     static Optional<ContainerEntry> byRef(Database file, ContainerRef ref) {
-        return file.one(SELECT_ENTRY + "WHERE ref=?", NamespaceRows::entry, ref.value());
+        return file.queryFirst(SELECT_ENTRY + "WHERE ref=?", NamespaceRows::readEntry, ref.value());
     }
 
     static List<ContainerEntry> containersOf(Database file, Consumer<DamagedRowException> damage, AccountName account) {
         return readIntactRows(file, damage, SELECT_ENTRY
                 + "WHERE account=? AND state IN ('ACTIVE','CLOSING') ORDER BY name",
-                NamespaceRows::entry, account.value());
+                NamespaceRows::readEntry, account.value());
     }
 
-    static List<ContainerEntry> active(Database file, Consumer<DamagedRowException> damage, String after, int limit) {
+    static List<ContainerEntry> listActiveContainers(Database file, Consumer<DamagedRowException> damage, String after,
+            int limit) {
         return readIntactRows(file, damage,
                 SELECT_ENTRY + "WHERE name>? AND state<>'DRAINING' AND state='ACTIVE' ORDER BY name LIMIT ?",
-                NamespaceRows::entry, after, limit);
+                NamespaceRows::readEntry, after, limit);
     }
 
     static List<ContainerRef> activeRefs(Database file, String after, int limit) {
-        return file.all("SELECT ref FROM meta1 WHERE ref>? AND state='ACTIVE' ORDER BY ref LIMIT ?",
+        return file.queryAll("SELECT ref FROM meta1 WHERE ref>? AND state='ACTIVE' ORDER BY ref LIMIT ?",
                 row -> new ContainerRef(row.text(1)), after, limit);
     }
 
     /** Lists the containers that are being created or deleted. */
-    static List<ContainerEntry> unsettled(Database file, Consumer<DamagedRowException> damage, String after,
+    static List<ContainerEntry> listInactiveContainers(Database file, Consumer<DamagedRowException> damage,
+            String after,
             int limit) {
         return readIntactRows(file, damage, SELECT_ENTRY + "WHERE state<>'ACTIVE' AND ref>? ORDER BY ref LIMIT ?",
-                NamespaceRows::entry,
+                NamespaceRows::readEntry,
                 after,
                 limit);
     }
 
     static Optional<AccountUsage> usage(Database file, AccountName account) {
-        if (AccountTotals.exist(file)) {
+        if (AccountTotals.tableExists(file)) {
             return AccountTotals.usage(file, account);
         }
-        return file.one(
+        return file.queryFirst(
                 """
                         SELECT (SELECT count(*) FROM meta1 WHERE account=?1 AND state IN ('ACTIVE','CLOSING')),
                           (SELECT total(objects) FROM usage WHERE account=?1), (SELECT total(bytes) FROM usage WHERE \
@@ -137,8 +140,8 @@ final class NamespaceRows {
     }
 
     /** Returns each bucket's usage, ordered by account and name. */
-    static List<BucketUsage> usages(Database file) {
-        return file.all("""
+    static List<BucketUsage> listBucketUsage(Database file) {
+        return file.queryAll("""
                 SELECT m.account, m.name, coalesce(u.objects, 0), coalesce(u.bytes, 0), coalesce(u.former, 0),
                   coalesce(u.former_bytes, 0)
                 FROM meta1 m LEFT JOIN usage u ON u.ref=m.ref WHERE m.state IN ('ACTIVE','CLOSING')
@@ -161,15 +164,15 @@ final class NamespaceRows {
                 open.bytes(), count.container().value()));
     }
 
-    static List<NamespaceFile.SealedKey> keys(Database file, Consumer<DamagedRowException> damage) {
-        return readIntactRows(file, damage, SELECT_KEY + "ORDER BY account, id", NamespaceRows::key);
+    static List<NamespaceFile.SealedKey> listAccessKeys(Database file, Consumer<DamagedRowException> damage) {
+        return readIntactRows(file, damage, SELECT_KEY + "ORDER BY account, id", NamespaceRows::readAccessKey);
     }
 
-    static Optional<NamespaceFile.SealedKey> key(Database file, String id) {
-        return file.one(SELECT_KEY + "WHERE id=?", NamespaceRows::key, id);
+    static Optional<NamespaceFile.SealedKey> findAccessKey(Database file, String id) {
+        return file.queryFirst(SELECT_KEY + "WHERE id=?", NamespaceRows::readAccessKey, id);
     }
 
-    private static NamespaceFile.SealedKey key(Row row) throws SQLException {
+    private static NamespaceFile.SealedKey readAccessKey(Row row) throws SQLException {
         row.startChecksum();
         String id = row.text(1);
         String account = row.text(2);
@@ -204,7 +207,7 @@ final class NamespaceRows {
 
     static Map<Limit, Long> limits(Database file, AccountName account) {
         Map<Limit, Long> limits = new EnumMap<>(Limit.class);
-        file.all("SELECT kind, most FROM account_limit WHERE account=?",
+        file.queryAll("SELECT kind, most FROM account_limit WHERE account=?",
                 row -> Map.entry(Limit.valueOf(row.text(1)), row.number(2)), account.value())
                 .forEach(limit -> limits.put(limit.getKey(), limit.getValue()));
         return limits;

@@ -39,14 +39,16 @@ final class NamespaceTable {
         return Collections.unmodifiableMap(all);
     }
 
-    static Optional<SealedSite> site(Database file, NamespaceName namespace) {
-        return namespace.isDefault() ? RegistryRows.site(file) : read(file, SITES + namespace, SealedSite.class);
+    static Optional<SealedSite> findSitePairing(Database file, NamespaceName namespace) {
+        return namespace.isDefault()
+                ? RegistryRows.findSitePairing(file)
+                : read(file, SITES + namespace, SealedSite.class);
     }
 
     /** Includes the pairing of the default namespace. */
-    static Map<NamespaceName, SealedSite> sites(Database file) {
+    static Map<NamespaceName, SealedSite> listSitePairings(Database file) {
         Map<NamespaceName, SealedSite> sites = new LinkedHashMap<>();
-        RegistryRows.site(file).ifPresent(site -> sites.put(NamespaceName.DEFAULT, site));
+        RegistryRows.findSitePairing(file).ifPresent(site -> sites.put(NamespaceName.DEFAULT, site));
         RegistryRows.settings(file, SITES).forEach((row, value) -> sites
                 .put(new NamespaceName(row.substring(SITES.length())), decode(value, SealedSite.class)));
         return sites;
@@ -54,7 +56,7 @@ final class NamespaceTable {
 
     static boolean exists(Database file, NamespaceName namespace) {
         return namespace.isDefault()
-                || file.one("SELECT 1 FROM setting WHERE name=?", _ -> true, SETTINGS + namespace).isPresent();
+                || file.queryFirst("SELECT 1 FROM setting WHERE name=?", _ -> true, SETTINGS + namespace).isPresent();
     }
 
     /** Refuses a command that would add something to a namespace that was removed meanwhile. */
@@ -74,14 +76,15 @@ final class NamespaceTable {
         };
         return exists(file, namespace)
                 ? Optional.empty()
-                : Optional.of(refused("there is no namespace " + namespace + "; see: spillway namespace list"));
+                : Optional.of(conflictRefusal("there is no namespace " + namespace + "; see: spillway namespace list"));
     }
 
     static Outcome apply(Database file, NamespaceCommand.OfNamespace command) {
         return switch (command) {
             case NamespaceCommand.PutNamespace(Namespace namespace) -> put(file, namespace);
             case NamespaceCommand.RemoveNamespace(NamespaceName namespace) -> remove(file, namespace);
-            case NamespaceCommand.PairNamespace(NamespaceName namespace, var site) -> pair(file, namespace, site);
+            case NamespaceCommand.PairNamespace(NamespaceName namespace, var site) ->
+                storeSitePairing(file, namespace, site);
         };
     }
 
@@ -89,35 +92,37 @@ final class NamespaceTable {
         List<Namespace> others = all(file, _ -> {}).values().stream()
                 .filter(other -> !other.name().equals(namespace.name())).toList();
         if (others.size() >= Namespaces.MAX_NAMESPACES) {
-            return refused("a cluster has at most " + Namespaces.MAX_NAMESPACES
+            return conflictRefusal("a cluster has at most " + Namespaces.MAX_NAMESPACES
                     + " namespaces; remove one, or use accounts");
         }
         for (Namespace other : others) {
             if (other.domain().filter(namespace::overlaps).isPresent()) {
-                return refused("its domain overlaps that of namespace " + other.name() + "; choose another");
+                return conflictRefusal("its domain overlaps that of namespace " + other.name() + "; choose another");
             }
         }
         return write(file, SETTINGS + namespace.name(), Optional.of(namespace));
     }
 
-    private static Outcome pair(Database file, NamespaceName namespace, Optional<SealedSite> site) {
-        long known = site(file, namespace).map(SealedSite::epoch).orElse(0L);
+    private static Outcome storeSitePairing(Database file, NamespaceName namespace, Optional<SealedSite> site) {
+        long known = findSitePairing(file, namespace).map(SealedSite::epoch).orElse(0L);
         return site.filter(next -> next.epoch() < known).isPresent()
                 ? new Outcome.Refused(new Refusal.OwnerSuperseded(known))
                 : write(file, SITES + namespace, site);
     }
 
     private static Outcome remove(Database file, NamespaceName namespace) {
-        if (site(file, namespace).isPresent()) {
-            return refused("it is paired with a site; first run: spillway site remove --namespace " + namespace);
+        if (findSitePairing(file, namespace).isPresent()) {
+            return conflictRefusal(
+                    "it is paired with a site; first run: spillway site remove --namespace " + namespace);
         }
         String names = namespace.prefix() + "*";
         // An account cannot be removed before its buckets.
         for (String table : List.of("policy_in_force", "account", "webhook", "target")) {
-            Optional<String> left = file.one("SELECT name FROM " + table + " WHERE name GLOB ? ORDER BY name LIMIT 1",
+            Optional<String> left = file.queryFirst(
+                    "SELECT name FROM " + table + " WHERE name GLOB ? ORDER BY name LIMIT 1",
                     row -> row.text(1), names);
             if (left.isPresent()) {
-                return refused("it still has the " + table.replace("_in_force", "") + " "
+                return conflictRefusal("it still has the " + table.replace("_in_force", "") + " "
                         + NamespaceName.local(left.get()) + "; remove that first, with --namespace " + namespace);
             }
         }
@@ -127,7 +132,7 @@ final class NamespaceTable {
         return write(file, SETTINGS + namespace, Optional.empty());
     }
 
-    private static Outcome refused(String reason) {
+    private static Outcome conflictRefusal(String reason) {
         return new Outcome.Refused(new Refusal.NamespaceConflict(reason));
     }
 

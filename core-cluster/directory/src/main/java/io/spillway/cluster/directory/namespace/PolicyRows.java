@@ -26,14 +26,14 @@ public final class PolicyRows {
     }
 
     public List<PolicyRecord> inForce() {
-        return namespace.read(file -> file.all(
+        return namespace.read(file -> file.queryAll(
                 SELECT_POLICY + "WHERE (name, number) IN (SELECT name, number FROM policy_in_force) ORDER BY name",
-                PolicyRows::policy));
+                PolicyRows::readPolicy));
     }
 
     /** When a policy runs; empty if it is not in force. */
     public Optional<PolicyRecords.Timing> timing(String policy) {
-        return namespace.read(file -> file.one("SELECT paused, counted FROM policy_in_force WHERE name=?",
+        return namespace.read(file -> file.queryFirst("SELECT paused, counted FROM policy_in_force WHERE name=?",
                 row -> new PolicyRecords.Timing(Optional.ofNullable(row.numberOrNull(1)).map(Instant::ofEpochMilli),
                         Instant.ofEpochMilli(row.number(2))),
                 policy));
@@ -42,7 +42,8 @@ public final class PolicyRows {
     /** Returns the lifecycle pauses, widest scope first. */
     public List<LifecyclePause> lifecyclePauses() {
         return namespace.read(
-                file -> file.all("SELECT account, container, since FROM lifecycle_pause ORDER BY container, account",
+                file -> file.queryAll(
+                        "SELECT account, container, since FROM lifecycle_pause ORDER BY container, account",
                         row -> new LifecyclePause(
                                 Optional.of(row.text(1)).filter(name -> !name.isEmpty()).map(AccountName::new),
                                 Optional.of(row.text(2)).filter(ref -> !ref.isEmpty()).map(ContainerRef::new),
@@ -51,25 +52,29 @@ public final class PolicyRows {
 
     /** Returns a policy's runs, newest first. */
     public List<PolicyRunRecord> runs(String policy) {
-        return namespace.read(file -> file.all("SELECT value FROM policy_run WHERE name=? ORDER BY number DESC LIMIT ?",
-                PolicyRows::run,
-                policy, PolicyRecords.RUNS_KEPT));
+        return namespace
+                .read(file -> file.queryAll("SELECT value FROM policy_run WHERE name=? ORDER BY number DESC LIMIT ?",
+                        PolicyRows::run,
+                        policy, PolicyRecords.RUNS_KEPT));
     }
 
     /** The unfinished runs of all policies. */
     public List<PolicyRunRecord> openRuns() {
         return namespace.read(
-                file -> file.all("SELECT value FROM policy_run WHERE open=1 ORDER BY name, number", PolicyRows::run));
+                file -> file.queryAll("SELECT value FROM policy_run WHERE open=1 ORDER BY name, number",
+                        PolicyRows::run));
     }
 
     public Optional<PolicyRecord> find(String policy, long number) {
         return namespace
-                .read(file -> file.one(SELECT_POLICY + "WHERE name=? AND number=?", PolicyRows::policy, policy,
+                .read(file -> file.queryFirst(SELECT_POLICY + "WHERE name=? AND number=?", PolicyRows::readPolicy,
+                        policy,
                         number));
     }
 
-    static Optional<PolicyRecord> newest(Database file, String policy) {
-        return file.one(SELECT_POLICY + "WHERE name=? ORDER BY number DESC LIMIT 1", PolicyRows::policy, policy);
+    static Optional<PolicyRecord> findNewestVersion(Database file, String policy) {
+        return file.queryFirst(SELECT_POLICY + "WHERE name=? ORDER BY number DESC LIMIT 1", PolicyRows::readPolicy,
+                policy);
     }
 
     static void insert(Database file, PolicyRecord policy) {
@@ -84,7 +89,7 @@ public final class PolicyRows {
                 ON CONFLICT (name) DO UPDATE SET number=excluded.number""", policy.policy(), policy.number(), now);
     }
 
-    private static PolicyRecord policy(Row row) throws SQLException {
+    private static PolicyRecord readPolicy(Row row) throws SQLException {
         row.startChecksum();
         String name = row.text(1);
         long number = row.number(2);

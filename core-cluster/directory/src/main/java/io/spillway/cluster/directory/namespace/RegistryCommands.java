@@ -26,7 +26,7 @@ final class RegistryCommands {
     private RegistryCommands() {}
 
     static Outcome putTarget(Database file, SealedTarget target) {
-        Optional<SealedTarget> known = RegistryRows.target(file, target.name());
+        Optional<SealedTarget> known = RegistryRows.findTarget(file, target.name());
         if (known.isPresent()) {
             SealedTarget former = known.get();
             if (!former.kind().equals(target.kind()) || !former.fingerprint().equals(target.fingerprint())) {
@@ -58,7 +58,7 @@ final class RegistryCommands {
     }
 
     static Outcome putSite(Database file, SealedSite site) {
-        Optional<SealedSite> known = RegistryRows.site(file);
+        Optional<SealedSite> known = RegistryRows.findSitePairing(file);
         if (known.filter(former -> former.epoch() > site.epoch()).isPresent()) {
             return new Outcome.Refused(new Refusal.OwnerSuperseded(known.get().epoch()));
         }
@@ -90,7 +90,7 @@ final class RegistryCommands {
     }
 
     static Outcome registerPolicy(Database file, RegisterPolicy command, long now) {
-        Optional<PolicyRecord> newest = PolicyRows.newest(file, command.policy());
+        Optional<PolicyRecord> newest = PolicyRows.findNewestVersion(file, command.policy());
         if (newest.isPresent() && newest.get().text().equals(command.text())) {
             PolicyRows.putInForce(file, newest.get(), now);
             return new Outcome.Registered(newest.get().number(), newest.get().registered());
@@ -120,21 +120,23 @@ final class RegistryCommands {
                 .filter(entry -> entry.state() != State.DRAINING).isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchContainer());
         }
-        file.update("INSERT OR IGNORE INTO lifecycle_pause VALUES (?,?,?)", account(pause), container(pause),
+        file.update("INSERT OR IGNORE INTO lifecycle_pause VALUES (?,?,?)", accountOrEmpty(pause),
+                containerOrEmpty(pause),
                 pause.since().toEpochMilli());
         return new Outcome.Done();
     }
 
     static Outcome resumeLifecycles(Database file, LifecyclePause pause) {
-        file.update("DELETE FROM lifecycle_pause WHERE account=? AND container=?", account(pause), container(pause));
+        file.update("DELETE FROM lifecycle_pause WHERE account=? AND container=?", accountOrEmpty(pause),
+                containerOrEmpty(pause));
         return new Outcome.Done();
     }
 
-    private static String account(LifecyclePause pause) {
+    private static String accountOrEmpty(LifecyclePause pause) {
         return pause.account().map(AccountName::value).orElse("");
     }
 
-    private static String container(LifecyclePause pause) {
+    private static String containerOrEmpty(LifecyclePause pause) {
         return pause.container().map(ContainerRef::value).orElse("");
     }
 

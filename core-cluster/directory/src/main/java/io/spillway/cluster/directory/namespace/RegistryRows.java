@@ -20,15 +20,16 @@ final class RegistryRows {
 
     private RegistryRows() {}
 
-    static Optional<SealedTarget> target(Database file, String name) {
-        return file.one("SELECT name, secrets, value, crc FROM target WHERE name=?", RegistryRows::target, name);
+    static Optional<SealedTarget> findTarget(Database file, String name) {
+        return file.queryFirst("SELECT name, secrets, value, crc FROM target WHERE name=?", RegistryRows::readTarget,
+                name);
     }
 
     static List<SealedTarget> targets(Database file) {
-        return file.all("SELECT name, secrets, value, crc FROM target ORDER BY name", RegistryRows::target);
+        return file.queryAll("SELECT name, secrets, value, crc FROM target ORDER BY name", RegistryRows::readTarget);
     }
 
-    private static SealedTarget target(Row row) throws SQLException {
+    private static SealedTarget readTarget(Row row) throws SQLException {
         row.startChecksum();
         row.text(1);
         row.number(2);
@@ -42,8 +43,8 @@ final class RegistryRows {
                 Cbor.encode(target));
     }
 
-    static Optional<SealedSite> site(Database file) {
-        return file.one("SELECT value, crc FROM site", row -> {
+    static Optional<SealedSite> findSitePairing(Database file) {
+        return file.queryFirst("SELECT value, crc FROM site", row -> {
             row.startChecksum();
             byte[] value = row.bytes(1);
             row.verifyChecksum("site", 2);
@@ -52,7 +53,7 @@ final class RegistryRows {
     }
 
     static List<SealedWebhook> webhooks(Database file) {
-        return file.all("SELECT name, value, crc FROM webhook ORDER BY name", row -> {
+        return file.queryAll("SELECT name, value, crc FROM webhook ORDER BY name", row -> {
             row.startChecksum();
             row.text(1);
             byte[] value = row.bytes(2);
@@ -64,17 +65,18 @@ final class RegistryRows {
     /** Returns the settings whose names have this prefix. */
     static Map<String, String> settings(Database file, String prefix) {
         Map<String, String> found = new TreeMap<>();
-        file.all("SELECT name, value, crc FROM setting WHERE name>=? AND name<?", RegistryRows::setting, prefix,
+        file.queryAll("SELECT name, value, crc FROM setting WHERE name>=? AND name<?", RegistryRows::readSetting,
+                prefix,
                 prefix + LAST_CHARACTER).forEach(setting -> found.put(setting.getKey(), setting.getValue()));
         return found;
     }
 
     static Optional<String> findSetting(Database file, String name) {
-        return file.one("SELECT name, value, crc FROM setting WHERE name=?", RegistryRows::setting, name)
+        return file.queryFirst("SELECT name, value, crc FROM setting WHERE name=?", RegistryRows::readSetting, name)
                 .map(Map.Entry::getValue);
     }
 
-    private static Map.Entry<String, String> setting(Row row) throws SQLException {
+    private static Map.Entry<String, String> readSetting(Row row) throws SQLException {
         row.startChecksum();
         Map.Entry<String, String> setting = Map.entry(row.text(1), row.text(2));
         row.verifyChecksum("setting", 3);
@@ -82,12 +84,13 @@ final class RegistryRows {
     }
 
     static List<MissedEvent> missedEvents(Database file, String webhook) {
-        return file.all("SELECT value FROM missed WHERE webhook=? ORDER BY id DESC",
+        return file.queryAll("SELECT value FROM missed WHERE webhook=? ORDER BY id DESC",
                 row -> Cbor.decode(row.bytes(1), MissedEvent.class), webhook);
     }
 
     static List<String> settingNames(Database file, String prefix) {
-        return file.all("SELECT name FROM setting WHERE name>=? AND name<? ORDER BY name", row -> row.text(1), prefix,
+        return file.queryAll("SELECT name FROM setting WHERE name>=? AND name<? ORDER BY name", row -> row.text(1),
+                prefix,
                 prefix + LAST_CHARACTER);
     }
 }

@@ -15,7 +15,7 @@ final class LogBudget {
     }
 
     /** Records a log's length. Once the budget is spent, the logs with more than an equal share must shrink. */
-    synchronized boolean allows(Object log, long entries) {
+    synchronized boolean mayGrow(Object log, long entries) {
         lengths.put(log, entries);
         return entries < maxEntries / lengths.size()
                 || lengths.values().stream().mapToLong(Long::longValue).sum() < maxEntries;

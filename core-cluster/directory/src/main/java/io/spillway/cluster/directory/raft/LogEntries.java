@@ -31,14 +31,14 @@ public final class LogEntries {
      * @throws IOException if entries are damaged or missing
      */
     public static long recover(Path log, ObjLongConsumer<byte[]> operations) throws IOException {
-        LogPosition durable = durable(log);
+        LogPosition durable = loadDurablePosition(log);
         new LogFolder(log).finishSwap();
         Path folder = new LogFolder(log).current();
         LogTail.repair(folder, MAX_ENTRY_BYTES, durable, log.resolve(LogTail.GIVE_UP));
         long next = durable.index() + 1;
-        List<LogSegmentPath> segments = segments(folder);
+        List<LogSegmentPath> segments = listSegments(folder);
         if (segments.isEmpty() && !new LogFolder(log).isIntact()) {
-            throw missing(folder, next);
+            throw missingEntryError(folder, next);
         }
         for (LogSegmentPath segment : segments) {
             List<LogEntryProto> entries = new ArrayList<>();
@@ -47,7 +47,7 @@ public final class LogEntries {
             entries.removeIf(entry -> entry.getIndex() <= durable.index());
             for (LogEntryProto entry : entries) {
                 if (entry.getIndex() != next) {
-                    throw missing(folder, next);
+                    throw missingEntryError(folder, next);
                 }
                 next++;
                 if (entry.hasStateMachineLogEntry()) {
@@ -60,11 +60,11 @@ public final class LogEntries {
     }
 
     /** Returns the position up to which the directory's files are durable. */
-    public static LogPosition durable(Path log) throws IOException {
+    public static LogPosition loadDurablePosition(Path log) throws IOException {
         return new DurablePosition(log).load().orElse(LogPosition.START);
     }
 
-    private static List<LogSegmentPath> segments(Path folder) throws IOException {
+    private static List<LogSegmentPath> listSegments(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             return List.of();
         }
@@ -74,7 +74,7 @@ public final class LogEntries {
         }
     }
 
-    private static IOException missing(Path folder, long index) {
+    private static IOException missingEntryError(Path folder, long index) {
         return new IOException("the log in " + folder + " lacks entry " + index
                 + ", which may hold acknowledged writes; put its files back, or restore from a backup");
     }

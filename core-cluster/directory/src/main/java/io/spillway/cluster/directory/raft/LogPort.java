@@ -47,7 +47,7 @@ final class LogPort {
      * Appends that await their reply. Ratis leaves them open when a member closes, and answers a stream in order. The
      * leader's stream outlives the member here, so one such append would block all later replies.
      */
-    private final Set<Append> unanswered = ConcurrentHashMap.newKeySet();
+    private final Set<Append> pendingAppends = ConcurrentHashMap.newKeySet();
     private final RaftServerRpc listener;
 
     private record Append(CompletableFuture<?> reply, RaftMember member) {}
@@ -59,7 +59,7 @@ final class LogPort {
                     case "getProperties" -> properties;
                     default -> deliver(method, arguments[0]);
                 });
-        Parameters parameters = tls(first);
+        Parameters parameters = tlsParameters(first);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters,
                 (builder, _) -> builder.intercept(new RevocationCheck(first.revoked())));
         listener = new GrpcFactory(parameters).newRaftServerRpc(router);
@@ -68,14 +68,14 @@ final class LogPort {
 
     /** Parameters of a server that calls its peers and opens no socket of its own. */
     static Parameters outboundOnly(Membership.Member member) {
-        Parameters parameters = tls(member);
+        Parameters parameters = tlsParameters(member);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters,
                 (_, _) -> NettyServerBuilder.forAddress(LocalAddress.ANY)
                         .channelType(LocalServerChannel.class).bossEventLoopGroup(IDLE).workerEventLoopGroup(IDLE));
         return parameters;
     }
 
-    private static Parameters tls(Membership.Member member) {
+    private static Parameters tlsParameters(Membership.Member member) {
         Parameters parameters = new Parameters();
         GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(member.own(), member.trusted(), true));
         return parameters;
@@ -103,7 +103,7 @@ final class LogPort {
     }
 
     private void failUnanswered() {
-        unanswered.stream().filter(append -> !members.containsValue(append.member)).forEach(
+        pendingAppends.stream().filter(append -> !members.containsValue(append.member)).forEach(
                 append -> append.reply
                         .completeExceptionally(new IOException("member " + append.member.id() + " has closed")));
     }
@@ -135,8 +135,8 @@ final class LogPort {
             }
             if (reply instanceof CompletableFuture<?> pending) {
                 Append append = new Append(pending, member);
-                unanswered.add(append);
-                var _ = pending.whenComplete((_, _) -> unanswered.remove(append));
+                pendingAppends.add(append);
+                var _ = pending.whenComplete((_, _) -> pendingAppends.remove(append));
                 if (!members.containsValue(member)) {
                     failUnanswered();
                 }

@@ -10,7 +10,7 @@ import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 final class LogRetention {
     private final ReplicatedLogSettings settings;
     private final LongSupplier ticks;
-    private final Map<String, Progress> members = new HashMap<>();
+    private final Map<String, Progress> progressByMember = new HashMap<>();
 
     private record Progress(long commit, long at) {}
 
@@ -25,12 +25,12 @@ final class LogRetention {
      * @param bytes that the log has now
      * @param mayGrow whether disk and heap allow more than {@link ReplicatedLogSettings#keptForOthers}
      */
-    long purgeable(long durable, List<Peer> peers, long bytes, boolean mayGrow) {
+    long maxPurgeableIndex(long durable, List<Peer> peers, long bytes, boolean mayGrow) {
         long now = ticks.getAsLong();
-        members.keySet().retainAll(peers.stream().map(Peer::name).toList());
+        progressByMember.keySet().retainAll(peers.stream().map(Peer::name).toList());
         long upTo = durable;
         for (Peer peer : peers) {
-            Progress last = members.merge(peer.name(), new Progress(peer.commit(), now),
+            Progress last = progressByMember.merge(peer.name(), new Progress(peer.commit(), now),
                     (known, fresh) -> fresh.commit > known.commit ? fresh : known);
             boolean advances = now - last.at < settings.keptFor().toNanos();
             if (bytes <= settings.keptForOthers() || advances && mayGrow) {

@@ -50,31 +50,32 @@ final class LogStateMachine extends BaseStateMachine {
 
     /** The last change of members that was applied, until it is known to be on disk. */
     private final AtomicReference<@Nullable LogEntryProto> unsyncedMembers = new AtomicReference<>();
-    private volatile @Nullable LogPosition durable;
+    private volatile @Nullable LogPosition durablePosition;
     /** The position last reported to Ratis, which requests a new snapshot only when later entries have been applied. */
-    private volatile @Nullable LogPosition published;
+    private volatile @Nullable LogPosition publishedPosition;
     private volatile @Nullable Throwable fault;
     private volatile boolean logBroken;
     private volatile long lastOperation;
     private volatile boolean leads;
     private volatile boolean admitted;
-    private volatile long purgeable = Long.MAX_VALUE;
+    private volatile long purgeableIndex = Long.MAX_VALUE;
     /** The snapshot index that Ratis holds. Reporting a lower one terminates the member, even after a restart. */
-    private long purged;
+    private long purgedIndex;
     private volatile @Nullable Thread writer;
     private @Nullable Path syncedSegment;
 
     /** @param fallenBehind run when the leader has purged what this member needs next */
-    LogStateMachine(BatchApplier applier, DurablePosition durableFile, @Nullable LogPosition durable, LogFolder folder,
+    LogStateMachine(BatchApplier applier, DurablePosition durableFile, @Nullable LogPosition durablePosition,
+            LogFolder folder,
             Runnable fallenBehind) {
         this.applier = applier;
         this.durableFile = durableFile;
         this.folder = folder;
         this.fallenBehind = fallenBehind;
-        this.durable = durable;
-        this.published = durable;
+        this.durablePosition = durablePosition;
+        this.publishedPosition = durablePosition;
         this.lastOperation = durable().index();
-        this.purged = durable().index();
+        this.purgedIndex = durable().index();
     }
 
     /** Completes when this member is the leader and has applied every entry of earlier runs. */
@@ -109,7 +110,7 @@ final class LogStateMachine extends BaseStateMachine {
     }
 
     LogPosition durable() {
-        LogPosition position = durable;
+        LogPosition position = durablePosition;
         return position == null ? LogPosition.START : position;
     }
 
@@ -127,7 +128,7 @@ final class LogStateMachine extends BaseStateMachine {
                     unsyncedMembers.compareAndSet(members, null);
                 }
                 durableFile.store(reached);
-                durable = reached;
+                durablePosition = reached;
             }
         }
     }
@@ -136,7 +137,7 @@ final class LogStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
         super.initialize(server, groupId, storage);
         admitted = folder.members().stream().anyMatch(peer -> peer.name().equals(server.getId().toString()));
-        LogPosition position = durable;
+        LogPosition position = durablePosition;
         if (position != null) {
             setLastAppliedTermIndex(TermIndex.valueOf(position.term(), position.index()));
         }
@@ -144,25 +145,25 @@ final class LogStateMachine extends BaseStateMachine {
 
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
-        LogPosition position = published;
+        LogPosition position = publishedPosition;
         return position == null ? null : new FileListSnapshotInfo(List.of(), position.term(), position.index());
     }
 
     /** Sets the last index that may be purged, even if later entries are durable. */
     void setPurgeLimit(long index) {
-        purgeable = index;
+        purgeableIndex = index;
 
     }
 
     @Override
     public long takeSnapshot() {
         LogPosition position = durable();
-        published = position;
-        long upTo = Math.min(position.index(), purgeable);
-        if (upTo < purged) {
+        publishedPosition = position;
+        long upTo = Math.min(position.index(), purgeableIndex);
+        if (upTo < purgedIndex) {
             return RaftLog.INVALID_LOG_INDEX;
         }
-        purged = upTo;
+        purgedIndex = upTo;
         return upTo;
     }
 

@@ -81,10 +81,10 @@ final class RaftMember implements AutoCloseable {
         LogStateMachine machine = new LogStateMachine(applier, durableFile, durable, folder, fallenBehind);
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(membership.id())
-                .setGroup(group(membership))
+                .setGroup(buildRaftGroup(membership))
                 .setStateMachine(machine)
-                .setProperties(properties(directory, settings, membership))
-                .setParameters(parameters(membership))
+                .setProperties(buildRaftProperties(directory, settings, membership))
+                .setParameters(transportParameters(membership))
                 .setOption(folder.isInitialized()
                         ? RaftStorage.StartupOption.RECOVER
                         : RaftStorage.StartupOption.FORMAT)
@@ -110,7 +110,7 @@ final class RaftMember implements AutoCloseable {
         }
     }
 
-    private static RaftGroup group(Membership membership) {
+    private static RaftGroup buildRaftGroup(Membership membership) {
         return switch (membership) {
             case Membership.Alone alone -> RaftGroup.valueOf(LogFolder.GROUP,
                     RaftPeer.newBuilder().setId(alone.id()).setAddress("in-process:0").build());
@@ -120,7 +120,8 @@ final class RaftMember implements AutoCloseable {
         };
     }
 
-    private static RaftProperties properties(Path directory, ReplicatedLogSettings settings, Membership membership) {
+    private static RaftProperties buildRaftProperties(Path directory, ReplicatedLogSettings settings,
+            Membership membership) {
         RaftProperties properties = new RaftProperties();
         properties.set("raft.server.storage.dir", directory.toString());
         properties.set("raft.server.log.purge.upto.snapshot.index", "true");
@@ -173,7 +174,7 @@ final class RaftMember implements AutoCloseable {
         return properties;
     }
 
-    private static Parameters parameters(Membership membership) {
+    private static Parameters transportParameters(Membership membership) {
         if (membership instanceof Membership.Member member) {
             // Silence the notice about Linux features that gRPC logs at every start.
             GRPC_LOGGER.setLevel(Level.WARNING);

@@ -62,7 +62,7 @@ public final class ReplicatedLog implements AutoCloseable {
     private final ReplicatedLogSettings settings;
     private final BatchApplier applier;
     private final ClientId client = ClientId.randomId();
-    private final AtomicLong calls = new AtomicLong();
+    private final AtomicLong callIdCounter = new AtomicLong();
     private final Batcher batcher;
     private final Membership membership;
     private final Runnable fallenBehind;
@@ -186,7 +186,7 @@ public final class ReplicatedLog implements AutoCloseable {
         try {
             return proposal.answer().get();
         } catch (ExecutionException e) {
-            throw unknown(e);
+            throw unknownOutcomeError(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ProposalOutcomeUnknown("interrupted while the Raft log was writing", e);
@@ -203,11 +203,11 @@ public final class ReplicatedLog implements AutoCloseable {
         if (running.hasLeft()) {
             return;
         }
-        running.machine().setPurgeLimit(purgeable(running));
+        running.machine().setPurgeLimit(maxPurgeableIndex(running));
         try {
             RaftClientReply reply = running.server()
                     .snapshotManagement(SnapshotManagementRequest.newCreate(client, running.id(), LogFolder.GROUP,
-                            calls.incrementAndGet(), PURGE_TIMEOUT.toMillis(), 1));
+                            callIdCounter.incrementAndGet(), PURGE_TIMEOUT.toMillis(), 1));
             if (!reply.isSuccess()) {
                 throw new IOException("the Raft log could not be purged", reply.getException());
             }
@@ -218,10 +218,10 @@ public final class ReplicatedLog implements AutoCloseable {
     }
 
     /** The last entry that another member has stays, since the next append must name it. */
-    private long purgeable(RaftMember running) throws IOException {
+    private long maxPurgeableIndex(RaftMember running) throws IOException {
         long durable = running.machine().durable().index();
         long index = fitsHeap()
-                ? retention.purgeable(durable, peers(), running.bytes(), applier.hasSpareSpace())
+                ? retention.maxPurgeableIndex(durable, peers(), running.bytes(), applier.hasSpareSpace())
                 : durable;
         return membership instanceof Membership.Member ? index - 1 : index;
     }
@@ -233,7 +233,7 @@ public final class ReplicatedLog implements AutoCloseable {
 
     private boolean fitsHeap() throws IOException {
         long first = member.division().getRaftLog().getStartIndex();
-        return LogBudget.NODE.allows(client, first == RaftLog.INVALID_LOG_INDEX ? 0 : appliedIndex() - first);
+        return LogBudget.NODE.mayGrow(client, first == RaftLog.INVALID_LOG_INDEX ? 0 : appliedIndex() - first);
     }
 
     /**
@@ -288,7 +288,8 @@ public final class ReplicatedLog implements AutoCloseable {
             throw new ProposalOutcomeUnknown("this node is not the leader");
         }
         try {
-            return running.server().submitClientRequestAsync(request(entry, RaftClientRequest.writeRequestType()))
+            return running.server()
+                    .submitClientRequestAsync(buildRaftRequest(entry, RaftClientRequest.writeRequestType()))
                     .thenApply(reply -> {
                         if (!reply.isSuccess()) {
                             throw new CompletionException(reply.getException());
@@ -333,18 +334,18 @@ public final class ReplicatedLog implements AutoCloseable {
         }
     }
 
-    private static ProposalOutcomeUnknown unknown(ExecutionException e) {
+    private static ProposalOutcomeUnknown unknownOutcomeError(ExecutionException e) {
         return e.getCause() instanceof ProposalOutcomeUnknown unknown
                 ? unknown
                 : new ProposalOutcomeUnknown("the Raft log failed", e);
     }
 
-    private RaftClientRequest request(byte[] entry, RaftClientRequest.Type type) {
+    private RaftClientRequest buildRaftRequest(byte[] entry, RaftClientRequest.Type type) {
         return RaftClientRequest.newBuilder()
                 .setClientId(client)
                 .setServerId(membership.id())
                 .setGroupId(LogFolder.GROUP)
-                .setCallId(calls.incrementAndGet())
+                .setCallId(callIdCounter.incrementAndGet())
                 .setMessage(Message.valueOf(ByteString.copyFrom(entry)))
                 .setType(type)
                 .build();
@@ -412,7 +413,7 @@ public final class ReplicatedLog implements AutoCloseable {
     private CompletableFuture<RaftClientReply> requestReadIndex() {
         try {
             return member.server()
-                    .submitClientRequestAsync(request(new byte[0], RaftClientRequest.readRequestType()))
+                    .submitClientRequestAsync(buildRaftRequest(new byte[0], RaftClientRequest.readRequestType()))
                     .orTimeout(READ_INDEX_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((reply, failure) -> silent.recordReadOutcome(failure == null && reply.isSuccess()));
         } catch (IOException | RuntimeException e) {
@@ -466,7 +467,7 @@ public final class ReplicatedLog implements AutoCloseable {
         try {
             RaftClientReply reply = leading.server()
                     .setConfigurationAsync(new SetConfigurationRequest(client, leading.id(), LogFolder.GROUP,
-                            calls.incrementAndGet(), change))
+                            callIdCounter.incrementAndGet(), change))
                     .get(MEMBERSHIP_CHANGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             if (!reply.isSuccess()) {
                 throw new IOException("the membership change was rejected: " + reply.getException(),
@@ -509,7 +510,7 @@ public final class ReplicatedLog implements AutoCloseable {
         try {
             var _ = leading.server()
                     .transferLeadershipAsync(new TransferLeadershipRequest(client, leading.id(), LogFolder.GROUP,
-                            calls.incrementAndGet(), RaftPeerId.valueOf(next.get().name()),
+                            callIdCounter.incrementAndGet(), RaftPeerId.valueOf(next.get().name()),
                             HANDOVER_TIMEOUT.toMillis()));
         } catch (IOException e) {
             LOG.warn("leadership cannot be transferred to another node: {}", e.getMessage());

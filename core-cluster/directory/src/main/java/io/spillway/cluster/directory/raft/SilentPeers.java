@@ -28,7 +28,7 @@ final class SilentPeers {
     private static final int RESET_EVERY = 15;
 
     private final Map<RaftPeerId, Integer> silentChecks = new HashMap<>();
-    private Map<RaftPeerId, Long> commits = Map.of();
+    private Map<RaftPeerId, Long> commitIndexByPeer = Map.of();
     private volatile boolean readFailed;
 
     /** Records the outcome of a request for the leader's read index. */
@@ -67,12 +67,13 @@ final class SilentPeers {
             RaftPeerId id = RaftPeerId.valueOf(follower.getId().getId());
             long commit = now.getOrDefault(id, -1L);
             // Heartbeats have a connection of their own. A firewall may drop only the other one, which is often idle.
-            boolean stuck = commit == commits.getOrDefault(id, -1L) && commit < commits.getOrDefault(member.id(), -1L);
+            boolean stuck = commit == commitIndexByPeer.getOrDefault(id, -1L)
+                    && commit < commitIndexByPeer.getOrDefault(member.id(), -1L);
             if (stuck || follower.getLastRpcElapsedTimeMs() > SILENT_MILLIS) {
                 silent.add(id);
             }
         }
-        commits = now;
+        commitIndexByPeer = now;
         silent.remove(member.id());
         return silent;
     }

@@ -60,7 +60,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     private final Path scratch;
     private final ContainerFiles files;
     /** One entry per container. */
-    private final Map<ContainerRef, BackupSummary> facts = new LinkedHashMap<>();
+    private final Map<ContainerRef, BackupSummary> backupSummaries = new LinkedHashMap<>();
     private final Map<ContainerRef, Backup> backups = new LinkedHashMap<>();
     private final InheritedBuckets inheritance;
     private Optional<ChunkRelink.Locator> locator = Optional.empty();
@@ -113,7 +113,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         this.scratch = RestoredMark.stagingFolder(settings.folder());
         // Only computes the files' paths; it opens none.
         this.files = new ContainerFiles(scratch.resolve("containers"), 1, InstantSource.system());
-        this.inheritance = new InheritedBuckets(scratch.resolve("directory.db"), facts);
+        this.inheritance = new InheritedBuckets(scratch.resolve("directory.db"), backupSummaries);
     }
 
     /**
@@ -170,12 +170,12 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     @Override
     public void addContainerBackup(ContainerRef container, Path copy, RemoteObject backup, Instant made)
             throws UnusableBackupException, IOException {
-        addContainerFile(check(container, copy, backup), copy, backup, made);
+        addContainerFile(verifyBackup(container, copy, backup), copy, backup, made);
     }
 
     @Override
     public boolean lacksInline(ContainerRef container) {
-        return facts.containsKey(container) && InlineBodies.areMissing(files.pathOf(container));
+        return backupSummaries.containsKey(container) && InlineBodies.areMissing(files.pathOf(container));
     }
 
     @Override
@@ -196,7 +196,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
             @Override
             public void offerContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
                     throws UnusableBackupException, IOException {
-                BackupSummary found = check(container, copy, backup);
+                BackupSummary found = verifyBackup(container, copy, backup);
                 if (inheritance.accept(cluster, found)) {
                     addContainerFile(found, copy, backup, made);
                 }
@@ -204,7 +204,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         };
     }
 
-    private static BackupSummary check(ContainerRef container, Path copy, RemoteObject backup)
+    private static BackupSummary verifyBackup(ContainerRef container, Path copy, RemoteObject backup)
             throws UnusableBackupException, IOException {
         try {
             BackupSummary found = ContainerRestore.verifyBackup(copy, container);
@@ -225,7 +225,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         Path place = files.pathOf(container);
         Files.createDirectories(Objects.requireNonNull(place.getParent(), "a container's file has a folder"));
         Files.move(copy, place);
-        facts.put(container, found);
+        backupSummaries.put(container, found);
         backups.put(container, new Backup(backup, made));
     }
 
@@ -254,13 +254,13 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         try (NamespaceRestore namespace = NamespaceRestore.open(scratch.resolve("directory.db"));
                 WorkIndex index = WorkIndex.open(scratch.resolve("group.db"), true)) {
             List<RebuildResult.Finding> findings = new ArrayList<>(inheritance.registerAccepted(namespace, now));
-            NameClaims.Decision names = NameClaims.decide(namespace, facts);
+            NameClaims.Decision names = NameClaims.decide(namespace, backupSummaries);
             findings.addAll(names.findings());
             namespace.clearUsage();
-            facts.values().forEach(file -> namespace.raiseLevel(file.level()));
+            backupSummaries.values().forEach(file -> namespace.raiseLevel(file.level()));
             Instant oldest = backups.values().stream().map(Backup::made).filter(now::isAfter)
                     .min(Comparator.naturalOrder()).orElse(Instant.EPOCH);
-            for (BackupSummary file : facts.values()) {
+            for (BackupSummary file : backupSummaries.values()) {
                 Optional<ContainerRestore.Fate> fate = Optional.ofNullable(names.fates().get(file.ref()));
                 if (fate.isPresent()) {
                     if (locator.isPresent()) {
@@ -273,7 +273,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
             }
             names.missing().forEach(ref -> index.add(ref, Optional.empty()));
             // No operation of the new log is to seem older than one of the former, or than a backup that lacks it.
-            index.saveTime(Stream.concat(facts.values().stream().map(BackupSummary::latest),
+            index.saveTime(Stream.concat(backupSummaries.values().stream().map(BackupSummary::latest),
                     backups.values().stream().map(Backup::made)).reduce(now, DirectoryRebuilder::later)
                     .toEpochMilli(), now.toEpochMilli(), LogPosition.START.index());
             if (readOnly) {

@@ -33,19 +33,19 @@ import io.spillway.cluster.directory.sqlite.Database;
  */
 final class InheritedBuckets {
     private final Path ownNamespace;
-    private final Map<ContainerRef, BackupSummary> files;
+    private final Map<ContainerRef, BackupSummary> backupSummaries;
     private final Map<Path, Map<ContainerName, ContainerEntry>> rows = new HashMap<>();
     /** The backups of the former owners' namespaces, latest owner first. */
     private final Map<ClusterId, Path> namespaces = new LinkedHashMap<>();
     private final Map<ContainerName, BackupSummary> filesByName = new HashMap<>();
-    private final Set<ContainerRef> offered = new HashSet<>();
-    private final List<ContainerEntry> added = new ArrayList<>();
+    private final Set<ContainerRef> offeredBuckets = new HashSet<>();
+    private final List<ContainerEntry> addedBuckets = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
 
-    /** @param files a live view of the files that the rebuild has added */
-    InheritedBuckets(Path ownNamespace, Map<ContainerRef, BackupSummary> files) {
+    /** @param backupSummaries a live view of the files that the rebuild has added */
+    InheritedBuckets(Path ownNamespace, Map<ContainerRef, BackupSummary> backupSummaries) {
         this.ownNamespace = ownNamespace;
-        this.files = files;
+        this.backupSummaries = backupSummaries;
     }
 
     void addNamespace(ClusterId owner, Path copy) throws IOException {
@@ -54,10 +54,10 @@ final class InheritedBuckets {
 
     /** Returns whether the bucket is to be restored from this file. */
     boolean accept(ClusterId owner, BackupSummary file) {
-        offered.add(file.ref());
+        offeredBuckets.add(file.ref());
         Optional<Long> incarnation = NamespaceRestore.incarnationOf(file.ref(), file.account(), file.name());
         Optional<Path> theirs = Optional.ofNullable(namespaces.get(owner));
-        Optional<ContainerEntry> listed = theirs.flatMap(namespace -> holder(namespace, file))
+        Optional<ContainerEntry> listed = theirs.flatMap(namespace -> findContainerWithSameName(namespace, file))
                 .filter(row -> row.ref().equals(file.ref()));
         if (incarnation.isEmpty() || !file.open()
                 || (listed.isEmpty()
@@ -75,10 +75,10 @@ final class InheritedBuckets {
             return false;
         }
         if (filesByName.isEmpty()) {
-            files.values().forEach(each -> filesByName.put(each.name(), each));
+            backupSummaries.values().forEach(each -> filesByName.put(each.name(), each));
         }
-        Optional<ContainerEntry> row = holder(ownNamespace, file);
-        BackupSummary successor = row.isPresent() ? files.get(row.get().ref()) : filesByName.get(file.name());
+        Optional<ContainerEntry> row = findContainerWithSameName(ownNamespace, file);
+        BackupSummary successor = row.isPresent() ? backupSummaries.get(row.get().ref()) : filesByName.get(file.name());
         if (successor != null && successor.account().equals(file.account())
                 && successor.origin().equals(file.origin())
                 && NamespaceRestore.incarnationOf(successor.ref(), file.account(), file.name())
@@ -97,7 +97,7 @@ final class InheritedBuckets {
             return false;
         }
         if (row.isEmpty()) {
-            added.add(new ContainerEntry(file.ref(), file.account(), file.name(), incarnation.get(),
+            addedBuckets.add(new ContainerEntry(file.ref(), file.account(), file.name(), incarnation.get(),
                     listed.map(ContainerEntry::created).orElse(file.earliest()),
                     listed.flatMap(ContainerEntry::storagePolicy), ContainerEntry.State.ACTIVE));
         }
@@ -117,11 +117,11 @@ final class InheritedBuckets {
     }
 
     private boolean hasDeleted(Path namespace, BackupSummary file, long incarnation) {
-        return holder(namespace, file).filter(row -> row.account().equals(file.account())).isEmpty()
+        return findContainerWithSameName(namespace, file).filter(row -> row.account().equals(file.account())).isEmpty()
                 && lastIncarnation(namespace, file) >= incarnation;
     }
 
-    private Optional<ContainerEntry> holder(Path namespace, BackupSummary file) {
+    private Optional<ContainerEntry> findContainerWithSameName(Path namespace, BackupSummary file) {
         return Optional.ofNullable(rowsOf(namespace).get(file.name()));
     }
 
@@ -146,16 +146,16 @@ final class InheritedBuckets {
      * here.
      */
     List<Finding> registerAccepted(NamespaceRestore namespace, Instant now) throws IOException {
-        for (ContainerEntry entry : added) {
+        for (ContainerEntry entry : addedBuckets) {
             namespace.add(entry);
-            if (Objects.requireNonNull(files.get(entry.ref())).hasLifecycle()) {
+            if (Objects.requireNonNull(backupSummaries.get(entry.ref())).hasLifecycle()) {
                 namespace.pauseLifecycle(entry, now);
             }
         }
         namespaces.forEach((owner, copy) -> rowsOf(copy).values().stream()
-                .filter(row -> row.state() == ContainerEntry.State.ACTIVE && !files.containsKey(row.ref())
+                .filter(row -> row.state() == ContainerEntry.State.ACTIVE && !backupSummaries.containsKey(row.ref())
                         && namespace.lastIncarnation(row.account(), row.name()) < row.incarnation()
-                        && offered.add(row.ref()))
+                        && offeredBuckets.add(row.ref()))
                 .sorted(Comparator.comparing(row -> row.name().value()))
                 .forEach(row -> findings.add(new Finding.NotInherited(row.account(), row.name(), owner))));
         for (Path copy : namespaces.values()) {

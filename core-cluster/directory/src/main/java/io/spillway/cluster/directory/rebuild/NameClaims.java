@@ -29,16 +29,16 @@ import io.spillway.cluster.directory.namespace.NamespaceRestore;
  */
 final class NameClaims {
     private final NamespaceRestore namespace;
-    private final Map<ContainerRef, BackupSummary> files;
-    private final Map<ContainerName, ContainerEntry> holders = new HashMap<>();
+    private final Map<ContainerRef, BackupSummary> backupSummaries;
+    private final Map<ContainerName, ContainerEntry> containersByName = new HashMap<>();
     private final Map<ContainerName, List<Claim>> claims = new TreeMap<>(Comparator.comparing(ContainerName::value));
     private final Map<ContainerRef, Fate> fates = new LinkedHashMap<>();
     private final Set<ContainerRef> missing = new LinkedHashSet<>();
     private final List<Finding> findings = new ArrayList<>();
 
-    private NameClaims(NamespaceRestore namespace, Map<ContainerRef, BackupSummary> files) {
+    private NameClaims(NamespaceRestore namespace, Map<ContainerRef, BackupSummary> backupSummaries) {
         this.namespace = namespace;
-        this.files = files;
+        this.backupSummaries = backupSummaries;
     }
 
     private record Claim(BackupSummary facts, long incarnation) {}
@@ -51,14 +51,14 @@ final class NameClaims {
      */
     record Decision(Map<ContainerRef, Fate> fates, Set<ContainerRef> missing, List<Finding> findings) {}
 
-    static Decision decide(NamespaceRestore namespace, Map<ContainerRef, BackupSummary> files) {
-        return new NameClaims(namespace, files).decide();
+    static Decision decide(NamespaceRestore namespace, Map<ContainerRef, BackupSummary> backupSummaries) {
+        return new NameClaims(namespace, backupSummaries).decide();
     }
 
     private Decision decide() {
         List<ContainerEntry> rows = namespace.entries();
         rows.forEach(this::reconcileRow);
-        Map<ContainerRef, BackupSummary> unlisted = new LinkedHashMap<>(files);
+        Map<ContainerRef, BackupSummary> unlisted = new LinkedHashMap<>(backupSummaries);
         rows.forEach(row -> unlisted.remove(row.ref()));
         unlisted.values().forEach(this::reconcileUnlistedFile);
         claims.values().forEach(this::resolveClaims);
@@ -66,16 +66,16 @@ final class NameClaims {
     }
 
     private void reconcileRow(ContainerEntry row) {
-        boolean there = files.containsKey(row.ref());
+        boolean there = backupSummaries.containsKey(row.ref());
         switch (row.state()) {
             case CREATING, CREATING_LOCKING, CREATING_FOLLOWING -> {
-                holders.put(row.name(), row);
+                containersByName.put(row.name(), row);
                 if (there) {
                     fates.put(row.ref(), Fate.STAYS);
                 }
             }
             case ACTIVE, CLOSING -> {
-                holders.put(row.name(), row);
+                containersByName.put(row.name(), row);
                 if (there) {
                     fates.put(row.ref(), Fate.STAYS);
                 } else {
@@ -109,16 +109,16 @@ final class NameClaims {
         Map<AccountName, Claim> newest = new HashMap<>();
         rivals.forEach(claim -> newest.merge(claim.facts().account(), claim,
                 (one, other) -> one.incarnation() > other.incarnation() ? one : other));
-        Claim winner = latest(newest.values());
+        Claim winner = newestClaim(newest.values());
         BackupSummary facts = winner.facts();
-        supersede(Optional.ofNullable(holders.get(facts.name())));
+        supersede(Optional.ofNullable(containersByName.get(facts.name())));
         for (Claim claim : rivals) {
             if (claim.equals(winner)) {
-                namespace.add(entry(claim, State.ACTIVE));
+                namespace.add(toContainerEntry(claim, State.ACTIVE));
                 fates.put(facts.ref(), Fate.STAYS);
                 findings.add(new Finding.WithoutRow(facts.ref(), facts.account(), facts.name()));
             } else if (claim.facts().account().equals(facts.account())) {
-                namespace.add(entry(claim, State.DRAINING));
+                namespace.add(toContainerEntry(claim, State.DRAINING));
                 markSuperseded(claim.facts().ref(), claim.facts().account(), claim.facts().name());
             } else {
                 findings.add(new Finding.LeftOut(claim.facts().ref(), claim.facts().account(), claim.facts().name()));
@@ -126,7 +126,7 @@ final class NameClaims {
         }
     }
 
-    private static Claim latest(Collection<Claim> claims) {
+    private static Claim newestClaim(Collection<Claim> claims) {
         return claims.stream().max(Comparator.comparing(claim -> claim.facts().latest())).orElseThrow();
     }
 
@@ -135,8 +135,8 @@ final class NameClaims {
             return;
         }
         ContainerEntry holder = former.get();
-        if (files.containsKey(holder.ref())) {
-            namespace.drain(holder.ref());
+        if (backupSummaries.containsKey(holder.ref())) {
+            namespace.markDraining(holder.ref());
             markSuperseded(holder.ref(), holder.account(), holder.name());
         } else {
             namespace.remove(holder.ref());
@@ -152,7 +152,7 @@ final class NameClaims {
         findings.add(new Finding.Superseded(ref, account, name));
     }
 
-    private static ContainerEntry entry(Claim claim, State state) {
+    private static ContainerEntry toContainerEntry(Claim claim, State state) {
         BackupSummary facts = claim.facts();
         return new ContainerEntry(facts.ref(), facts.account(), facts.name(), claim.incarnation(), facts.earliest(),
                 Optional.empty(), state);

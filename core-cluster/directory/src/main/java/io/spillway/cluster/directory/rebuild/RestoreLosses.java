@@ -23,11 +23,11 @@ public final class RestoreLosses {
     public static final String LOST_OBJECTS_FILE = "lost-objects.jsonl";
     private static final String MARK_ROW = "losses/mark";
 
-    private final StateStore texts;
+    private final StateStore stateStore;
     private final Path directory;
 
-    public RestoreLosses(StateStore texts, Path directory) {
-        this.texts = texts;
+    public RestoreLosses(StateStore stateStore, Path directory) {
+        this.stateStore = stateStore;
         this.directory = directory;
     }
 
@@ -42,7 +42,7 @@ public final class RestoreLosses {
         Path file = directory.resolveSibling(LOST_OBJECTS_FILE);
         try (InputStream lines = Files.exists(file) ? Files.newInputStream(file) : InputStream.nullInputStream()) {
             list().write(lines);
-            texts.save(MARK_ROW, mark.get().text());
+            stateStore.save(MARK_ROW, mark.get().text());
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -50,25 +50,25 @@ public final class RestoreLosses {
 
     /** Publishes the mark of a quorum recovery, or of a restore by an earlier release. Known losses stay. */
     public void publishIfMissing() throws IOException, ObjectStoreException {
-        Optional<RestoredMark> known = published(texts);
+        Optional<RestoredMark> known = findPublishedMark(stateStore);
         Optional<RestoredMark> latest = mark();
         if (known.isEmpty()) {
             publish();
         } else if (!latest.equals(known)) {
             Set<VolumeId> lost = new HashSet<>(known.get().lost());
             lost.addAll(latest.orElseThrow().lost());
-            texts.save(MARK_ROW, new RestoredMark(latest.orElseThrow().at(), lost).text());
+            stateStore.save(MARK_ROW, new RestoredMark(latest.orElseThrow().at(), lost).text());
         }
     }
 
     /** Publishes the recovery of one group. Known losses stay. */
     public void publishRecovery(Instant at) throws IOException, ObjectStoreException {
-        texts.save(MARK_ROW, new RestoredMark(at, mark().map(RestoredMark::lost).orElse(Set.of())).text());
+        stateStore.save(MARK_ROW, new RestoredMark(at, mark().map(RestoredMark::lost).orElse(Set.of())).text());
     }
 
     /** The last restore of the cluster, on whichever node it ran. */
     public Optional<RestoredMark> mark() throws IOException {
-        return Stream.concat(published(texts).stream(), RestoredMark.of(directory).stream())
+        return Stream.concat(findPublishedMark(stateStore).stream(), RestoredMark.of(directory).stream())
                 .max(Comparator.comparing(RestoredMark::at));
     }
 
@@ -82,20 +82,20 @@ public final class RestoreLosses {
     }
 
     private ReplicatedFile list() {
-        return new ReplicatedFile(texts, "losses/objects");
+        return new ReplicatedFile(stateStore, "losses/objects");
     }
 
     /** When the cluster was last restored, or one of its groups recovered. */
-    public static Optional<Instant> publishedAt(StateStore texts) throws ObjectStoreException {
+    public static Optional<Instant> publishedAt(StateStore stateStore) throws ObjectStoreException {
         try {
-            return published(texts).map(RestoredMark::at);
+            return findPublishedMark(stateStore).map(RestoredMark::at);
         } catch (IOException e) {
             throw new ObjectStoreException.Damaged(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private static Optional<RestoredMark> published(StateStore texts) throws IOException {
-        Optional<String> text = texts.find(MARK_ROW);
+    private static Optional<RestoredMark> findPublishedMark(StateStore stateStore) throws IOException {
+        Optional<String> text = stateStore.find(MARK_ROW);
         return text.isEmpty()
                 ? Optional.empty()
                 : Optional.of(RestoredMark.parse(text.get(), "the record "

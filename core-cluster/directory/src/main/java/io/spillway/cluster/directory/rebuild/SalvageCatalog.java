@@ -52,7 +52,8 @@ public final class SalvageCatalog implements AutoCloseable {
     }
 
     public synchronized <T extends Record> List<T> find(String id, Class<T> kind) {
-        return file.all("SELECT value FROM found WHERE id=? AND kind=?", row -> Cbor.decode(row.bytes(1), kind), id,
+        return file.queryAll("SELECT value FROM found WHERE id=? AND kind=?", row -> Cbor.decode(row.bytes(1), kind),
+                id,
                 kind.getSimpleName());
     }
 
@@ -62,7 +63,7 @@ public final class SalvageCatalog implements AutoCloseable {
     }
 
     private synchronized Optional<ObjectKey> keyAfter(byte[] key) {
-        return file.one("SELECT key FROM item WHERE key>? ORDER BY key LIMIT 1",
+        return file.queryFirst("SELECT key FROM item WHERE key>? ORDER BY key LIMIT 1",
                 row -> ObjectKey.fromUtf8(row.bytes(1)), key);
     }
 
@@ -71,7 +72,7 @@ public final class SalvageCatalog implements AutoCloseable {
      * one.
      */
     public synchronized List<Item> items(ObjectKey key) {
-        List<Item> all = file.all("SELECT id, stamp FROM item WHERE key=? ORDER BY stamp, id",
+        List<Item> all = file.queryAll("SELECT id, stamp FROM item WHERE key=? ORDER BY stamp, id",
                 row -> new Item(new VersionId(row.text(1)), row.number(2) != AFTER_BACKUP, false), key.utf8());
         Queue<Item> unknown = new ArrayDeque<>(all.stream().filter(item -> !item.backedUp).toList());
         List<Item> ordered = new ArrayList<>();

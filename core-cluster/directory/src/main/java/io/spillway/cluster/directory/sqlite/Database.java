@@ -40,7 +40,10 @@ public final class Database implements AutoCloseable {
     static final int CACHE_KIB = 256;
     /** A writer of the same file holds its lock for one transaction; readers of WAL do not wait at all. */
     private static final int BUSY_TIMEOUT_MILLIS = 10_000;
-    /** The flusher checkpoints long before 32 MiB. No checkpoint passes an open reader: see {@link LoggedFile#step}. */
+    /**
+     * The flusher checkpoints long before 32 MiB. No checkpoint passes an open reader: see
+     * {@link LoggedFile#runReadStep}.
+     */
     static final int AUTOCHECKPOINT_PAGES = 8192;
 
     /** This many SQLite VM instructions take a few milliseconds. */
@@ -56,7 +59,7 @@ public final class Database implements AutoCloseable {
     private final Set<String> knownTables = new HashSet<>();
     private final Connection connection;
     private final DB driver;
-    private final Map<String, PreparedStatement> prepared = new HashMap<>();
+    private final Map<String, PreparedStatement> statementCache = new HashMap<>();
     private final RowChecksum checksum = new RowChecksum();
     /** The prepared statements of batches, which hold much memory. */
     private final Set<String> batchStatements = new HashSet<>();
@@ -113,7 +116,7 @@ public final class Database implements AutoCloseable {
         }
         Database database = connect(file, false, readOnly);
         try {
-            int applicationId = database.one("PRAGMA application_id", row -> row.integer(1)).orElse(0);
+            int applicationId = database.queryFirst("PRAGMA application_id", row -> row.integer(1)).orElse(0);
             int version = database.version();
             if (applicationId != format.applicationId()) {
                 throw new DamagedFileException(file + " is not a " + format.kind());
@@ -171,7 +174,7 @@ public final class Database implements AutoCloseable {
      * Runs SQLite's integrity check on all tables and indexes. It is slow, and meant for files received from elsewhere.
      */
     public void requireIntegrity() {
-        String verdict = one("PRAGMA integrity_check(1)", row -> row.text(1)).orElse("no answer");
+        String verdict = queryFirst("PRAGMA integrity_check(1)", row -> row.text(1)).orElse("no answer");
         if (!verdict.equals("ok")) {
             throw new DamagedFileException(file + " is damaged: " + verdict);
         }
@@ -179,7 +182,7 @@ public final class Database implements AutoCloseable {
 
     /** SQLite's user_version, as of the open transaction. */
     public int version() {
-        return one("SELECT user_version FROM pragma_user_version", row -> row.integer(1)).orElse(0);
+        return queryFirst("SELECT user_version FROM pragma_user_version", row -> row.integer(1)).orElse(0);
     }
 
     /**
@@ -188,7 +191,8 @@ public final class Database implements AutoCloseable {
      */
     public boolean hasTable(String name) {
         return knownTables.contains(name)
-                || one("SELECT 1 FROM sqlite_schema WHERE type='table' AND name=?", _ -> knownTables.add(name), name)
+                || queryFirst("SELECT 1 FROM sqlite_schema WHERE type='table' AND name=?", _ -> knownTables.add(name),
+                        name)
                         .isPresent();
     }
 
@@ -267,7 +271,7 @@ public final class Database implements AutoCloseable {
     /** Frees the memory of multi-row statements. The next batch prepares them again. */
     void closeBatchStatements() {
         for (String sql : List.copyOf(batchStatements)) {
-            try (PreparedStatement _ = prepared.remove(sql)) {
+            try (PreparedStatement _ = statementCache.remove(sql)) {
                 batchStatements.remove(sql);
             } catch (SQLException e) {
                 throw SqliteErrors.translate(file, e);
@@ -298,7 +302,7 @@ public final class Database implements AutoCloseable {
 
     private int executeUpdate(String sql, @Nullable Object[] values) {
         try {
-            return (int) driver.executeUpdate((CoreStatement) prepared(sql), values);
+            return (int) driver.executeUpdate((CoreStatement) prepareCached(sql), values);
         } catch (SQLException e) {
             throw translateAndEvict(sql, e);
         }
@@ -308,7 +312,7 @@ public final class Database implements AutoCloseable {
      * Translates an error and evicts its statement from the cache, because the driver closes it after a serious error.
      */
     private RuntimeException translateAndEvict(String sql, SQLException error) {
-        try (PreparedStatement _ = prepared.remove(sql)) {
+        try (PreparedStatement _ = statementCache.remove(sql)) {
             return SqliteErrors.translate(file, error);
         } catch (SQLException e) {
             error.addSuppressed(e);
@@ -317,7 +321,7 @@ public final class Database implements AutoCloseable {
     }
 
     /** Runs statements in one transaction, which is rolled back if any fails. */
-    public <T> T transaction(Supplier<T> statements) {
+    public <T> T inTransaction(Supplier<T> statements) {
         update("BEGIN IMMEDIATE");
         try {
             T result = statements.get();
@@ -363,7 +367,7 @@ public final class Database implements AutoCloseable {
      * @param skippedTables tables to skip, because their checksums omit a column
      */
     public void verifyAllRows(Set<String> skippedTables) {
-        for (String table : all("""
+        for (String table : queryAll("""
                 SELECT t.name FROM sqlite_schema t WHERE t.type='table'
                 AND (SELECT c.name FROM pragma_table_info(t.name) c ORDER BY c.cid DESC LIMIT 1)='crc'""",
                 row -> row.text(1))) {
@@ -375,10 +379,10 @@ public final class Database implements AutoCloseable {
 
     /** Compares the checksum of every row of one table. */
     public void verifyTable(String table) {
-        List<String> types = all("SELECT type FROM pragma_table_info(?) ORDER BY cid", row -> row.text(1), table);
+        List<String> types = queryAll("SELECT type FROM pragma_table_info(?) ORDER BY cid", row -> row.text(1), table);
         String sql = "SELECT * FROM " + table;
         try {
-            query((CoreStatement) prepared(sql), row -> {
+            query((CoreStatement) prepareCached(sql), row -> {
                 row.startChecksum();
                 for (int column = 1; column < types.size(); column++) {
                     Object _ = switch (types.get(column - 1)) {
@@ -401,7 +405,7 @@ public final class Database implements AutoCloseable {
         return checksum.finish();
     }
 
-    public <T> Optional<T> one(String sql, Row.Reader<T> reader, @Nullable Object... values) {
+    public <T> Optional<T> queryFirst(String sql, Row.Reader<T> reader, @Nullable Object... values) {
         List<T> first = new ArrayList<>(1);
         query(sql, row -> {
             first.add(reader.read(row));
@@ -410,7 +414,7 @@ public final class Database implements AutoCloseable {
         return first.isEmpty() ? Optional.empty() : Optional.of(first.getFirst());
     }
 
-    public <T> List<T> all(String sql, Row.Reader<T> reader, @Nullable Object... values) {
+    public <T> List<T> queryAll(String sql, Row.Reader<T> reader, @Nullable Object... values) {
         List<T> rows = new ArrayList<>();
         query(sql, row -> rows.add(reader.read(row)), values);
         return rows;
@@ -458,7 +462,7 @@ public final class Database implements AutoCloseable {
 
     private void query(String sql, Row.Reader<Boolean> reader, @Nullable Object... values) {
         try {
-            query((CoreStatement) prepared(sql), reader, values);
+            query((CoreStatement) prepareCached(sql), reader, values);
         } catch (SQLException e) {
             throw translateAndEvict(sql, e);
         }
@@ -491,11 +495,11 @@ public final class Database implements AutoCloseable {
         return result == Codes.SQLITE_ROW;
     }
 
-    private PreparedStatement prepared(String sql) throws SQLException {
-        PreparedStatement statement = prepared.get(sql);
+    private PreparedStatement prepareCached(String sql) throws SQLException {
+        PreparedStatement statement = statementCache.get(sql);
         if (statement == null) {
             statement = connection.prepareStatement(sql);
-            prepared.put(sql, statement);
+            statementCache.put(sql, statement);
         }
         return statement;
     }
@@ -503,7 +507,7 @@ public final class Database implements AutoCloseable {
     @Override
     public void close() {
         try {
-            for (PreparedStatement statement : prepared.values()) {
+            for (PreparedStatement statement : statementCache.values()) {
                 statement.close();
             }
             connection.close();

@@ -41,7 +41,7 @@ public final class LoggedFile implements AutoCloseable {
     private final ReentrantLock writeLock = new ReentrantLock();
     private final Deque<Database> idleReaders = new ArrayDeque<>();
     private final Semaphore readers = new Semaphore(MAX_READERS);
-    private final AtomicInteger users = new AtomicInteger();
+    private final AtomicInteger referenceCount = new AtomicInteger();
 
     private final ReentrantLock positionLock = new ReentrantLock();
     /** The first entry committed since the last flush began, and the first of those that a running flush covers. */
@@ -90,7 +90,7 @@ public final class LoggedFile implements AutoCloseable {
      */
     public <T> T write(Supplier<List<Consumer<Database>>> prefetch, Function<Database, T> work) {
         return write(database -> tuning.isBoosted()
-                ? prefetcher.during(prefetch.get(), () -> work.apply(database))
+                ? prefetcher.prefetchDuring(prefetch.get(), () -> work.apply(database))
                 : work.apply(database));
     }
 
@@ -214,7 +214,7 @@ public final class LoggedFile implements AutoCloseable {
      */
     private static boolean vacuumStep(Database database, boolean begun) {
         long free = freePages(database);
-        long all = database.one("PRAGMA page_count", row -> row.number(1)).orElse(0L);
+        long all = database.queryFirst("PRAGMA page_count", row -> row.number(1)).orElse(0L);
         if (free <= (begun ? 0 : Math.max(KEPT_FREE_PAGES, all / 8))) {
             return false;
         }
@@ -227,7 +227,7 @@ public final class LoggedFile implements AutoCloseable {
     }
 
     private static long freePages(Database database) {
-        return database.one("PRAGMA freelist_count", row -> row.number(1)).orElse(0L);
+        return database.queryFirst("PRAGMA freelist_count", row -> row.number(1)).orElse(0L);
     }
 
     /** Returns whether the file has unsynced entries, pages to vacuum, or an enlarged cache to release. */
@@ -273,11 +273,11 @@ public final class LoggedFile implements AutoCloseable {
 
     /** Returns the pages that are still only in the WAL. PASSIVE waits for nobody, and NOOP only counts. */
     private static long checkpoint(Database database, String mode) {
-        return database.one("PRAGMA main.wal_checkpoint(" + mode + ")", row -> row.number(2) - row.number(3))
+        return database.queryFirst("PRAGMA main.wal_checkpoint(" + mode + ")", row -> row.number(2) - row.number(3))
                 .orElse(0L);
     }
 
-    /** A further connection, for {@link #step}. The caller closes it. */
+    /** A further connection, for {@link #runReadStep}. The caller closes it. */
     public Database connect() {
         return Database.open(path, format);
     }
@@ -288,7 +288,7 @@ public final class LoggedFile implements AutoCloseable {
      *
      * @param atStart runs on the writer, in exactly the state that {@code work} then reads
      */
-    public <S, T> T step(Database reader, Function<Database, S> atStart, Function<S, T> work) {
+    public <S, T> T runReadStep(Database reader, Function<Database, S> atStart, Function<S, T> work) {
         stepLock.lock();
         try {
             boolean due = write(database -> checkpoint(database, "NOOP")) >= CHECKPOINT_PAGES;
@@ -315,7 +315,8 @@ public final class LoggedFile implements AutoCloseable {
     /** Drops a temporary table of the writer, and the triggers whose names begin with its name and an underscore. */
     public void dropTemporary(String table) {
         boolean _ = write(database -> {
-            database.all("SELECT name FROM temp.sqlite_schema WHERE type='trigger' AND name GLOB ?", row -> row.text(1),
+            database.queryAll("SELECT name FROM temp.sqlite_schema WHERE type='trigger' AND name GLOB ?",
+                    row -> row.text(1),
                     table + "_*").forEach(trigger -> database.execute("DROP TRIGGER temp." + trigger));
             database.execute("DROP TABLE IF EXISTS temp." + table);
             return true;
@@ -329,15 +330,15 @@ public final class LoggedFile implements AutoCloseable {
 
     /** Pins the file, so that it is not closed while in use. */
     public void retain() {
-        users.incrementAndGet();
+        referenceCount.incrementAndGet();
     }
 
     public void release() {
-        users.decrementAndGet();
+        referenceCount.decrementAndGet();
     }
 
     public boolean isUsed() {
-        return users.get() > 0;
+        return referenceCount.get() > 0;
     }
 
     /** Closes the connections; the last one moves the write-ahead log into the file and syncs it. */

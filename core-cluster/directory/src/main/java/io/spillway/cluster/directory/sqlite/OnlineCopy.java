@@ -47,7 +47,7 @@ public final class OnlineCopy {
         }
 
         /** Whether the copy has this table, index or trigger. */
-        default boolean defines(String type, String name) {
+        default boolean includesSchemaObject(String type, String name) {
             return true;
         }
     }
@@ -71,7 +71,7 @@ public final class OnlineCopy {
             // Repeated if the file is migrated meanwhile: at most once for each format level.
             try (Database reader = file.connect()) {
                 reader.runWhile(proceed);
-                attach(reader, copy, maxBytes);
+                attachDestination(reader, copy, maxBytes);
                 done = new OnlineCopy(file, reader, content).run(content);
             }
         } while (!done);
@@ -80,7 +80,7 @@ public final class OnlineCopy {
     /**
      * Attaches a new, empty database as {@code copy}. It has no journal, since it is worthless until it is complete.
      */
-    public static void attach(Database reader, Path copy, long maxBytes) {
+    public static void attachDestination(Database reader, Path copy, long maxBytes) {
         try {
             Database.deleteWithCompanions(copy);
             Files.createFile(copy);
@@ -91,22 +91,22 @@ public final class OnlineCopy {
         reader.update("ATTACH ? AS copy", copy.toString());
         for (String pragma : List.of("journal_mode=OFF", "synchronous=OFF", "auto_vacuum=INCREMENTAL",
                 "cache_size=-8192",
-                "max_page_count=" + Math.clamp(maxBytes / pragma(reader, "page_size"), 1, Integer.MAX_VALUE),
-                "application_id=" + pragma(reader, "application_id"), "user_version=" + reader.version())) {
+                "max_page_count=" + Math.clamp(maxBytes / readPragma(reader, "page_size"), 1, Integer.MAX_VALUE),
+                "application_id=" + readPragma(reader, "application_id"), "user_version=" + reader.version())) {
             reader.execute("PRAGMA copy." + pragma);
         }
     }
 
-    private static long pragma(Database reader, String name) {
-        return reader.one("PRAGMA main." + name, row -> row.number(1)).orElseThrow();
+    private static long readPragma(Database reader, String name) {
+        return reader.queryFirst("PRAGMA main." + name, row -> row.number(1)).orElseThrow();
     }
 
     private boolean run(Content content) {
-        define("table", content);
-        define("index", content);
+        copySchemaObjects("table", content);
+        copySchemaObjects("index", content);
         reader.execute("PRAGMA copy.user_version=" + version);
-        if (pragma(reader, "page_count") * pragma(reader, "page_size") <= SMALL_BYTES) {
-            return file.step(reader, _ -> true, _ -> {
+        if (readPragma(reader, "page_count") * readPragma(reader, "page_size") <= SMALL_BYTES) {
+            return file.runReadStep(reader, _ -> true, _ -> {
                 tables.forEach(table -> reader.execute(table.copyWhere("true")));
                 return finish(content);
             });
@@ -116,14 +116,14 @@ public final class OnlineCopy {
         try {
             boolean _ = file.write(writer -> {
                 writer.execute(keyList);
-                tables.forEach(table -> table.triggers(changes, "INSERT INTO " + changes + " VALUES (%s)")
+                tables.forEach(table -> table.changeTriggersSql(changes, "INSERT INTO " + changes + " VALUES (%s)")
                         .forEach(trigger -> writer.execute("CREATE TEMP TRIGGER " + trigger)));
                 return true;
             });
             boolean complete;
             do {
-                complete = file.step(reader, this::takeChanges, changed -> {
-                    refresh(changed);
+                complete = file.runReadStep(reader, this::takeChanges, changed -> {
+                    recopyChangedRows(changed);
                     for (int page = 0; page < PAGES_PER_STEP && !remaining.isEmpty(); page++) {
                         copyPage(remaining.getFirst());
                     }
@@ -140,15 +140,15 @@ public final class OnlineCopy {
     private boolean finish(Content content) {
         boolean sameSchema = reader.version() == version;
         if (sameSchema) {
-            define("trigger", content);
+            copySchemaObjects("trigger", content);
         }
         return sameSchema;
     }
 
-    private void define(String type, Content content) {
-        reader.all("SELECT name, sql FROM main.sqlite_schema WHERE type=? AND sql IS NOT NULL",
+    private void copySchemaObjects(String type, Content content) {
+        reader.queryAll("SELECT name, sql FROM main.sqlite_schema WHERE type=? AND sql IS NOT NULL",
                 row -> Map.entry(row.text(1), row.text(2)), type).stream()
-                .filter(entry -> content.defines(type, entry.getKey()))
+                .filter(entry -> content.includesSchemaObject(type, entry.getKey()))
                 .forEach(entry -> reader.execute(entry.getValue().replaceFirst("(TABLE|INDEX|TRIGGER) ", "$0copy.")));
     }
 
@@ -158,14 +158,15 @@ public final class OnlineCopy {
         return changed;
     }
 
-    private void refresh(List<Object[]> changed) {
-        RowWrite insert = RowWrite.into("INSERT", changes, 4);
+    private void recopyChangedRows(List<Object[]> changed) {
+        RowWrite insert = RowWrite.insertInto("INSERT", changes, 4);
         boolean _ = reader.inBatch(() -> {
             changed.forEach(key -> reader.write(insert, key));
             return true;
         });
         Set<Object> names = changed.stream().map(key -> key[0]).collect(Collectors.toSet());
-        tables.stream().filter(table -> names.contains(table.name())).forEach(table -> table.refresh(reader, changes));
+        tables.stream().filter(table -> names.contains(table.name()))
+                .forEach(table -> table.recopyRows(reader, changes));
         reader.update("DELETE FROM " + changes);
     }
 
@@ -176,7 +177,7 @@ public final class OnlineCopy {
         String rest = (cursor.isEmpty() ? "true" : "(" + key + ")>" + values) + " ORDER BY " + key;
         Object[] after = cursor.orElse(new Object[0]);
         reader.update(table.copyWhere(rest + " LIMIT " + PAGE_SIZE + " ON CONFLICT DO NOTHING"), after);
-        cursor = reader.one(
+        cursor = reader.queryFirst(
                 "SELECT %s FROM main.%s WHERE %s LIMIT 1 OFFSET %s".formatted(key, table.name(), rest, PAGE_SIZE - 1),
                 Row::key, after);
         cursor.ifPresentOrElse(

@@ -24,27 +24,28 @@ final class Prefetcher implements AutoCloseable {
     private static final Executor THREADS = Executors
             .newCachedThreadPool(Thread.ofPlatform().name("directory-prefetch").daemon().factory());
 
-    private final Supplier<Database> connect;
+    private final Supplier<Database> connectionFactory;
     /** These connections are separate from the file's readers, so that no client waits for a prefetch. */
-    private final Queue<Database> idle = new ConcurrentLinkedQueue<>();
+    private final Queue<Database> idleConnections = new ConcurrentLinkedQueue<>();
 
-    Prefetcher(Supplier<Database> connect) {
-        this.connect = connect;
+    Prefetcher(Supplier<Database> connectionFactory) {
+        this.connectionFactory = connectionFactory;
     }
 
     /**
      * Runs the queries while the work lasts, and drops the rest. No read transaction outlives the call, so none blocks
      * the flusher's checkpoint.
      */
-    <T> T during(List<Consumer<Database>> queries, Supplier<T> work) {
+    <T> T prefetchDuring(List<Consumer<Database>> queries, Supplier<T> work) {
         Queue<Consumer<Database>> pending = new ConcurrentLinkedQueue<>(queries);
         List<CompletableFuture<Void>> workers = new ArrayList<>();
         try {
             while (workers.size() < Math.min(THREADS_PER_FILE, queries.size())) {
-                workers.add(CompletableFuture.runAsync(() -> drain(pending), THREADS).exceptionally(failure -> {
-                    LOG.debug("a prefetch failed; the writer reports any damage that affects it", failure);
-                    return null;
-                }));
+                workers.add(
+                        CompletableFuture.runAsync(() -> runPendingQueries(pending), THREADS).exceptionally(failure -> {
+                            LOG.debug("a prefetch failed; the writer reports any damage that affects it", failure);
+                            return null;
+                        }));
             }
             return work.get();
         } finally {
@@ -53,9 +54,9 @@ final class Prefetcher implements AutoCloseable {
         }
     }
 
-    private void drain(Queue<Consumer<Database>> pending) {
-        Database kept = idle.poll();
-        Database reader = kept == null ? connect.get() : kept;
+    private void runPendingQueries(Queue<Consumer<Database>> pending) {
+        Database kept = idleConnections.poll();
+        Database reader = kept == null ? connectionFactory.get() : kept;
         boolean reusable = false;
         try {
             reader.update("BEGIN");
@@ -66,7 +67,7 @@ final class Prefetcher implements AutoCloseable {
             reusable = true;
         } finally {
             if (reusable) {
-                idle.add(reader);
+                idleConnections.add(reader);
             } else {
                 reader.close();
             }
@@ -76,7 +77,7 @@ final class Prefetcher implements AutoCloseable {
     /** Closes the connections. A later prefetch opens new ones. */
     @Override
     public void close() {
-        for (Database reader = idle.poll(); reader != null; reader = idle.poll()) {
+        for (Database reader = idleConnections.poll(); reader != null; reader = idleConnections.poll()) {
             reader.close();
         }
     }

@@ -12,14 +12,14 @@ import org.sqlite.core.DB;
 public final class Row {
     private final Path file;
     private final DB driver;
-    private final long statement;
+    private final long statementHandle;
     private final RowChecksum checksum;
-    private boolean checked;
+    private boolean isChecksumming;
 
-    Row(Path file, DB driver, long statement, RowChecksum checksum) {
+    Row(Path file, DB driver, long statementHandle, RowChecksum checksum) {
         this.file = file;
         this.driver = driver;
-        this.statement = statement;
+        this.statementHandle = statementHandle;
         this.checksum = checksum;
     }
 
@@ -29,19 +29,19 @@ public final class Row {
      */
     public void startChecksum() {
         checksum.finish();
-        checked = true;
+        isChecksumming = true;
     }
 
     /**
      * Makes sure that the values read since {@link #startChecksum} are those that {@link Database#updateChecked} wrote.
      */
     public void verifyChecksum(String table, int checksumColumn) throws SQLException {
-        verifyExpectedChecksum(table, driver.column_int(statement, checksumColumn - 1));
+        verifyExpectedChecksum(table, driver.column_int(statementHandle, checksumColumn - 1));
     }
 
     /** Verifies the values read against a checksum from {@link Database#checksumOf} that is stored elsewhere. */
     public void verifyExpectedChecksum(String table, int expected) {
-        checked = false;
+        isChecksumming = false;
         if (checksum.finish() != expected) {
             throw new DamagedRowException(file + " is damaged: a row of table " + table
                     + " has a checksum mismatch; the disk or another program has changed it");
@@ -49,8 +49,8 @@ public final class Row {
     }
 
     public long number(int column) throws SQLException {
-        long value = driver.column_long(statement, column - 1);
-        if (checked) {
+        long value = driver.column_long(statementHandle, column - 1);
+        if (isChecksumming) {
             checksum.add(value);
         }
         return value;
@@ -71,8 +71,8 @@ public final class Row {
     }
 
     public byte @Nullable [] bytesOrNull(int column) throws SQLException {
-        byte[] value = driver.column_blob(statement, column - 1);
-        if (checked) {
+        byte[] value = driver.column_blob(statementHandle, column - 1);
+        if (isChecksumming) {
             checksum.add(value);
         }
         return value;
@@ -85,9 +85,9 @@ public final class Row {
     }
 
     public @Nullable Long numberOrNull(int column) throws SQLException {
-        long value = driver.column_long(statement, column - 1);
-        boolean absent = value == 0 && driver.column_type(statement, column - 1) == Codes.SQLITE_NULL;
-        if (checked) {
+        long value = driver.column_long(statementHandle, column - 1);
+        boolean absent = value == 0 && driver.column_type(statementHandle, column - 1) == Codes.SQLITE_NULL;
+        if (isChecksumming) {
             if (absent) {
                 checksum.add((byte[]) null);
             } else {
@@ -99,9 +99,9 @@ public final class Row {
 
     /** Returns all columns of a primary key row, as parameters for another statement. */
     Object[] key() throws SQLException {
-        Object[] values = new Object[driver.column_count(statement)];
+        Object[] values = new Object[driver.column_count(statementHandle)];
         for (int i = 0; i < values.length; i++) {
-            values[i] = switch (driver.column_type(statement, i)) {
+            values[i] = switch (driver.column_type(statementHandle, i)) {
                 case Codes.SQLITE_INTEGER -> number(i + 1);
                 case Codes.SQLITE_TEXT -> text(i + 1);
                 default -> bytes(i + 1);

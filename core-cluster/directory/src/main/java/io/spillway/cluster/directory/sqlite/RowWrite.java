@@ -13,20 +13,20 @@ public final class RowWrite {
     private final String table;
     private final String single;
     private final String multiple;
-    private final int parameters;
+    private final int parameterCount;
     /** A batch uses only a few row counts. */
     private final Map<Integer, String> byRows = new ConcurrentHashMap<>();
 
     /** @param multiple has {@code %s} in place of the rows */
-    private RowWrite(String table, int parameters, String single, String multiple) {
+    private RowWrite(String table, int parameterCount, String single, String multiple) {
         this.table = table;
-        this.parameters = parameters;
+        this.parameterCount = parameterCount;
         this.single = single;
         this.multiple = multiple;
     }
 
     /** @param verb {@code INSERT}, {@code INSERT OR IGNORE} or {@code REPLACE} */
-    public static RowWrite into(String verb, String table, int columns) {
+    public static RowWrite insertInto(String verb, String table, int columns) {
         String sql = verb + " INTO " + table + " VALUES %s";
         return new RowWrite(table, columns, sql.formatted(placeholders(columns)), sql);
     }
@@ -40,19 +40,20 @@ public final class RowWrite {
         List<String> all = List.of(columns.split(" "));
         UnaryOperator<String> bound = column -> column + "=?" + (all.indexOf(column) + 1);
         return new RowWrite(table, all.size(),
-                "UPDATE " + table + " SET " + join(changed, bound, ", ") + " WHERE " + join(key, bound, " AND "),
+                "UPDATE " + table + " SET " + joinColumns(changed, bound, ", ") + " WHERE "
+                        + joinColumns(key, bound, " AND "),
                 "INSERT INTO " + table + " VALUES %s ON CONFLICT (" + key.replace(' ', ',') + ") DO UPDATE SET "
-                        + join(changed, column -> column + "=excluded." + column, ", "));
+                        + joinColumns(changed, column -> column + "=excluded." + column, ", "));
     }
 
     /** @param key the columns of the primary key, separated by spaces */
     public static RowWrite delete(String table, String key) {
         String delete = "DELETE FROM " + table + " WHERE ";
-        return new RowWrite(table, key.split(" ").length, delete + join(key, column -> column + "=?", " AND "),
+        return new RowWrite(table, key.split(" ").length, delete + joinColumns(key, column -> column + "=?", " AND "),
                 delete + "(" + key.replace(' ', ',') + ") IN (SELECT * FROM (VALUES %s))");
     }
 
-    private static String join(String columns, UnaryOperator<String> term, String separator) {
+    private static String joinColumns(String columns, UnaryOperator<String> term, String separator) {
         return Stream.of(columns.split(" ")).map(term).collect(Collectors.joining(separator));
     }
 
@@ -68,6 +69,7 @@ public final class RowWrite {
         return rows == 1
                 ? single
                 : byRows.computeIfAbsent(rows,
-                        _ -> multiple.formatted(String.join(",", Collections.nCopies(rows, placeholders(parameters)))));
+                        _ -> multiple
+                                .formatted(String.join(",", Collections.nCopies(rows, placeholders(parameterCount)))));
     }
 }

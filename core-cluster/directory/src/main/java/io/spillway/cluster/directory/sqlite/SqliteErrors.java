@@ -19,14 +19,14 @@ final class SqliteErrors {
     static RuntimeException translate(Path file, SQLException error) {
         int extended = error instanceof SQLiteException sqlite ? sqlite.getResultCode().code : 0;
         if (extended == IOERR_SHMSIZE) {
-            return exhausted(file, error);
+            return diskFullError(file, error);
         }
         // The primary result codes of https://sqlite.org/rescode.html.
         return switch (extended & 0xff) {
             case 11, 26 -> new DamagedFileException(file + " is damaged: " + error.getMessage(), error);
             // 7: no memory. 14: it is there and cannot be opened (too many open files, permissions), which says nothing
             // of its content. 9: a scan was aborted to save the disk.
-            case 7, 9, 13, 14 -> exhausted(file, error);
+            case 7, 9, 13, 14 -> diskFullError(file, error);
             case 10 -> new VolumeFailedException("the volume of " + file + " failed: " + error.getMessage(), error);
             case 19 -> new ConstraintViolationException(file + ": " + error.getMessage(), error);
             // Anything else is a statement that this program got wrong.
@@ -37,7 +37,7 @@ final class SqliteErrors {
         };
     }
 
-    private static VolumeExhaustedException exhausted(Path file, SQLException error) {
+    private static VolumeExhaustedException diskFullError(Path file, SQLException error) {
         return new VolumeExhaustedException("there was no space to write " + file + ": " + error.getMessage(), error);
     }
 }

@@ -20,18 +20,18 @@ public record Table(String name, String definition, List<String> key, List<Strin
     }
 
     public static List<Table> allOf(Database file) {
-        return file.all("SELECT name, sql FROM main.sqlite_schema WHERE type='table' ORDER BY name", row -> {
+        return file.queryAll("SELECT name, sql FROM main.sqlite_schema WHERE type='table' ORDER BY name", row -> {
             String name = row.text(1);
-            List<String> key = file.all("SELECT name FROM pragma_table_info(?,'main') WHERE pk>0 ORDER BY pk",
+            List<String> key = file.queryAll("SELECT name FROM pragma_table_info(?,'main') WHERE pk>0 ORDER BY pk",
                     column -> column.text(1), name);
-            List<String> descending = file.all("SELECT name FROM pragma_index_xinfo(?,'main') WHERE \"desc\"",
+            List<String> descending = file.queryAll("SELECT name FROM pragma_index_xinfo(?,'main') WHERE \"desc\"",
                     column -> column.text(1), name);
             return new Table(name, row.text(2), key,
                     key.stream().takeWhile(column -> !descending.contains(column)).toList(), "*");
         });
     }
 
-    public Table selecting(String other) {
+    public Table withColumns(String other) {
         return new Table(name, definition, key, ascending, other);
     }
 
@@ -42,7 +42,7 @@ public record Table(String name, String definition, List<String> key, List<Strin
      * @param insert adds a row to a key list; {@code %s} stands for its values
      * @return what follows {@code CREATE TRIGGER} in each statement
      */
-    public List<String> triggers(String prefix, String insert) {
+    public List<String> changeTriggersSql(String prefix, String insert) {
         String before = insert.formatted(keyOf("old."));
         String after = insert.formatted(keyOf("new."));
         String trigger = prefix + "_" + name + "_%s AFTER %s ON " + name + " BEGIN %s; END";
@@ -62,7 +62,7 @@ public record Table(String name, String definition, List<String> key, List<Strin
     }
 
     /** Makes the listed rows in the attached database {@code copy} equal to the original's. */
-    public void refresh(Database file, String keyList) {
+    public void recopyRows(Database file, String keyList) {
         file.execute("DELETE FROM copy." + name + " WHERE " + listedIn(keyList));
         file.execute(copyWhere(listedIn(keyList)));
     }

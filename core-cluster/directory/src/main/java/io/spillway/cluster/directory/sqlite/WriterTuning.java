@@ -38,19 +38,19 @@ final class WriterTuning {
             flushesLeft = busy ? GRACE_FLUSHES : left - 1;
             if (!isBoosted()) {
                 SLOTS.release();
-                set(writer, Database.CACHE_KIB, Database.AUTOCHECKPOINT_PAGES, Database.WAL_SIZE_LIMIT_BYTES);
+                applyPragmas(writer, Database.CACHE_KIB, Database.AUTOCHECKPOINT_PAGES, Database.WAL_SIZE_LIMIT_BYTES);
                 writer.truncateWal();
             } else if (busy) {
-                set(writer, CACHE_KIB, WAL_PAGES, kept);
+                applyPragmas(writer, CACHE_KIB, WAL_PAGES, kept);
             }
-        } else if (busy && writer.one("PRAGMA page_count", row -> row.number(1)).orElse(0L) >= LARGE_PAGES
+        } else if (busy && writer.queryFirst("PRAGMA page_count", row -> row.number(1)).orElse(0L) >= LARGE_PAGES
                 && SLOTS.tryAcquire()) {
             flushesLeft = GRACE_FLUSHES;
-            set(writer, CACHE_KIB, WAL_PAGES, kept);
+            applyPragmas(writer, CACHE_KIB, WAL_PAGES, kept);
         }
     }
 
-    private static void set(Database writer, int cacheKib, int walPages, int walKeptBytes) {
+    private static void applyPragmas(Database writer, int cacheKib, int walPages, int walKeptBytes) {
         writer.execute("PRAGMA main.cache_size=-" + cacheKib);
         writer.execute("PRAGMA wal_autocheckpoint=" + walPages);
         writer.execute("PRAGMA main.journal_size_limit=" + walKeptBytes);

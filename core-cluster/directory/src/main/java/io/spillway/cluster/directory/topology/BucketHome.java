@@ -7,7 +7,7 @@ package io.spillway.cluster.directory.topology;
  * @param other the second group of the last move
  */
 public record BucketHome(int group, long move, Phase phase, int other) {
-    public static final BucketHome ROOT = in(GroupMap.ROOT);
+    public static final BucketHome ROOT = settledInGroup(GroupMap.ROOT);
     public static final String PREFIX = GroupMap.PREFIX + "bucket/";
 
     public enum Phase {
@@ -18,7 +18,7 @@ public record BucketHome(int group, long move, Phase phase, int other) {
         DECIDED
     }
 
-    public static BucketHome in(int group) {
+    public static BucketHome settledInGroup(int group) {
         return new BucketHome(group, 0, Phase.SETTLED, group);
     }
 

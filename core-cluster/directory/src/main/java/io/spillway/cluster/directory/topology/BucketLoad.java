@@ -26,7 +26,7 @@ public record BucketLoad(ContainerRef bucket, int group, long objects) {
         return loads;
     }
 
-    public static int lightest(Map<Integer, Long> loads) {
+    public static int leastLoadedGroup(Map<Integer, Long> loads) {
         return Collections.min(loads.entrySet(), Map.Entry.comparingByValue()).getKey();
     }
 
@@ -37,7 +37,7 @@ public record BucketLoad(ContainerRef bucket, int group, long objects) {
         for (BucketLoad bucket : buckets.stream().sorted(Comparator
                 .comparing((BucketLoad each) -> each.group != GroupMap.ROOT).thenComparingLong(each -> -each.objects))
                 .toList()) {
-            int to = lightest(loads);
+            int to = leastLoadedGroup(loads);
             // The margin keeps buckets of about the same size from changing places.
             if (bucket.group == GroupMap.ROOT
                     || loads.getOrDefault(bucket.group, 0L) - loads.getOrDefault(to, 0L) > bucket.weight() * 3 / 2) {

@@ -42,7 +42,7 @@ public record GroupMap(List<Node> nodes, List<Group> groups) {
      * votes.
      */
     public record Replica(String name, String address) {
-        public static Replica on(Node node) {
+        public static Replica newOnNode(Node node) {
             return new Replica(node.id() + "." + UUID.randomUUID().toString().substring(0, 8), node.address());
         }
 
@@ -75,11 +75,11 @@ public record GroupMap(List<Node> nodes, List<Group> groups) {
         }
 
         /** The replica that a node should run. */
-        public Optional<Replica> on(String node) {
+        public Optional<Replica> findReplicaOnNode(String node) {
             return replicas().stream().filter(replica -> replica.node().equals(node)).findFirst();
         }
 
-        public Group wanting(List<Replica> next) {
+        public Group withWantedMembers(List<Replica> next) {
             return new Group(id, generation, members, next);
         }
 
@@ -113,7 +113,7 @@ public record GroupMap(List<Node> nodes, List<Group> groups) {
     }
 
     /** How many more of a group's nodes can fail; negative without a quorum. */
-    public int tolerance(Group group, Predicate<String> reachable) {
+    public int tolerableNodeFailures(Group group, Predicate<String> reachable) {
         return (int) group.members.stream().map(Replica::node).filter(id -> node(id).isPresent() && reachable.test(id))
                 .count()
                 - group.members.size() / 2 - 1;
@@ -126,10 +126,10 @@ public record GroupMap(List<Node> nodes, List<Group> groups) {
     }
 
     public GroupMap with(Node node) {
-        return new GroupMap(Stream.concat(without(node.id()).nodes.stream(), Stream.of(node)).toList(), groups);
+        return new GroupMap(Stream.concat(withoutNode(node.id()).nodes.stream(), Stream.of(node)).toList(), groups);
     }
 
-    public GroupMap without(String node) {
+    public GroupMap withoutNode(String node) {
         return new GroupMap(nodes.stream().filter(other -> !other.id().equals(node)).toList(), groups);
     }
 

@@ -28,13 +28,13 @@ public final class GroupPlanner {
 
     private final GroupSurvey survey;
     private final Conditions conditions;
-    private final Set<String> lost;
+    private final Set<String> lostNodes;
     /** Nodes that have lost a replica, perhaps with their disk. */
-    private final Set<String> suspect;
-    private final List<Node> eligible;
+    private final Set<String> suspectNodes;
+    private final List<Node> eligibleNodes;
     private final Map<String, String[]> locations = new HashMap<>();
     /** Wanted replicas outside the root, by node. */
-    private final Map<String, Integer> loads = new HashMap<>();
+    private final Map<String, Integer> loadByNode = new HashMap<>();
     private GroupMap map;
 
     /**
@@ -50,26 +50,26 @@ public final class GroupPlanner {
     /** Leadership of a group that should go to another member. */
     public record Transfer(int group, Replica to) {}
 
-    /** @param lost the names of replicas that have been missing for too long */
-    public GroupPlanner(GroupMap map, GroupSurvey survey, Conditions conditions, Set<String> lost) {
+    /** @param lostNodes the names of replicas that have been missing for too long */
+    public GroupPlanner(GroupMap map, GroupSurvey survey, Conditions conditions, Set<String> lostNodes) {
         this.map = map;
         this.survey = survey;
         this.conditions = conditions;
-        this.lost = lost;
-        this.suspect = Stream.concat(lost.stream(), survey.absent().stream()).map(GroupMap::nodeOf)
+        this.lostNodes = lostNodes;
+        this.suspectNodes = Stream.concat(lostNodes.stream(), survey.absent().stream()).map(GroupMap::nodeOf)
                 .collect(Collectors.toSet());
-        this.eligible = map.nodes().stream()
+        this.eligibleNodes = map.nodes().stream()
                 .filter(node -> !node.storageOnly() && !conditions.leaving.contains(node.id())).toList();
         map.groups().forEach(group -> adjustLoads(group, 1));
     }
 
     private void adjustLoads(Group group, int sign) {
         if (group.id() != GroupMap.ROOT) {
-            group.wanted().forEach(replica -> loads.merge(replica.node(), sign, Integer::sum));
+            group.wanted().forEach(replica -> loadByNode.merge(replica.node(), sign, Integer::sum));
         }
     }
 
-    private void plan(Group group) {
+    private void putPlannedGroup(Group group) {
         if (group.id() < map.groups().size()) {
             adjustLoads(map.group(group.id()), -1);
         }
@@ -78,30 +78,31 @@ public final class GroupPlanner {
     }
 
     /** A root with buckets does not grow to five, since each of their writes would cost more. */
-    public GroupMap next(BooleanSupplier rootHoldsBuckets) {
+    public GroupMap planNextMap(BooleanSupplier rootHoldsBuckets) {
         for (Group group : map.groups()) {
             List<Replica> members = survey.leader(group).map(GroupSurvey.Status::members).orElse(List.of());
             if (!members.isEmpty()) {
-                boolean large = group.id() == GroupMap.ROOT && eligible.size() >= LARGE_ROOT_SIZE
+                boolean large = group.id() == GroupMap.ROOT && eligibleNodes.size() >= LARGE_ROOT_SIZE
                         && (members.size() >= LARGE_ROOT_SIZE || !rootHoldsBuckets.getAsBoolean());
-                plan(nextMembership(new Group(group.id(), group.generation(), members, group.wanted()),
-                        large ? LARGE_ROOT_SIZE : Math.clamp(eligible.size(), 1, GROUP_SIZE)));
+                putPlannedGroup(nextMembership(new Group(group.id(), group.generation(), members, group.wanted()),
+                        large ? LARGE_ROOT_SIZE : Math.clamp(eligibleNodes.size(), 1, GROUP_SIZE)));
             } else if (group.members().isEmpty() && group.generation() == 0 && mustLeave(group.wanted().getFirst())) {
                 planNewGroup(group.id());
             }
         }
-        for (int id = map.groups().size(); eligible.size() > GROUP_SIZE && id <= eligible.size(); id++) {
+        for (int id = map.groups().size(); eligibleNodes.size() > GROUP_SIZE && id <= eligibleNodes.size(); id++) {
             planNewGroup(id);
         }
         if (map.groups().stream().noneMatch(Group::changing)) {
-            map.groups().stream().flatMap(group -> improvement(group).stream()).findFirst()
-                    .ifPresent(this::plan);
+            map.groups().stream().flatMap(group -> findBetterPlacement(group).stream()).findFirst()
+                    .ifPresent(this::putPlannedGroup);
         }
         return map;
     }
 
     private void planNewGroup(int id) {
-        bestNode(List.of()).ifPresent(node -> plan(new Group(id, 0, List.of(), List.of(Replica.on(node)))));
+        bestNode(List.of())
+                .ifPresent(node -> putPlannedGroup(new Group(id, 0, List.of(), List.of(Replica.newOnNode(node)))));
     }
 
     private Group nextMembership(Group group, int size) {
@@ -114,16 +115,17 @@ public final class GroupPlanner {
         String leader = survey.leader(group).map(GroupSurvey.Status::name).orElse("");
         Replica worst = Collections.min(members, Comparator.comparing((Replica member) -> !mustLeave(member))
                 .thenComparing(survey::isRunning).thenComparing(member -> member.name().equals(leader)));
-        List<Replica> rest = without(members, worst);
+        List<Replica> rest = withoutMember(members, worst);
         if (members.size() > size) {
-            return group.wanting(canSpare(members, worst) ? rest : members);
+            return group.withWantedMembers(canSpare(members, worst) ? rest : members);
         }
         if (mustLeave(worst) && members.size() >= GROUP_SIZE) {
-            return group.wanting(
-                    bestNode(rest).filter(_ -> canSpare(members, worst)).map(node -> plus(rest, node)).orElse(members));
+            return group.withWantedMembers(
+                    bestNode(rest).filter(_ -> canSpare(members, worst)).map(node -> withReplicaOn(rest, node))
+                            .orElse(members));
         }
-        return group.wanting(bestNode(members).filter(_ -> members.size() < size || mustLeave(worst))
-                .map(node -> plus(members, node)).orElse(members));
+        return group.withWantedMembers(bestNode(members).filter(_ -> members.size() < size || mustLeave(worst))
+                .map(node -> withReplicaOn(members, node)).orElse(members));
     }
 
     /** A running member leaves only a group whose other members run. */
@@ -132,55 +134,55 @@ public final class GroupPlanner {
     }
 
     private boolean mustLeave(Replica replica) {
-        return lost.contains(replica.name()) || eligible.stream()
+        return lostNodes.contains(replica.name()) || eligibleNodes.stream()
                 .noneMatch(node -> node.id().equals(replica.node()) && node.address().equals(replica.address()));
     }
 
-    private Optional<Group> improvement(Group group) {
+    private Optional<Group> findBetterPlacement(Group group) {
         if (!group.members().stream().allMatch(survey::isRunning) || group.members().size() < GROUP_SIZE) {
             return Optional.empty();
         }
         return group.members().stream().flatMap(member -> {
-            List<Replica> rest = without(group.members(), member);
-            return bestNode(rest).filter(node -> !suspect.contains(node.id())).filter(node -> {
+            List<Replica> rest = withoutMember(group.members(), member);
+            return bestNode(rest).filter(node -> !suspectNodes.contains(node.id())).filter(node -> {
                 long closer = sharedFailureDomains(node.id(), rest) - sharedFailureDomains(member.node(), rest);
                 return closer < 0
                         || closer == 0 && group.id() != GroupMap.ROOT && load(member.node()) - load(node.id()) > 1;
-            }).map(node -> group.wanting(plus(rest, node))).stream();
+            }).map(node -> group.withWantedMembers(withReplicaOn(rest, node))).stream();
         }).findFirst();
     }
 
     /** The node for one more member: the farthest from the others, then the least loaded. */
     private Optional<Node> bestNode(List<Replica> others) {
-        return eligible.stream()
+        return eligibleNodes.stream()
                 .filter(node -> survey.nodes().contains(node.id()) && !conditions.locked.contains(node.id())
                         && others.stream().noneMatch(other -> other.node().equals(node.id())))
-                .min(Comparator.comparing((Node node) -> suspect.contains(node.id()))
+                .min(Comparator.comparing((Node node) -> suspectNodes.contains(node.id()))
                         .thenComparingLong(node -> sharedFailureDomains(node.id(), others))
                         .thenComparingLong(node -> load(node.id())));
     }
 
     /** Counts the sites, rooms and racks that a node shares with these replicas. */
     private long sharedFailureDomains(String node, List<Replica> others) {
-        String[] own = location(node);
-        return others.stream().mapToInt(other -> Arrays.mismatch(own, location(other.node())))
+        String[] own = locationParts(node);
+        return others.stream().mapToInt(other -> Arrays.mismatch(own, locationParts(other.node())))
                 .map(shared -> shared < 0 ? own.length : shared).sum();
     }
 
-    private String[] location(String node) {
+    private String[] locationParts(String node) {
         return locations.computeIfAbsent(node, _ -> conditions.locations.getOrDefault(node, "").split("[.]", -1));
     }
 
     private long load(String node) {
-        return loads.getOrDefault(node, 0);
+        return loadByNode.getOrDefault(node, 0);
     }
 
-    private static List<Replica> without(List<Replica> members, Replica member) {
+    private static List<Replica> withoutMember(List<Replica> members, Replica member) {
         return members.stream().filter(other -> !other.equals(member)).toList();
     }
 
-    private static List<Replica> plus(List<Replica> members, Node node) {
-        return Stream.concat(members.stream(), Stream.of(Replica.on(node))).toList();
+    private static List<Replica> withReplicaOn(List<Replica> members, Node node) {
+        return Stream.concat(members.stream(), Stream.of(Replica.newOnNode(node))).toList();
     }
 
     /** The next transfer that takes leadership off an unfit node, or levels it. The root's leader stays. */
@@ -190,9 +192,9 @@ public final class GroupPlanner {
                 leader -> led.computeIfAbsent(GroupMap.nodeOf(leader.name()), _ -> new ArrayList<>()).add(group)));
         for (var leader : led.entrySet()) {
             for (Group group : leader.getValue()) {
-                if (successors(group).stream().noneMatch(member -> member.node().equals(leader.getKey()))
-                        && !successors(group).isEmpty()) {
-                    return Optional.of(new Transfer(group.id(), successors(group).getFirst()));
+                if (leaderCandidates(group).stream().noneMatch(member -> member.node().equals(leader.getKey()))
+                        && !leaderCandidates(group).isEmpty()) {
+                    return Optional.of(new Transfer(group.id(), leaderCandidates(group).getFirst()));
                 }
             }
         }
@@ -211,7 +213,7 @@ public final class GroupPlanner {
         List<String> reached = new ArrayList<>(List.of(busy));
         for (int next = 0; next < reached.size(); next++) {
             for (Group group : led.getOrDefault(reached.get(next), List.of())) {
-                for (Replica member : successors(group)) {
+                for (Replica member : leaderCandidates(group)) {
                     if (led.getOrDefault(member.node(), List.of()).size() < count - 1) {
                         return Optional.of(new Transfer(group.id(), member));
                     }
@@ -224,7 +226,7 @@ public final class GroupPlanner {
         return Optional.empty();
     }
 
-    private List<Replica> successors(Group group) {
+    private List<Replica> leaderCandidates(Group group) {
         return group.members().stream().filter(member -> group.wanted().contains(member)
                 && !conditions.locked.contains(member.node())
                 && survey.of(member).filter(GroupSurvey.Status::mayLead).isPresent()).toList();

@@ -37,14 +37,15 @@ public record GroupSurvey(Set<String> nodes, Map<String, Status> replicas, Set<S
     }
 
     /** How many more members the group can lose; negative without a quorum. */
-    public int tolerance(Group group) {
+    public int tolerableNodeFailures(Group group) {
         return (int) group.members().stream().filter(this::isRunning).count() - group.members().size() / 2 - 1;
     }
 
     /** The entries that a node lacks in all its groups; a replica that is still opening counts as one. */
     public long entriesBehind(GroupMap map, String node) {
         return map.groups().stream()
-                .flatMap(group -> group.on(node).map(own -> isRunning(own) ? entriesBehind(group, own) : 1).stream())
+                .flatMap(group -> group.findReplicaOnNode(node)
+                        .map(own -> isRunning(own) ? entriesBehind(group, own) : 1).stream())
                 .mapToLong(Long::longValue).sum();
     }
 

@@ -45,7 +45,7 @@ class RemoteCallsTest {
 
     @Test
     void versionsTravelAsKeys() {
-        Echo remote = RemoteCalls.client(Echo.class,
+        Echo remote = RemoteCalls.createProxy(Echo.class,
                 request -> RemoteCalls.serve(Echo.class, reasons -> reasons, request));
         var reasons = Map.of(new VersionId("ab".repeat(16)), "late", new VersionId("cd".repeat(16)), "lost");
         assertThat(remote.echo(reasons)).isEqualTo(reasons);
@@ -57,7 +57,7 @@ class RemoteCallsTest {
 
     @Test
     void aWalkOverPacksTravelsWithItsPosition() {
-        Walks remote = RemoteCalls.client(Walks.class,
+        Walks remote = RemoteCalls.createProxy(Walks.class,
                 request -> RemoteCalls.serve(Walks.class, PackedWalk::isOver, request));
         var walk = new PackedWalk(Set.of(7L), Instant.EPOCH);
         assertThat(remote.step(walk)).isFalse();

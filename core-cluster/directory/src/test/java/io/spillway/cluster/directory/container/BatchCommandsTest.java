@@ -203,7 +203,7 @@ class BatchCommandsTest {
     }
 
     private static List<String> texts(BatchedBucket bucket, String query) {
-        return bucket.file.logged().read(file -> file.all(query, row -> row.text(1)));
+        return bucket.file.logged().read(file -> file.queryAll(query, row -> row.text(1)));
     }
 
     @Test
@@ -238,11 +238,12 @@ class BatchCommandsTest {
 
         assertThat(BackupIncrement.write(bucket.file, bucket.time.toEpochMilli(), increment, Long.MAX_VALUE, hold))
                 .isTrue();
-        InlineBodies.withhold(increment, hold);
+        InlineBodies.stripFromBackup(increment, hold);
 
         try (Database file = Database.open(increment, ContainerSchema.FORMAT)) {
-            assertThat(file.all("SELECT length(bytes) FROM body ORDER BY id", row -> row.integer(1))).containsExactly(0,
-                    BatchedBucket.SIZE);
+            assertThat(file.queryAll("SELECT length(bytes) FROM body ORDER BY id", row -> row.integer(1)))
+                    .containsExactly(0,
+                            BatchedBucket.SIZE);
         }
     }
 

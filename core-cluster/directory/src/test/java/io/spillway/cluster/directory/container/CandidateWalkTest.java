@@ -306,7 +306,7 @@ class CandidateWalkTest {
         var sizes = new Folder.Query(Set.of(Folder.Figure.SIZE), Instant.MIN);
         FolderScan.Sums first = file.read(reads -> reads.folders(found, sizes, "b/"));
         FolderScan.Sums rest = file.read(reads -> RemoteCalls
-                .client(ContainerReads.class, request -> RemoteCalls.serve(ContainerReads.class, reads, request))
+                .createProxy(ContainerReads.class, request -> RemoteCalls.serve(ContainerReads.class, reads, request))
                 .folders(found, sizes, first.resume().orElseThrow()));
 
         assertThat(List.of(first.finished(), rest.finished())).containsExactly(0, 3);

@@ -46,7 +46,8 @@ class ContainerFilesTest {
     @Test
     void onlyTheAlarmNamesThePathOfALostFile() {
         try (var files = new ContainerFiles(folder, 8, InstantSource.system())) {
-            var lost = catchThrowableOfType(DamagedFileException.class, () -> files.use(FIRST, ContainerFile::work));
+            var lost = catchThrowableOfType(DamagedFileException.class,
+                    () -> files.withOpenFile(FIRST, ContainerFile::work));
             assertThat(files.clientMessage(FIRST, lost)).contains("is missing", "spillway bucket salvage")
                     .doesNotContain(folder.toString());
             assertThat(files.damages().get(FIRST).message()).contains(folder.toString(), "spillway bucket salvage");
@@ -57,18 +58,18 @@ class ContainerFilesTest {
     void aWalkOverAllBucketsLeavesABusyOneOpen() {
         try (var files = new ContainerFiles(folder, 8, InstantSource.system())) {
             for (int i = 0; i < 8; i++) {
-                files.use(create(files, i), ContainerFile::work);
+                files.withOpenFile(create(files, i), ContainerFile::work);
             }
-            ContainerFile busy = files.use(FIRST, file -> file);
+            ContainerFile busy = files.withOpenFile(FIRST, file -> file);
             for (int i = 0; i < 100; i++) {
-                files.use(FIRST, ContainerFile::work);
+                files.withOpenFile(FIRST, ContainerFile::work);
             }
             for (int i = 8; i < 60; i++) {
                 ContainerRef visited = create(files, i);
-                IntStream.range(0, 20).forEach(_ -> files.use(visited, ContainerFile::work));
+                IntStream.range(0, 20).forEach(_ -> files.withOpenFile(visited, ContainerFile::work));
             }
 
-            assertThat(files.<ContainerFile>use(FIRST, file -> file)).isSameAs(busy);
+            assertThat(files.<ContainerFile>withOpenFile(FIRST, file -> file)).isSameAs(busy);
             assertThat(files.size()).isLessThanOrEqualTo(8);
         }
     }
@@ -79,7 +80,7 @@ class ContainerFilesTest {
         Writes writes = new Writes(random);
         AtomicLong index = new AtomicLong();
         try (var files = new ContainerFiles(folder, 8, InstantSource.system())) {
-            ContainerFile file = files.use(create(files, 0), open -> open);
+            ContainerFile file = files.withOpenFile(create(files, 0), open -> open);
             Consumer<IntStream> put = keys -> file.apply(new LogPosition(1, index.incrementAndGet()),
                     keys.mapToObj(key -> new Operation(new OperationId(HexId.timeOrdered(0, random)), Instant.EPOCH,
                             writes.inline(FIRST, "key-" + key, 1 + random.nextInt(50)))).toList());
@@ -87,13 +88,13 @@ class ContainerFilesTest {
             var writer = CompletableFuture
                     .runAsync(() -> IntStream.range(0, 500).forEach(_ -> put.accept(random.ints(1, 0, 9000))));
             do {
-                assertThat(file.scan(ContainerReads::miscount)).isEqualTo(Usage.NONE);
+                assertThat(file.readOnNewConnection(ContainerReads::miscount)).isEqualTo(Usage.NONE);
             } while (!writer.isDone());
             writer.join();
 
             ObjectKey last = new ObjectKey("key-999");
             String version = file.read(reads -> reads.current(last)).orElseThrow().version().value();
-            assertThat(file.scan(reads -> reads.keysOf(Set.of(version))).values()).containsExactly(last);
+            assertThat(file.readOnNewConnection(reads -> reads.keysOf(Set.of(version))).values()).containsExactly(last);
         }
     }
 }

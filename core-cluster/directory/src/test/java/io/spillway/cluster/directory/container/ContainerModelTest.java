@@ -302,13 +302,14 @@ class ContainerModelTest {
     private static List<String> dump(Path path, String body) {
         try (Database database = Database.open(path, ContainerSchema.FORMAT)) {
             List<String> rows = new ArrayList<>();
-            for (String table : database.all("SELECT name FROM sqlite_schema WHERE type='table' ORDER BY name",
+            for (String table : database.queryAll("SELECT name FROM sqlite_schema WHERE type='table' ORDER BY name",
                     row -> row.text(1))) {
-                List<String> columns = database.all("SELECT name FROM pragma_table_info(?)", row -> row.text(1), table);
+                List<String> columns = database.queryAll("SELECT name FROM pragma_table_info(?)", row -> row.text(1),
+                        table);
                 String quoted = String.join("||'|'||", columns.stream()
                         .map(name -> "quote(" + (table.equals("body") && name.equals("bytes") ? body : name) + ")")
                         .toList());
-                database.all("SELECT " + quoted + " FROM " + table + " ORDER BY 1", row -> row.text(1))
+                database.queryAll("SELECT " + quoted + " FROM " + table + " ORDER BY 1", row -> row.text(1))
                         .forEach(row -> rows.add(table + ": " + row));
             }
             return rows;

@@ -28,7 +28,7 @@ class ExtrasCodecTest {
         byte[] stored = ExtrasCodec.encode(extras, level);
 
         assertThat(ExtrasCodec.decode(stored)).isEqualTo(extras);
-        assertThat(ExtrasCodec.canonical(stored)).isEqualTo(Cbor.encode(extras));
+        assertThat(ExtrasCodec.toCanonicalEncoding(stored)).isEqualTo(Cbor.encode(extras));
         assertThat(Arrays.equals(stored, Cbor.encode(extras))).isNotEqualTo(level.isAtLeast(FormatLevel.V26));
     }
 }

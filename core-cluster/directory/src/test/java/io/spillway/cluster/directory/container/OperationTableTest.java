@@ -121,7 +121,7 @@ class OperationTableTest {
 
     private static long answersIn(Path path) {
         try (Database file = Database.openToRead(path, ContainerSchema.FORMAT)) {
-            return file.one("SELECT count(*) FROM operation", row -> row.number(1)).orElseThrow();
+            return file.queryFirst("SELECT count(*) FROM operation", row -> row.number(1)).orElseThrow();
         }
     }
 }

@@ -162,7 +162,7 @@ class QueryPlanTest {
     private static Set<String> statements(Class<?> inPackage, LoggedFile file) throws Exception {
         Set<String> statements = constantStatements(inPackage);
         for (Database used : connections(file)) {
-            ((Map<?, ?>) field(used, "prepared")).keySet().forEach(sql -> statements.add((String) sql));
+            ((Map<?, ?>) field(used, "statementCache")).keySet().forEach(sql -> statements.add((String) sql));
         }
         return statements;
     }
@@ -173,12 +173,12 @@ class QueryPlanTest {
         return field.get(database);
     }
 
-    /** Finds the statements among the string constants of one package's classes. */
+    /** Finds the statements among the string constants of a package and its subpackages. */
     private static Set<String> constantStatements(Class<?> inPackage) throws IOException {
         Set<String> statements = new TreeSet<>();
-        try (var classes = Files.newDirectoryStream(
+        try (var classes = Files.walk(
                 Path.of("target", "classes", inPackage.getPackageName().replace('.', '/')))) {
-            for (Path type : classes) {
+            for (Path type : classes.filter(Files::isRegularFile).toList()) {
                 for (var entry : ClassFile.of().parse(type).constantPool()) {
                     // A constant that ends with a space is the beginning of several statements.
                     if (entry instanceof StringEntry text

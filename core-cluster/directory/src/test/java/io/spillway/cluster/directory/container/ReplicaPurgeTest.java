@@ -30,7 +30,7 @@ class ReplicaPurgeTest {
         try (var bucket = new BatchedBucket(folder.resolve("bucket.db"), FormatLevel.V26)) {
             bucket.importAll(bucket.objects("a", 520));
             bucket.apply(new HistoryCommand.ConfigureProtection(REF, Duration.ofDays(365), Optional.empty()));
-            bucket.file.logged().write(file -> file.transaction(() -> {
+            bucket.file.logged().write(file -> file.inTransaction(() -> {
                 Header header = Header.load(file);
                 long time = NOW.toEpochMilli();
                 for (VersionRow version : VersionTable.listAfter(file, new byte[0], new byte[0], 520)) {

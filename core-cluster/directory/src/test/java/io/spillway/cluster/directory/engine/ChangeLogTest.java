@@ -67,7 +67,7 @@ class ChangeLogTest {
 
     @BeforeEach
     void open() throws IOException {
-        directory = DirectoryEngine.open(DirectorySettings.in(folder), Clock.systemUTC(), random);
+        directory = DirectoryEngine.open(DirectorySettings.defaultsForFolder(folder), Clock.systemUTC(), random);
         bucket = directory.findContainer(new ContainerName("bucket"))
                 .orElseGet(() -> ((Outcome.Created) directory.createContainer(new AccountName("default"),
                         new ContainerName("bucket"), Optional.empty())).container())
@@ -115,7 +115,7 @@ class ChangeLogTest {
         assertThat(changes).extracting(Change::stamp).containsExactly(new Stamp(1, 2), new Stamp(1, 3),
                 new Stamp(1, 4), new Stamp(1, 5));
         assertThat(changes.get(1).origin()).isEqualTo(alice);
-        assertThat(changes.get(1).site()).isEqualTo(DirectorySettings.in(folder).site());
+        assertThat(changes.get(1).site()).isEqualTo(DirectorySettings.defaultsForFolder(folder).site());
         VersionId version = put.version();
         assertThat(changes.get(1).slot()).contains(new Slot(new ObjectKey("k"), Optional.of(version), version,
                 Optional.empty(), 7, put.head().etag()));
@@ -260,7 +260,7 @@ class ChangeLogTest {
         ContainerRef follows = ((Outcome.Created) directory.adoptContainer(new ContainerEntry(
                 new ContainerRef("f0".repeat(32)), new AccountName("default"), new ContainerName("follows"), 1,
                 Instant.now(), Optional.empty(), ContainerEntry.State.ACTIVE))).container().ref();
-        assertThat(directory.deadlines(follows)).isEmpty();
+        assertThat(directory.lifecycleDeadlines(follows)).isEmpty();
         Settings settings = new Settings(Versioning.OFF, Optional.empty(), Tags.NONE,
                 Optional.of(new StoredLifecycle("""
                         <LifecycleConfiguration><Rule><ID>old</ID><Filter/><Status>Enabled</Status>
@@ -269,7 +269,8 @@ class ChangeLogTest {
         directory.stream().applySection(follows, new Section(List.of(), 0, 1, Instant.now(), Optional.empty(),
                 Optional.of(settings), List.of(), Optional.empty(), Optional.empty(), Optional.empty()), List.of());
 
-        assertThat(directory.deadlines(follows).orElseThrow().expiration("k", 1, Map.of(), Instant.now())).isPresent();
+        assertThat(directory.lifecycleDeadlines(follows).orElseThrow().expiration("k", 1, Map.of(), Instant.now()))
+                .isPresent();
         assertThat(directory.candidates().withLifecycle()).extracting(found -> found.ref()).containsExactly(follows);
     }
 

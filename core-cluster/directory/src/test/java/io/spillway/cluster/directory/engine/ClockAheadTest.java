@@ -43,7 +43,7 @@ class ClockAheadTest {
     private long ticks;
 
     private DirectoryEngine open() throws IOException {
-        return DirectoryEngine.open(DirectorySettings.in(folder), clock, () -> ticks, random);
+        return DirectoryEngine.open(DirectorySettings.defaultsForFolder(folder), clock, () -> ticks, random);
     }
 
     private void pass(Duration time) {

@@ -50,7 +50,7 @@ class ClockAndLocksTest {
     private VersionId version;
 
     private DirectoryEngine open() throws IOException {
-        return DirectoryEngine.open(DirectorySettings.in(folder), clock, () -> ticks, random);
+        return DirectoryEngine.open(DirectorySettings.defaultsForFolder(folder), clock, () -> ticks, random);
     }
 
     /** Time that really passes. */

@@ -61,7 +61,7 @@ class ContainerCreationTest {
     }
 
     private void open(Clock clock) throws IOException {
-        directory = DirectoryEngine.open(DirectorySettings.in(folder), clock, random);
+        directory = DirectoryEngine.open(DirectorySettings.defaultsForFolder(folder), clock, random);
     }
 
     @AfterEach
@@ -258,7 +258,7 @@ class ContainerCreationTest {
     @Test
     void aProposalThatTheLogNeverTookIsRefusedAndNotUnknown() throws Exception {
         directory.close();
-        DirectorySettings settings = DirectorySettings.in(folder);
+        DirectorySettings settings = DirectorySettings.defaultsForFolder(folder);
         ReplicatedLogSettings one = new ReplicatedLogSettings(8192, 1, 1, 1 << 20, 0, Duration.ZERO,
                 Duration.ofSeconds(10), 2);
         directory = DirectoryEngine.open(new DirectorySettings(folder, settings.openFiles(), one,
@@ -269,16 +269,17 @@ class ContainerCreationTest {
         CountDownLatch release = new CountDownLatch(1);
         ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor();
         try {
-            Future<Boolean> _ = callers.submit(() -> directory.group().files().containers().use(ref, file -> file
-                    .logged().write(_ -> {
-                        held.countDown();
-                        try {
-                            release.await();
-                        } catch (InterruptedException e) {
-                            Thread.currentThread().interrupt();
-                        }
-                        return true;
-                    })));
+            Future<Boolean> _ = callers
+                    .submit(() -> directory.group().files().containers().withOpenFile(ref, file -> file
+                            .logged().write(_ -> {
+                                held.countDown();
+                                try {
+                                    release.await();
+                                } catch (InterruptedException e) {
+                                    Thread.currentThread().interrupt();
+                                }
+                                return true;
+                            })));
             held.await();
             for (int i = 0; i < 2; i++) {
                 var put = writes.put(ref, "k" + i, 0);
@@ -323,7 +324,7 @@ class ContainerCreationTest {
         directory.resumePendingContainers();
         assertThat(directory.findContainer(first)).as("two garbage notes are left").map(ContainerEntry::state)
                 .contains(ContainerEntry.State.DRAINING);
-        assertThat(directory.current(second, new ObjectKey("k"))).isEmpty();
+        assertThat(directory.findCurrentVersion(second, new ObjectKey("k"))).isEmpty();
     }
 
     @Test

@@ -23,7 +23,7 @@ final class CrashingWriter {
     private CrashingWriter() {}
 
     public static void main(String[] arguments) throws IOException {
-        DirectorySettings defaults = DirectorySettings.in(Path.of(arguments[0]));
+        DirectorySettings defaults = DirectorySettings.defaultsForFolder(Path.of(arguments[0]));
         Duration flushEvery = Duration.ofMillis(Long.parseLong(arguments[1]));
         DirectorySettings settings = new DirectorySettings(defaults.folder(),
                 Integer.parseInt(arguments[2]), defaults.log(), flushEvery,

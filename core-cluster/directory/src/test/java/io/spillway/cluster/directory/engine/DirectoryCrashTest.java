@@ -82,7 +82,7 @@ class DirectoryCrashTest {
     }
 
     private DirectoryEngine open() throws IOException {
-        return DirectoryEngine.open(DirectorySettings.in(folder), Clock.systemUTC(), random);
+        return DirectoryEngine.open(DirectorySettings.defaultsForFolder(folder), Clock.systemUTC(), random);
     }
 
     private void killWriter(int round, long flushMillis, int openFiles) throws Exception {
@@ -128,7 +128,8 @@ class DirectoryCrashTest {
                 for (int thread = 0; thread < CrashingWriter.THREADS; thread++) {
                     for (int key = 0; key < CrashingWriter.KEYS; key++) {
                         String name = "key-" + thread + "-" + key;
-                        Optional<ObjectVersion> current = directory.current(container.ref(), new ObjectKey(name));
+                        Optional<ObjectVersion> current = directory.findCurrentVersion(container.ref(),
+                                new ObjectKey(name));
                         if (current.isPresent()) {
                             found.put(container.name() + " " + name, current.get().head().size());
                             assertThat(directory.metachunks(container.ref(), current.get().version(), 0, 2)).hasSize(1);

@@ -66,7 +66,7 @@ class DirectoryEngineTest {
 
     @BeforeEach
     void open() throws IOException {
-        directory = DirectoryEngine.open(DirectorySettings.in(folder), Clock.systemUTC(), random);
+        directory = DirectoryEngine.open(DirectorySettings.defaultsForFolder(folder), Clock.systemUTC(), random);
     }
 
     @AfterEach
@@ -86,7 +86,7 @@ class DirectoryEngineTest {
     }
 
     private Optional<ObjectVersion> current(ContainerRef ref, String key) throws ObjectStoreException {
-        return directory.current(ref, new ObjectKey(key));
+        return directory.findCurrentVersion(ref, new ObjectKey(key));
     }
 
     @Test
@@ -193,7 +193,7 @@ class DirectoryEngineTest {
         CountDownLatch held = new CountDownLatch(1);
         CountDownLatch asked = new CountDownLatch(1);
         CompletableFuture<Boolean> busy = CompletableFuture.supplyAsync(() -> directory.group().files().containers()
-                .use(ref, file -> file.logged().write(_ -> {
+                .withOpenFile(ref, file -> file.logged().write(_ -> {
                     held.countDown();
                     return reached(asked);
                 })));

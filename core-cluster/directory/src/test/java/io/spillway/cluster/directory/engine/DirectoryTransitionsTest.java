@@ -64,7 +64,7 @@ class DirectoryTransitionsTest extends TransitionScenario {
         directory.backups().recordBackup(container, remote(), 2, Optional.empty());
         advanced(committed, ((Committed) committed.state()).release(EVIDENCE));
         assertThat(location()).isInstanceOf(Location.Remote.class);
-        assertThat(directory.current(container, KEY)).map(ObjectVersion::storageClass).contains("GLACIER");
+        assertThat(directory.findCurrentVersion(container, KEY)).map(ObjectVersion::storageClass).contains("GLACIER");
         assertThat(garbage()).singleElement().isInstanceOfSatisfying(GarbageNote.LocalChunks.class,
                 note -> assertThat(note.replicas()).isEqualTo(replicas()));
         assertThat(transitions.containersWithOpenIntents(Optional.empty(), 10)).isEmpty();
@@ -94,11 +94,11 @@ class DirectoryTransitionsTest extends TransitionScenario {
     }
 
     private void tag(String state) throws Exception {
-        Instant modified = directory.current(container, KEY).orElseThrow().modified();
+        Instant modified = directory.findCurrentVersion(container, KEY).orElseThrow().modified();
         Tags tags = new Tags(Map.of("state", state));
         assertThat(directory.propose(new TagObject(container, KEY, Optional.empty(), tags)))
                 .isInstanceOf(Outcome.Done.class);
-        ObjectVersion version = directory.current(container, KEY).orElseThrow();
+        ObjectVersion version = directory.findCurrentVersion(container, KEY).orElseThrow();
         assertThat(version.head().tags()).isEqualTo(tags);
         assertThat(version.modified()).isEqualTo(modified);
     }
@@ -231,7 +231,7 @@ class DirectoryTransitionsTest extends TransitionScenario {
         advanced(done, ((Fetched) done.state()).recall());
         assertThat(location()).isEqualTo(fetched.location());
         assertThat(directory.write(container, write)).isEqualTo(WriteState.COMMITTED);
-        assertThat(directory.current(container, KEY)).map(ObjectVersion::storageClass).contains("STANDARD");
+        assertThat(directory.findCurrentVersion(container, KEY)).map(ObjectVersion::storageClass).contains("STANDARD");
         assertThat(garbage()).hasSize(2).hasAtLeastOneElementOfType(GarbageNote.RemoteBytes.class);
     }
 
@@ -298,7 +298,7 @@ class DirectoryTransitionsTest extends TransitionScenario {
     void intentsAndTheWorkIndexSurviveAReopening() throws Exception {
         Intent verified = verified();
         directory.close();
-        directory = DirectoryEngine.open(DirectorySettings.in(folder), Clock.systemUTC(), random);
+        directory = DirectoryEngine.open(DirectorySettings.defaultsForFolder(folder), Clock.systemUTC(), random);
         transitions = directory.transitions();
         assertThat(transitions.containersWithOpenIntents(Optional.empty(), 10)).containsExactly(container);
         assertThat(transitions.openIntents(container, Optional.empty(), 10)).containsExactly(verified);

@@ -61,7 +61,7 @@ class FullDirectoryDiskTest {
     }
 
     private DirectoryEngine directory(Duration flushEvery) throws Exception {
-        DirectorySettings usual = DirectorySettings.in(disk.folder().resolve("directory"));
+        DirectorySettings usual = DirectorySettings.defaultsForFolder(disk.folder().resolve("directory"));
         return DirectoryEngine.open(new DirectorySettings(usual.folder(), 64, usual.log(), flushEvery, usual.graces(),
                 usual.site(), usual.accountLimits(), usual.reserve()), Clock.systemUTC(), new Random(6));
     }
@@ -110,10 +110,10 @@ class FullDirectoryDiskTest {
         }
         assertThat(stored).doesNotContainAnyElementsOf(refused);
         for (String key : stored) {
-            assertThat(directory.current(bucket, new ObjectKey(key))).as(key).isPresent();
+            assertThat(directory.findCurrentVersion(bucket, new ObjectKey(key))).as(key).isPresent();
         }
         for (String key : refused) {
-            assertThat(directory.current(bucket, new ObjectKey(key))).as(key).isEmpty();
+            assertThat(directory.findCurrentVersion(bucket, new ObjectKey(key))).as(key).isEmpty();
         }
     }
 

@@ -61,7 +61,7 @@ class IdleUploadsTest {
     @BeforeEach
     void open() throws Exception {
         Clock clock = ((InstantSource) () -> now.plus(wrong)).withZone(ZoneOffset.UTC);
-        directory = DirectoryEngine.open(DirectorySettings.in(folder), clock,
+        directory = DirectoryEngine.open(DirectorySettings.defaultsForFolder(folder), clock,
                 () -> now.toEpochMilli() * 1_000_000, random);
         bucket = ((Outcome.Created) directory.createContainer(ACCOUNT, new ContainerName("bucket"),
                 Optional.empty())).container().ref();
@@ -94,7 +94,7 @@ class IdleUploadsTest {
 
         now = now.plusSeconds(2);
         assertThat(directory.abortIdleUploads(WEEK)).isEqualTo(1);
-        assertThat(directory.uploads(bucket, new UploadListRequest("", "", "", Optional.empty(), 10)).uploads())
+        assertThat(directory.listUploads(bucket, new UploadListRequest("", "", "", Optional.empty(), 10)).uploads())
                 .extracting(UploadListing.Upload::key).extracting(ObjectKey::value).containsExactly("slow", "young");
         directory.countUsage(10);
         assertThat(directory.usageByLimit(ACCOUNT)).containsEntry(Limit.BYTES, 100L).containsEntry(Limit.UPLOADS, 2L);

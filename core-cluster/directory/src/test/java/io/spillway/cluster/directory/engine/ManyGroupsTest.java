@@ -109,7 +109,7 @@ class ManyGroupsTest {
             GroupSurvey survey = groups().survey();
             return map.groups().stream().allMatch(group -> !group.changing() && group.members().size() >= 3
                     && survey.leader(group).isPresent() && group.members().stream().allMatch(survey::isRunning))
-                    && new GroupPlanner(map, survey, GroupPlanner.Conditions.NONE, Set.of()).next(() -> true)
+                    && new GroupPlanner(map, survey, GroupPlanner.Conditions.NONE, Set.of()).planNextMap(() -> true)
                             .equals(map)
                     && new GroupPlanner(map, survey, GroupPlanner.Conditions.NONE, Set.of()).transfer().isEmpty();
         });
@@ -122,7 +122,7 @@ class ManyGroupsTest {
     }
 
     private void move(ContainerRef bucket, int to) throws Exception {
-        groups().moves().request(bucket, to);
+        groups().moves().requestMove(bucket, to);
         await("the move", () -> groups().moves().pending().isEmpty());
         assertThat(groups().groupOf(bucket)).isEqualTo(to);
         assertThat(groups().moves().isCancelled(bucket)).isFalse();
@@ -131,10 +131,10 @@ class ManyGroupsTest {
     private void cancelMove(ContainerRef bucket, int to) throws Exception {
         int from = groups().groupOf(bucket);
         CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
-        nodes.running().forEach(node -> node.engine().groups().moves().observe(_ -> cancelled.join()));
+        nodes.running().forEach(node -> node.engine().groups().moves().setStepObserver(_ -> cancelled.join()));
         try {
-            groups().moves().request(bucket, to);
-            groups().moves().request(bucket, from);
+            groups().moves().requestMove(bucket, to);
+            groups().moves().requestMove(bucket, from);
         } finally {
             cancelled.complete(true);
         }
@@ -182,7 +182,7 @@ class ManyGroupsTest {
             assertThat(failures).noneMatch(
                     outcome -> outcome instanceof Outcome.Refused(Refusal why) && !(why instanceof Refusal.Busy));
             for (String key : acknowledged) {
-                assertThat(reader.engine().current(bucket, new ObjectKey(key))).as(key).isPresent();
+                assertThat(reader.engine().findCurrentVersion(bucket, new ObjectKey(key))).as(key).isPresent();
             }
         }
     }
@@ -271,13 +271,13 @@ class ManyGroupsTest {
                 int to = from % 4 + 1;
                 CountDownLatch reached = new CountDownLatch(1);
                 CompletableFuture<Boolean> crashed = new CompletableFuture<>();
-                nodes.running().forEach(node -> node.engine().groups().moves().observe(taken -> {
+                nodes.running().forEach(node -> node.engine().groups().moves().setStepObserver(taken -> {
                     if (taken.equals(step)) {
                         reached.countDown();
                         crashed.join();
                     }
                 }));
-                groups().moves().request(bucket, to);
+                groups().moves().requestMove(bucket, to);
                 assertThat(reached.await(2, TimeUnit.MINUTES)).as(step).isTrue();
                 Node leader = leaderOf(List.of(GroupMap.ROOT, from, to).get(victim));
                 leader.close();
@@ -324,7 +324,7 @@ class ManyGroupsTest {
         int to = groups().groupOf(bucket) % 4 + 1;
         File replica = new GroupFolders(leaderOf(to).path()).of(to).toFile();
         AtomicBoolean deleted = new AtomicBoolean();
-        groups().moves().observe(step -> Stream.of(replica.listFiles((_, name) -> name.startsWith("incoming-")))
+        groups().moves().setStepObserver(step -> Stream.of(replica.listFiles((_, name) -> name.startsWith("incoming-")))
                 .filter(_ -> !deleted.get()).forEach(file -> deleted.set(file.delete())));
         move(bucket, to);
         assertThat(deleted).isTrue();
@@ -352,7 +352,7 @@ class ManyGroupsTest {
 
         nodes.running().forEach(node -> node.balance(NEVER));
         int wiped = lost.engine().router().hosted().all().keySet().iterator().next();
-        Replica before = groups().map().group(wiped).on(lost.member().name()).orElseThrow();
+        Replica before = groups().map().group(wiped).findReplicaOnNode(lost.member().name()).orElseThrow();
         lost.close();
         new GroupFolders(lost.path()).discard(wiped);
         lost.open();
@@ -374,7 +374,7 @@ class ManyGroupsTest {
         nodes.named("a").close();
         nodes.named("b").close();
         List<Integer> stopped = map.groups().stream()
-                .filter(group -> group.on("a").isPresent() && group.on("b").isPresent())
+                .filter(group -> group.findReplicaOnNode("a").isPresent() && group.findReplicaOnNode("b").isPresent())
                 .map(Group::id).toList();
         assertThat(stopped).contains(GroupMap.ROOT).hasSizeBetween(2, 5);
         for (var bucket : buckets.entrySet()) {
@@ -399,16 +399,17 @@ class ManyGroupsTest {
         new ForcedQuorum(survivor.path(), Clock.systemUTC()).force(survivor.member(), new Random(2));
         survivor.open();
         survivor.balance(NEVER);
-        assertThatThrownBy(() -> groups().recover(stopped.getLast())).hasMessageContaining("spillway node remove");
-        groups().update(current -> current.without("a").without("b"));
+        assertThatThrownBy(() -> groups().recoverLostQuorum(stopped.getLast()))
+                .hasMessageContaining("spillway node remove");
+        groups().update(current -> current.withoutNode("a").withoutNode("b"));
         for (int id : stopped.subList(1, stopped.size())) {
-            await("the survivor's replica", () -> groups().survey().tolerance(map.group(id)) == -1);
-            groups().recover(id);
+            await("the survivor's replica", () -> groups().survey().tolerableNodeFailures(map.group(id)) == -1);
+            groups().recoverLostQuorum(id);
         }
         awaitBalance();
         for (ContainerRef bucket : buckets.values()) {
             new Writer(storage, bucket).verify(storage);
-            assertThat(storage.engine().current(bucket, new ObjectKey("before"))).isPresent();
+            assertThat(storage.engine().findCurrentVersion(bucket, new ObjectKey("before"))).isPresent();
         }
     }
 
@@ -420,7 +421,8 @@ class ManyGroupsTest {
         Node storage = grow("d");
         Node survivor = nodes.named("c");
         survivor.close();
-        int to = groups().map().groups().stream().filter(group -> group.on("c").isEmpty()).findFirst().orElseThrow()
+        int to = groups().map().groups().stream().filter(group -> group.findReplicaOnNode("c").isEmpty()).findFirst()
+                .orElseThrow()
                 .id();
         move(bucket, to);
         storage.engine().propose(writes.inline(bucket, "after-the-move", 10)).applied();
@@ -434,6 +436,6 @@ class ManyGroupsTest {
         nodes.named("b").open();
         awaitBalance();
         assertThat(groups().groupOf(bucket)).isEqualTo(to);
-        assertThat(nodes.named("a").engine().current(bucket, new ObjectKey("after-the-move"))).isPresent();
+        assertThat(nodes.named("a").engine().findCurrentVersion(bucket, new ObjectKey("after-the-move"))).isPresent();
     }
 }

@@ -127,10 +127,12 @@ class MemberRecoveryTest {
             }
         });
         assertThatThrownBy(() -> b.join("b", "")).hasMessageContaining("repeat the command");
-        Path idle = Files.createLink(folder.resolve("idle"), file(DirectoryCopy.staging(b.path()), buckets.get(0)));
-        Path busy = Files.createLink(folder.resolve("busy"), file(DirectoryCopy.staging(b.path()), buckets.get(1)));
+        Path idle = Files.createLink(folder.resolve("idle"),
+                file(DirectoryCopy.stagingFolder(b.path()), buckets.get(0)));
+        Path busy = Files.createLink(folder.resolve("busy"),
+                file(DirectoryCopy.stagingFolder(b.path()), buckets.get(1)));
         if (!leaseHolds) {
-            a.engine().group().flusher().release("b");
+            a.engine().group().flusher().releaseLease("b");
         }
         for (int i = 0; i < 100; i++) {
             put(a, buckets.get(1), "key-" + i);
@@ -173,7 +175,7 @@ class MemberRecoveryTest {
                 put(a, buckets.get(i % 2), "key-" + i);
             }
             b.engine().awaitCurrent();
-            assertThat(b.engine().current(buckets.get(1), new ObjectKey("key-199"))).isPresent();
+            assertThat(b.engine().findCurrentVersion(buckets.get(1), new ObjectKey("key-199"))).isPresent();
         } finally {
             deliver.complete(true);
         }
@@ -240,7 +242,7 @@ class MemberRecoveryTest {
         put(b, bucket, "new");
 
         assertThat(b.engine().appliedIndex()).isLessThan(before + 5);
-        assertThat(b.engine().current(bucket, new ObjectKey("new"))).isPresent();
+        assertThat(b.engine().findCurrentVersion(bucket, new ObjectKey("new"))).isPresent();
     }
 
     @Test

@@ -169,7 +169,7 @@ final class NodesTogether implements AutoCloseable {
         void join(String name, String replaced) throws IOException {
             member = new GroupMember(name, address, certificates);
             List<NodeAddress> members = opened();
-            NodeAdmission.copy(path, member, members);
+            NodeAdmission.copyMetadata(path, member, members);
             open();
             engine.join(member, members, replaced);
         }
@@ -180,7 +180,7 @@ final class NodesTogether implements AutoCloseable {
     }
 
     private DirectorySettings settings(Path path) {
-        DirectorySettings usual = DirectorySettings.in(path);
+        DirectorySettings usual = DirectorySettings.defaultsForFolder(path);
         return new DirectorySettings(path, usual.openFiles(), log, Duration.ofMillis(200), usual.graces(), cluster,
                 usual.accountLimits(), usual.reserve());
     }

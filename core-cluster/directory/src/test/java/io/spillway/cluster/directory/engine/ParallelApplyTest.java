@@ -34,7 +34,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class ParallelApplyTest {
     @Test
     void aSlowBucketHoldsUpItsEntryButNoOtherBucket(@TempDir Path folder) throws Exception {
-        DirectorySettings settings = DirectorySettings.in(folder);
+        DirectorySettings settings = DirectorySettings.defaultsForFolder(folder);
         Random random = new Random(1);
         List<ContainerRef> buckets = new ArrayList<>();
         List<byte[]> entry = new ArrayList<>();
@@ -44,7 +44,7 @@ class ParallelApplyTest {
                         new ContainerName("bucket-" + i), Optional.empty())).container().ref());
             }
             for (int i = 0; i < 12; i++) {
-                entry.add(CommandCodec.encode(directory.group().time().operation(directory.newOperation(),
+                entry.add(CommandCodec.encode(directory.group().time().newTimestampedOperation(directory.newOperation(),
                         Origin.APPLIANCE,
                         new Writes(random).put(buckets.get(i % 6), "key", 1, WriteCondition.IF_ABSENT))
                         .withLevel(directory.group().level())));
@@ -54,18 +54,20 @@ class ParallelApplyTest {
         try (GroupFiles files = GroupFiles.open(settings, Clock.systemUTC())) {
             var applier = new GroupApplier(files, new DirectoryDiskSpace(settings), _ -> false, new FileWorkers(4));
 
-            List<byte[]> answers = files.containers().use(buckets.getFirst(), slow -> slow.logged().write(_ -> {
-                var applying = CompletableFuture.supplyAsync(() -> applier.apply(position, entry),
-                        Thread::startVirtualThread);
-                long end = System.nanoTime() + NodesTogether.PATIENCE.toNanos();
-                while (buckets.stream().skip(1)
-                        .anyMatch(other -> files.containers().use(other, ContainerFile::appliedIndex) < 1000)) {
-                    assertThat(end - System.nanoTime()).as("the other buckets are applied").isPositive();
-                    Thread.onSpinWait();
-                }
-                assertThat(applier.applied()).isEqualTo(LogPosition.START);
-                return applying;
-            })).get();
+            List<byte[]> answers = files.containers()
+                    .withOpenFile(buckets.getFirst(), slow -> slow.logged().write(_ -> {
+                        var applying = CompletableFuture.supplyAsync(() -> applier.apply(position, entry),
+                                Thread::startVirtualThread);
+                        long end = System.nanoTime() + NodesTogether.PATIENCE.toNanos();
+                        while (buckets.stream().skip(1)
+                                .anyMatch(other -> files.containers().withOpenFile(other,
+                                        ContainerFile::appliedIndex) < 1000)) {
+                            assertThat(end - System.nanoTime()).as("the other buckets are applied").isPositive();
+                            Thread.onSpinWait();
+                        }
+                        assertThat(applier.applied()).isEqualTo(LogPosition.START);
+                        return applying;
+                    })).get();
 
             assertThat(answers.subList(0, 6)).map(CommandCodec::decodeOutcome)
                     .hasOnlyElementsOfType(Outcome.Written.class);

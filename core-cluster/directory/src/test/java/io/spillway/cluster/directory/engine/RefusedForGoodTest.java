@@ -53,7 +53,7 @@ class RefusedForGoodTest {
 
     /** Flushes seldom, so that the next start finds all operations in the log. */
     private DirectoryEngine open(Path where) throws IOException {
-        DirectorySettings usual = DirectorySettings.in(where);
+        DirectorySettings usual = DirectorySettings.defaultsForFolder(where);
         return DirectoryEngine.open(new DirectorySettings(where, usual.openFiles(), usual.log(), Duration.ofDays(1),
                 usual.graces(), usual.site(), usual.accountLimits(), usual.reserve()), Clock.systemUTC(), random);
     }
@@ -111,7 +111,7 @@ class RefusedForGoodTest {
             assertThat(directory.propose(ofKey, successor, PATIENCE)).isEqualTo(succeeding);
             assertThat(directory.accessKeys()).singleElement()
                     .satisfies(kept -> assertThat(kept.entry().stopped()).as("by its successor").isEmpty());
-            assertThat(directory.current(ref, new ObjectKey("two"))).isPresent();
+            assertThat(directory.findCurrentVersion(ref, new ObjectKey("two"))).isPresent();
             assertThat(directory.propose(writes.put(ref, "three", 1))).isInstanceOf(Outcome.Written.class);
         }
     }

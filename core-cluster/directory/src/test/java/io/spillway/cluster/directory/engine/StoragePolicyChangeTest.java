@@ -37,13 +37,13 @@ class StoragePolicyChangeTest extends TransitionScenario {
     }
 
     private StoragePolicyName storagePolicy() throws Exception {
-        return directory.exact(container, KEY, put.version()).map(version -> version.head().storagePolicy())
+        return directory.findVersionById(container, KEY, put.version()).map(version -> version.head().storagePolicy())
                 .orElseThrow();
     }
 
     @Test
     void aCommandThatIsRepeatedChangesTheVersionOnceAndOutlivesARestart() throws Exception {
-        ObjectVersion before = directory.current(container, KEY).orElseThrow();
+        ObjectVersion before = directory.findCurrentVersion(container, KEY).orElseThrow();
         ChangeStoragePolicy change = new ChangeStoragePolicy(container, DISKS,
                 List.of(new Judged(KEY, put.version(), Optional.empty())));
         OperationId operation = directory.newOperation();
@@ -54,12 +54,12 @@ class StoragePolicyChangeTest extends TransitionScenario {
         assertThat(transitions.setStoragePolicy(container, DISKS, List.of(candidate()))).as("it has it already")
                 .isZero();
         directory.close();
-        directory = DirectoryEngine.open(DirectorySettings.in(folder), Clock.systemUTC(), random);
+        directory = DirectoryEngine.open(DirectorySettings.defaultsForFolder(folder), Clock.systemUTC(), random);
 
         assertThat(storagePolicy()).isEqualTo(DISKS);
         assertThat(candidate().storagePolicy()).contains(DISKS);
         assertThat(candidate().touched()).as("policies need not look at it again").isEmpty();
-        assertThat(directory.current(container, KEY).orElseThrow()).usingRecursiveComparison()
+        assertThat(directory.findCurrentVersion(container, KEY).orElseThrow()).usingRecursiveComparison()
                 .ignoringFields("head.storagePolicy").isEqualTo(before);
         assertThat(changes()).extracting(Change::kind).containsExactly(Change.Kind.PUT, Change.Kind.STORED);
     }

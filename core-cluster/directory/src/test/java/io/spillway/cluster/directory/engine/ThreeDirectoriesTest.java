@@ -118,7 +118,7 @@ class ThreeDirectoriesTest {
     private static void assertHas(Node node, ContainerRef bucket, List<String> keys) throws Exception {
         node.engine().awaitCurrent();
         for (String key : keys) {
-            assertThat(node.engine().current(bucket, new ObjectKey(key))).as(key).isPresent();
+            assertThat(node.engine().findCurrentVersion(bucket, new ObjectKey(key))).as(key).isPresent();
         }
     }
 
@@ -404,7 +404,8 @@ class ThreeDirectoriesTest {
         if (!isWrittenTo) {
             try {
                 // The log that is applied at the start may have met the damage, and the file may be good again by now.
-                assertThat(hurt.engine().current(bucket, new ObjectKey("k-1"))).as("never missing").isPresent();
+                assertThat(hurt.engine().findCurrentVersion(bucket, new ObjectKey("k-1"))).as("never missing")
+                        .isPresent();
             } catch (ObjectStoreException.Damaged _) {
                 // This read has it replaced.
             }

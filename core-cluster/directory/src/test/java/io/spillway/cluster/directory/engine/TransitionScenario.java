@@ -68,7 +68,7 @@ abstract class TransitionScenario {
 
     @BeforeEach
     void open() throws Exception {
-        directory = DirectoryEngine.open(DirectorySettings.in(folder), Clock.systemUTC(), random);
+        directory = DirectoryEngine.open(DirectorySettings.defaultsForFolder(folder), Clock.systemUTC(), random);
         transitions = directory.transitions();
         container = ((Outcome.Created) directory.createContainer(new AccountName("default"),
                 new ContainerName("bucket"), Optional.empty())).container().ref();
@@ -87,7 +87,7 @@ abstract class TransitionScenario {
     }
 
     Generation generation() throws Exception {
-        ObjectVersion current = directory.current(container, KEY).orElseThrow();
+        ObjectVersion current = directory.findCurrentVersion(container, KEY).orElseThrow();
         return new Generation(KEY, current.version(), current.head().size(), current.digest());
     }
 

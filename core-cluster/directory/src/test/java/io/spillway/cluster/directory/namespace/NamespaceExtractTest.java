@@ -38,7 +38,7 @@ class NamespaceExtractTest {
                 .forEach(rows -> rows
                         .forEach((name, value) -> RegistryCommands.putSetting(file, name, Optional.of(value)))));
 
-        NamespaceExtract.reduce(copy, new NamespaceName("lab"));
+        NamespaceExtract.keepOnlyNamespace(copy, new NamespaceName("lab"));
 
         Map<String, String> expected = new TreeMap<>(OF_LAB);
         expected.putAll(Map.of("usage/2026-12/00000", "lab~default\tlocal", "used/node", "lab~cold 2"));

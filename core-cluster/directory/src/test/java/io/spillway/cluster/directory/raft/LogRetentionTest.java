@@ -16,7 +16,7 @@ class LogRetentionTest {
 
     private long sixMinutesLater(long commit, long bytes, boolean mayGrow) {
         now += Duration.ofMinutes(6).toNanos();
-        return retention.purgeable(DURABLE, List.of(new Peer("slow", "", commit)), bytes, mayGrow);
+        return retention.maxPurgeableIndex(DURABLE, List.of(new Peer("slow", "", commit)), bytes, mayGrow);
     }
 
     @Test
@@ -32,10 +32,10 @@ class LogRetentionTest {
     @Test
     void theLogsOfANodeShareOneBudgetAndTheLongOnesYield() {
         LogBudget budget = new LogBudget(90);
-        assertThat(budget.allows("first", 60)).isTrue();
-        assertThat(budget.allows("second", 60)).isFalse();
-        assertThat(budget.allows("short", 10)).isTrue();
+        assertThat(budget.mayGrow("first", 60)).isTrue();
+        assertThat(budget.mayGrow("second", 60)).isFalse();
+        assertThat(budget.mayGrow("short", 10)).isTrue();
         budget.release("first");
-        assertThat(budget.allows("second", 60)).isTrue();
+        assertThat(budget.mayGrow("second", 60)).isTrue();
     }
 }

@@ -128,7 +128,7 @@ class FormatLevelsTest extends RebuildScenario {
     }
 
     private DirectorySettings neverFlushing() {
-        DirectorySettings usual = DirectorySettings.in(folder.resolve("old"));
+        DirectorySettings usual = DirectorySettings.defaultsForFolder(folder.resolve("old"));
         return new DirectorySettings(usual.folder(), usual.openFiles(), usual.log(), Duration.ofHours(1),
                 usual.graces(), usual.site(), usual.accountLimits(), usual.reserve());
     }
@@ -268,7 +268,7 @@ class FormatLevelsTest extends RebuildScenario {
         }
         var holdings = directory.reverse().holdings(bucket).orElseThrow();
         assertThat(holdings.stream().mapToLong(holding -> holding.metachunks()).sum()).isEqualTo(objects);
-        assertThat(directory.reverse().page(bucket, holdings, "", -1, 1_000_000))
+        assertThat(directory.reverse().listMetachunksAfter(bucket, holdings, "", -1, 1_000_000))
                 .isEqualTo(directory.copies(bucket, "", -1, 1000));
     }
 }

@@ -58,7 +58,8 @@ abstract class RebuildScenario {
     }
 
     DirectoryEngine open(String name) throws IOException {
-        return DirectoryEngine.open(DirectorySettings.in(folder.resolve(name)), Clock.systemUTC(), random);
+        return DirectoryEngine.open(DirectorySettings.defaultsForFolder(folder.resolve(name)), Clock.systemUTC(),
+                random);
     }
 
     ContainerRef create(AccountName account) {
@@ -116,6 +117,6 @@ abstract class RebuildScenario {
     }
 
     Optional<ObjectVersion> current(ContainerRef container, String key) throws Exception {
-        return directory.current(container, new ObjectKey(key));
+        return directory.findCurrentVersion(container, new ObjectKey(key));
     }
 }

@@ -55,7 +55,7 @@ class LoggedFileTest {
         }
         try (Database database = Database.open(path, FORMAT)) {
             database.requireIntegrity();
-            assertThat(database.one("SELECT count(*) FROM kept WHERE length(bytes)=4096", row -> row.integer(1)))
+            assertThat(database.queryFirst("SELECT count(*) FROM kept WHERE length(bytes)=4096", row -> row.integer(1)))
                     .contains(ROWS / 10);
         }
     }
@@ -88,7 +88,8 @@ class LoggedFileTest {
     }
 
     private static long pagesOnlyInWal(LoggedFile file) {
-        return file.write(database -> database.one("PRAGMA wal_checkpoint(NOOP)", row -> row.number(2) - row.number(3)))
+        return file.write(
+                database -> database.queryFirst("PRAGMA wal_checkpoint(NOOP)", row -> row.number(2) - row.number(3)))
                 .orElseThrow();
     }
 
@@ -121,21 +122,22 @@ class LoggedFileTest {
             Random random = new Random(1);
             LongSummaryStatistics walPages = new LongSummaryStatistics();
             file.copyTo(copy, () -> file.write(database -> {
-                database.transaction(() -> {
+                database.inTransaction(() -> {
                     database.update("UPDATE ledger SET amount=amount-1 WHERE seat=0");
                     database.update("UPDATE ledger SET amount=amount+1, name=? WHERE seat=?",
                             new byte[]{(byte) random.nextInt()}, random.nextInt(200_000));
                     return database.update("UPDATE kept SET bytes=randomblob(4096) WHERE id<=50");
                 });
-                walPages.accept(database.one("PRAGMA main.wal_checkpoint(NOOP)", row -> row.number(2)).orElseThrow());
+                walPages.accept(
+                        database.queryFirst("PRAGMA main.wal_checkpoint(NOOP)", row -> row.number(2)).orElseThrow());
                 return true;
             }));
 
             assertThat(walPages.getCount() * 50).as("pages written meanwhile").isGreaterThan(9000);
             assertThat(walPages.getMax()).isLessThan(4000);
             try (Database copied = Database.open(copy, FORMAT)) {
-                assertThat(copied.one(sums, row -> row.text(1))).contains("200000 0");
-                assertThat(copied.one("PRAGMA auto_vacuum", row -> row.integer(1))).contains(2);
+                assertThat(copied.queryFirst(sums, row -> row.text(1))).contains("200000 0");
+                assertThat(copied.queryFirst("PRAGMA auto_vacuum", row -> row.integer(1))).contains(2);
             }
 
             assertThatThrownBy(() -> file.copyTo(folder.resolve("copy"), () -> false))

@@ -35,7 +35,7 @@ class GroupPlannerTest {
         racks.put(node.id(), rack);
         map = map.with(node);
         if (map.groups().isEmpty()) {
-            map = map.with(new Group(GroupMap.ROOT, 0, List.of(), List.of(Replica.on(node))));
+            map = map.with(new Group(GroupMap.ROOT, 0, List.of(), List.of(Replica.newOnNode(node))));
         }
         return node.id();
     }
@@ -61,7 +61,7 @@ class GroupPlannerTest {
                     Set.of());
             var planner = new GroupPlanner(map, survey, new GroupPlanner.Conditions(leaving, Set.of(), racks), lost);
             GroupMap before = map;
-            map = planner.next(() -> rootHoldsBuckets);
+            map = planner.planNextMap(() -> rootHoldsBuckets);
             Optional<GroupPlanner.Transfer> transfer = planner.transfer();
             transfer.ifPresent(next -> leaders.put(next.group(), next.to()));
             if (map.equals(before) && transfer.isEmpty()) {
@@ -115,9 +115,9 @@ class GroupPlannerTest {
             (i < 2 ? down : leaving).add(gone);
             settle();
             assertThat(replicasByNode()).hasSize(5 - i).doesNotContainKey(gone);
-            map = map.without(gone);
+            map = map.withoutNode(gone);
             settle();
-            assertThat(map.group(GroupMap.ROOT).on(gone)).isEmpty();
+            assertThat(map.group(GroupMap.ROOT).findReplicaOnNode(gone)).isEmpty();
         }
     }
 

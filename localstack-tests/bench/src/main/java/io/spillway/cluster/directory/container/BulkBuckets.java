@@ -27,7 +27,7 @@ public final class BulkBuckets {
     private BulkBuckets() {}
 
     public static void copy(Path data, ContainerName empty, List<ContainerName> names) throws IOException {
-        Path template = BulkCommit.find(data, empty);
+        Path template = BulkCommit.findContainerFile(data, empty);
         Path directory = data.resolve("directory");
         RandomGenerator random = new SplittableRandom(1);
         try (NamespaceRestore root = NamespaceRestore.open(directory.resolve("directory.db"));

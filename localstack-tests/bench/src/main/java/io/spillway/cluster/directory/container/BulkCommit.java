@@ -52,7 +52,7 @@ public final class BulkCommit {
             database.execute("PRAGMA cache_size=-65536");
             Header header = Header.load(database);
             while (operations.hasNext()) {
-                database.transaction(() -> {
+                database.inTransaction(() -> {
                     for (int i = 0; i < TRANSACTION_SIZE && operations.hasNext(); i++) {
                         apply(database, header, operations.next());
                     }
@@ -66,7 +66,7 @@ public final class BulkCommit {
     }
 
     /** The file of a container, somewhere under a data directory. */
-    public static Path find(Path data, ContainerName name) throws IOException {
+    public static Path findContainerFile(Path data, ContainerName name) throws IOException {
         PathMatcher container = data.getFileSystem().getPathMatcher("glob:**/containers/*/*.db");
         try (Stream<Path> files = Files.walk(data)) {
             return files.filter(container::matches).filter(file -> {
@@ -104,8 +104,8 @@ public final class BulkCommit {
 
     private static void commit(Database database, Header header, CommitObject commit) {
         Transaction tx = new Transaction(database, header, header.time);
-        byte[] version = Ids.raw(commit.version());
-        byte[] write = Ids.raw(commit.write());
+        byte[] version = Ids.toBytes(commit.version());
+        byte[] write = Ids.toBytes(commit.write());
         for (Metachunk metachunk : commit.metachunks()) {
             MetachunkTable.insert(tx, version, write, metachunk);
         }
@@ -118,7 +118,7 @@ public final class BulkCommit {
                     VersionTable.findRow(database, commit.head().key(), null), commit.graces());
         }
         List<byte[]> blocks = commit.metachunks().stream().map(each -> each.blocks().bytes()).toList();
-        var _ = VersionTable.insert(tx, version, commit.head(), ObjectCommands.digest(blocks), blocks.size(),
+        var _ = VersionTable.insert(tx, version, commit.head(), ObjectCommands.digestOfBlocks(blocks), blocks.size(),
                 Optional.empty());
         // The version's stamp is the number of the change that comes with it.
         header.lastChange++;

@@ -92,9 +92,10 @@ class BulkCommitTest {
                     List.of("version", "metachunk", "write", "follower", "change", "attributes"));
             tables.addAll(List.of(more));
             for (String table : tables) {
-                String columns = String.join(" || ' ' || ", database.all("SELECT name FROM pragma_table_info(?)",
+                String columns = String.join(" || ' ' || ", database.queryAll("SELECT name FROM pragma_table_info(?)",
                         row -> "quote(" + row.text(1) + ")", table));
-                rows.addAll(database.all("SELECT " + columns + " FROM " + table, row -> table + " " + row.text(1)));
+                rows.addAll(
+                        database.queryAll("SELECT " + columns + " FROM " + table, row -> table + " " + row.text(1)));
             }
             Header header = Header.load(database);
             rows.add("%d %s".formatted(header.time, header.counts()));

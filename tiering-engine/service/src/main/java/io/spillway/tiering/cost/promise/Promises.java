@@ -47,9 +47,9 @@ import org.slf4j.LoggerFactory;
  * its meters to its own row, and the leader adds storage. A crash loses up to a minute of counts.
  */
 public final class Promises implements AutoCloseable {
-    private static final RowCodec<Promise> FORECAST_PREFIX = RowLayout.PROMISE
+    private static final RowCodec<Promise> FORECAST_ROWS = RowLayout.PROMISE
             .of((_, text) -> Cbor.decodeBase64(text, Promise.class), Cbor::encodeBase64);
-    private static final RowCodec<Actual> ACTUAL_PREFIX = RowLayout.ACTUAL.of((_, text) -> Cbor.decodeBase64(text,
+    private static final RowCodec<Actual> ACTUAL_ROWS = RowLayout.ACTUAL.of((_, text) -> Cbor.decodeBase64(text,
             Actual.class),
             Cbor::encodeBase64);
     private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
@@ -65,7 +65,7 @@ public final class Promises implements AutoCloseable {
     private final PriceCatalog prices;
     private final Meters meters;
     private final Clock clock;
-    private final PeriodicTask task = PeriodicTask.of("policy-promises", SAVE_INTERVAL, this::recordUsage);
+    private final PeriodicTask task = PeriodicTask.of("policy-promises", SAVE_INTERVAL, this::recordActualPolicyUsage);
     /** The last meter reading saved for each policy. A policy without one starts at {@link #latest}. */
     private final Map<String, Reading> savedReadings = new HashMap<>();
     private Reading latest = new Reading(Map.of(), Map.of());
@@ -130,7 +130,7 @@ public final class Promises implements AutoCloseable {
         if (log.isPresent() && levels.current().isAtLeast(FormatLevel.V25) && find(policy).isEmpty()) {
             try {
                 savedReadings.put(policy, read());
-                FORECAST_PREFIX.in(stateStore).put(policy,
+                FORECAST_ROWS.in(stateStore).put(policy,
                         Promise.of(version.number(), now(), bill.prognosis().finish(), log.get(), terms));
             } catch (ObjectStoreException e) {
                 LOG.warn("the promise of policy {} was not stored; apply it again to compare it: {}", policy,
@@ -166,7 +166,7 @@ public final class Promises implements AutoCloseable {
     }
 
     private List<String> names() {
-        return FORECAST_PREFIX.in(stateStore).ids();
+        return FORECAST_ROWS.in(stateStore).ids();
     }
 
     private BillingTerms pricesOf(Promise promise) {
@@ -181,28 +181,28 @@ public final class Promises implements AutoCloseable {
     }
 
     private Optional<Promise> find(String policy) {
-        return FORECAST_PREFIX.in(stateStore).find(policy)
+        return FORECAST_ROWS.in(stateStore).find(policy)
                 .filter(promise -> policies.newest(policy).filter(version -> version.number() == promise.version())
                         .isPresent());
     }
 
     /** Forgets the promise and the counts of a policy that has ended. */
     public synchronized void delete(String policy) throws ObjectStoreException {
-        TypedTable<Actual> counts = ACTUAL_PREFIX.under(policy + "/").in(stateStore);
+        TypedTable<Actual> counts = ACTUAL_ROWS.under(policy + "/").in(stateStore);
         for (String id : counts.ids()) {
             counts.delete(id);
         }
-        if (FORECAST_PREFIX.in(stateStore).contains(policy)) {
-            FORECAST_PREFIX.in(stateStore).delete(policy);
+        if (FORECAST_ROWS.in(stateStore).contains(policy)) {
+            FORECAST_ROWS.in(stateStore).delete(policy);
         }
     }
 
     /** Saves the usage since the last call. */
-    public synchronized void recordUsage() {
-        recordUsage(isLeader.getAsBoolean());
+    public synchronized void recordActualPolicyUsage() {
+        recordActualPolicyUsage(isLeader.getAsBoolean());
     }
 
-    private synchronized void recordUsage(boolean withStorage) {
+    private synchronized void recordActualPolicyUsage(boolean withStorage) {
         Reading reading = read();
         List<String> names = names();
         savedReadings.keySet().retainAll(names);
@@ -224,9 +224,9 @@ public final class Promises implements AutoCloseable {
 
     private void addUsage(String policy, Promise promise, Actual more) throws ObjectStoreException {
         String row = policy + "/" + node;
-        Actual before = sum(ACTUAL_PREFIX.in(stateStore).find(row).stream(), promise);
+        Actual before = sum(ACTUAL_ROWS.in(stateStore).find(row).stream(), promise);
         if (!before.plus(more).equals(before)) {
-            ACTUAL_PREFIX.in(stateStore).put(row, before.plus(more));
+            ACTUAL_ROWS.in(stateStore).put(row, before.plus(more));
         }
     }
 
@@ -261,7 +261,7 @@ public final class Promises implements AutoCloseable {
     }
 
     private Actual savedUsage(String policy, Promise promise) {
-        return sum(ACTUAL_PREFIX.under(policy + "/").in(stateStore).all().values().stream(), promise);
+        return sum(ACTUAL_ROWS.under(policy + "/").in(stateStore).all().values().stream(), promise);
     }
 
     private static Actual sum(Stream<Actual> rows, Promise promise) {
@@ -281,6 +281,7 @@ public final class Promises implements AutoCloseable {
     @Override
     public void close() {
         task.close();
-        Waits.join(Thread.ofVirtual().start(() -> recordUsage(/* withStorage= */ false)), Duration.ofSeconds(2));
+        Waits.join(Thread.ofVirtual().start(() -> recordActualPolicyUsage(/* withStorage= */ false)),
+                Duration.ofSeconds(2));
     }
 }

@@ -100,7 +100,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                 }
             }
         }
-        List<DeletedHistory> frozen = DeletedHistory.in(target, candidates, objects);
+        List<DeletedHistory> frozen = DeletedHistory.findInTarget(target, candidates, objects);
         RemoteUsage stranded = frozen.stream().map(DeletedHistory::amount).reduce(RemoteUsage.NOTHING,
                 RemoteUsage::plus);
         if (inBoth > 0) {

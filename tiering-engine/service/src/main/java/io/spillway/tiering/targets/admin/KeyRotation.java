@@ -30,7 +30,7 @@ public final class KeyRotation {
     private final OpenTargets open;
     private final TargetRecords records;
     private final MasterKeyRotation masterKey;
-    private final LockedObjects locked;
+    private final LockedObjects lockedObjectFinder;
     private final Supplier<FormatLevel> level;
 
     /** Finds an object of an account of which a version is locked now. */
@@ -40,9 +40,9 @@ public final class KeyRotation {
     }
 
     public KeyRotation(AccountKeys keys, OpenTargets open, TargetRecords records, MasterKeyRotation masterKey,
-            LockedObjects locked, Supplier<FormatLevel> level) {
+            LockedObjects lockedObjectFinder, Supplier<FormatLevel> level) {
         this.level = level;
-        this.locked = locked;
+        this.lockedObjectFinder = lockedObjectFinder;
         this.masterKey = masterKey;
         this.keys = keys;
         this.open = open;
@@ -119,7 +119,7 @@ public final class KeyRotation {
      */
     public synchronized Changed<AccountName> shred(AccountName account)
             throws IOException, TierException, ObjectStoreException {
-        Optional<ObjectRef> kept = locked.anyOf(account);
+        Optional<ObjectRef> kept = lockedObjectFinder.anyOf(account);
         if (kept.isPresent()) {
             throw new TierException("nothing was destroyed: account " + account + " has locked objects, such as "
                     + kept.get().container() + "/" + kept.get().key()

@@ -90,7 +90,7 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
             }
             moves += countOpenMoves(container.ref(), target);
         }
-        DeletedHistory.in(target, candidates, remote).forEach(history -> uses.add(history.describe()));
+        DeletedHistory.findInTarget(target, candidates, remote).forEach(history -> uses.add(history.describe()));
         if (objects > 0) {
             uses.add(Plural.count(objects, "object", "is", "are")
                     + " stored there (move them with: spillway target evacuate " + target
@@ -126,7 +126,7 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
     /** Returns a sample of the remote objects that versions reference in a target. */
     List<RemoteObject> sample(String target) throws ObjectStoreException {
         List<RemoteObject> found = new ArrayList<>();
-        for (Candidates.ContainerEntry container : KeptVersions.buckets(candidates)) {
+        for (Candidates.ContainerEntry container : KeptVersions.liveAndDeletedBuckets(candidates)) {
             try {
                 for (var held = remote.page(container.ref(), 0, PAGE_SIZE); !held.isEmpty(); held = remote
                         .page(container.ref(), held.getLast().id(), PAGE_SIZE)) {

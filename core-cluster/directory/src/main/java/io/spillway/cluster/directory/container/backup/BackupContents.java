@@ -49,14 +49,15 @@ public final class BackupContents implements AutoCloseable {
     public synchronized void list(Consumer<ListedVersion> found) {
         Function<VersionRow, ListedVersion> live = row -> new ListedVersion(row.key(), row.version(),
                 row.isCurrent() ? Long.MAX_VALUE - 1 : row.value().stamp(), false);
-        rows((key, id) -> VersionTable.listAfter(file, key, id, PAGE_SIZE)).map(live).forEach(found);
-        rows((_, id) -> NoncurrentTable.listAfter(file, id, PAGE_SIZE)).map(live).forEach(found);
-        rows((_, id) -> ExpiredTable.listAfter(file, id, PAGE_SIZE)).map(row -> new ListedVersion(row.key(),
-                row.version(), 0, true))
+        streamVersionRows((key, id) -> VersionTable.listAfter(file, key, id, PAGE_SIZE)).map(live).forEach(found);
+        streamVersionRows((_, id) -> NoncurrentTable.listAfter(file, id, PAGE_SIZE)).map(live).forEach(found);
+        streamVersionRows((_, id) -> ExpiredTable.listAfter(file, id, PAGE_SIZE))
+                .map(row -> new ListedVersion(row.key(),
+                        row.version(), 0, true))
                 .forEach(found);
     }
 
-    private static Stream<VersionRow> rows(BiFunction<byte[], byte[], List<VersionRow>> after) {
+    private static Stream<VersionRow> streamVersionRows(BiFunction<byte[], byte[], List<VersionRow>> after) {
         return Stream.iterate(after.apply(FIRST, FIRST), page -> !page.isEmpty(),
                 page -> after.apply(page.getLast().keyBytes(), page.getLast().rawId())).flatMap(List::stream);
     }
@@ -67,8 +68,8 @@ public final class BackupContents implements AutoCloseable {
 
     /** Returns the write ID of each metachunk of a version, in order. */
     public synchronized List<String> writeIds(VersionId version) {
-        return file.all("SELECT lower(hex(write)) FROM metachunk WHERE owner=? ORDER BY idx", row -> row.text(1),
-                Ids.raw(version));
+        return file.queryAll("SELECT lower(hex(write)) FROM metachunk WHERE owner=? ORDER BY idx", row -> row.text(1),
+                Ids.toBytes(version));
     }
 
     public synchronized Optional<ObjectLock.Settings> locking() {
@@ -88,11 +89,12 @@ public final class BackupContents implements AutoCloseable {
 
     /** The remote objects that the bucket owned, by pages. */
     public Iterable<List<RemoteObject>> remoteObjects() {
-        return () -> Stream.iterate(packs(0), page -> !page.isEmpty(), page -> packs(page.getLast().id()))
+        return () -> Stream
+                .iterate(listPacksAfter(0), page -> !page.isEmpty(), page -> listPacksAfter(page.getLast().id()))
                 .map(page -> page.stream().map(PackTable.PackRow::object).toList()).iterator();
     }
 
-    private synchronized List<PackTable.PackRow> packs(long after) {
+    private synchronized List<PackTable.PackRow> listPacksAfter(long after) {
         return PackTable.listAfter(file, after, PAGE_SIZE);
     }
 

@@ -43,14 +43,14 @@ public final class BackupIncrement {
         }
         try (Database reader = file.connect()) {
             List<Table> tables = ContainerSnapshot.tables(reader, inline);
-            OnlineCopy.attach(reader, increment, maxBytes);
+            OnlineCopy.attachDestination(reader, increment, maxBytes);
             reader.execute(
                     "CREATE TABLE copy.changed (%1$s, PRIMARY KEY (%1$s)) WITHOUT ROWID".formatted(Table.KEY_LIST));
             reader.execute("CREATE TEMP TABLE page (" + Table.KEY_LIST + ")");
             Progress progress = Progress.MORE;
             for (long next = start.get(); progress == Progress.MORE; next += ENTRIES_PER_STEP) {
                 long after = next;
-                progress = file.step(reader, _ -> true, _ -> copyPage(reader, tables, after, inline));
+                progress = file.runReadStep(reader, _ -> true, _ -> copyPage(reader, tables, after, inline));
             }
             if (inline instanceof InlineObjects.Unheld) {
                 // Holds are evaluated on the increment, by queries that join several tables.
@@ -99,7 +99,7 @@ public final class BackupIncrement {
         reader.update("INSERT OR IGNORE INTO copy.changed SELECT * FROM page");
         for (Table table : changedTables(reader, tables, "page")) {
             createTable(reader, table);
-            table.refresh(reader, "page");
+            table.recopyRows(reader, "page");
         }
         return BackupJournal.lastId(reader) > after + ENTRIES_PER_STEP ? Progress.MORE : Progress.DONE;
     }
@@ -109,7 +109,7 @@ public final class BackupIncrement {
     }
 
     private static List<Table> changedTables(Database file, List<Table> tables, String keyList) {
-        List<String> names = file.all("SELECT DISTINCT tbl FROM " + keyList, row -> row.text(1));
+        List<String> names = file.queryAll("SELECT DISTINCT tbl FROM " + keyList, row -> row.text(1));
         return tables.stream().filter(table -> names.contains(table.name())).toList();
     }
 

@@ -59,7 +59,7 @@ public final class BackupJournal {
     }
 
     static boolean isRunning(Database file) {
-        return file.one("SELECT tbl FROM journal ORDER BY id DESC LIMIT 1", row -> !row.text(1).equals(STOPPED))
+        return file.queryFirst("SELECT tbl FROM journal ORDER BY id DESC LIMIT 1", row -> !row.text(1).equals(STOPPED))
                 .orElse(false);
     }
 
@@ -71,7 +71,7 @@ public final class BackupJournal {
             file.update("DELETE FROM journal");
             file.update("INSERT INTO journal VALUES (?,?,'',0,0,0)", last + 1, last == 0 ? -1 : tx.now() - 1);
             ContainerSnapshot.tables(file).stream().filter(table -> !table.name().equals("container"))
-                    .flatMap(table -> table.triggers("journal",
+                    .flatMap(table -> table.changeTriggersSql("journal",
                             "INSERT INTO journal VALUES (NULL,(SELECT log_time FROM container),%s)").stream())
                     .forEach(trigger -> file.execute("CREATE TRIGGER " + trigger));
         }
@@ -90,7 +90,7 @@ public final class BackupJournal {
             boolean running = isRunning(file);
             long bound = running ? last - ENTRIES_PER_OBJECT * tx.header().objects - SPARE_ENTRIES : last;
             if (running && bound > firstId(file)
-                    && Backups.recorded(tx.header()).stream().flatMap(backup -> backup.marks().stream())
+                    && Backups.listRecordedBackups(tx.header()).stream().flatMap(backup -> backup.marks().stream())
                             .max(Long::compare).flatMap(mark -> lastBefore(file, mark)).isEmpty()) {
                 stopAfter(tx, last);
             }
@@ -119,7 +119,7 @@ public final class BackupJournal {
 
     private static void stopAfter(Transaction tx, long last) {
         tx.file()
-                .all("SELECT name FROM sqlite_schema WHERE type='trigger' AND name GLOB 'journal_*'",
+                .queryAll("SELECT name FROM sqlite_schema WHERE type='trigger' AND name GLOB 'journal_*'",
                         row -> row.text(1))
                 .forEach(trigger -> tx.file().execute("DROP TRIGGER main." + trigger));
         tx.file().update("INSERT INTO journal VALUES (?,?,?,0,0,0)", last + 1, tx.now(), STOPPED);
@@ -133,7 +133,8 @@ public final class BackupJournal {
         while (low <= high) {
             // The first entry decides whether the mark is covered.
             long middle = found.isEmpty() ? low : (low + high) >>> 1;
-            if (file.one("SELECT time FROM journal WHERE id=?", row -> row.number(1) < mark, middle).orElse(false)) {
+            if (file.queryFirst("SELECT time FROM journal WHERE id=?", row -> row.number(1) < mark, middle)
+                    .orElse(false)) {
                 found = Optional.of(middle);
                 low = middle + 1;
             } else {
@@ -144,10 +145,10 @@ public final class BackupJournal {
     }
 
     static long firstId(Database file) {
-        return file.one("SELECT min(id) FROM journal", row -> row.number(1)).orElseThrow();
+        return file.queryFirst("SELECT min(id) FROM journal", row -> row.number(1)).orElseThrow();
     }
 
     static long lastId(Database file) {
-        return file.one("SELECT max(id) FROM journal", row -> row.number(1)).orElseThrow();
+        return file.queryFirst("SELECT max(id) FROM journal", row -> row.number(1)).orElseThrow();
     }
 }

@@ -101,7 +101,7 @@ public final class Backups {
         }
     }
 
-    public static List<ContainerBackups.Recorded> recorded(Header header) {
+    public static List<ContainerBackups.Recorded> listRecordedBackups(Header header) {
         return of(header).stream().map(each -> new ContainerBackups.Recorded(each.object(), each.sequence(),
                 each.sequence() == header.lastChange && each.owed().isEmpty(), each.chain())).toList();
     }

@@ -38,7 +38,7 @@ public final class ChunkRelink {
          * @param position among the metachunks of its write
          * @param since when the oldest backup of the restore was made
          */
-        List<ChunkReplica> locate(ContainerRef bucket, Copies metachunk, int position, Instant since)
+        List<ChunkReplica> locateReplicas(ContainerRef bucket, Copies metachunk, int position, Instant since)
                 throws IOException;
     }
 
@@ -48,7 +48,7 @@ public final class ChunkRelink {
             file.update("BEGIN IMMEDIATE");
             Header header = Header.load(file);
             Transaction tx = new Transaction(file, header, header.time);
-            Map<ChunkId, Long> garbage = garbage(file);
+            Map<ChunkId, Long> garbage = garbageNoteIdsByChunk(file);
             Copies first = null;
             for (List<Copies> page = MetachunkTable.listReplicas(file, "", -1, PAGE_SIZE); !page
                     .isEmpty(); page = MetachunkTable
@@ -57,9 +57,10 @@ public final class ChunkRelink {
                     if (first == null || !first.owner().equals(row.owner()) || !first.write().equals(row.write())) {
                         first = row;
                     }
-                    List<ChunkReplica> now = locator.locate(header.ref, row, row.index() - first.index(), since);
+                    List<ChunkReplica> now = locator.locateReplicas(header.ref, row, row.index() - first.index(),
+                            since);
                     if (!now.equals(row.replicas())) {
-                        MetachunkTable.relink(tx, row, now);
+                        MetachunkTable.replaceReplicas(tx, row, now);
                         now.stream().filter(ChunkReplica::isMade)
                                 .flatMap(found -> Stream.ofNullable(garbage.get(found.chunk())))
                                 .forEach(note -> GarbageTable.deleteNote(tx, note));
@@ -72,7 +73,7 @@ public final class ChunkRelink {
     }
 
     /** A repair notes its new files as garbage until it commits, and the backup may have come between. */
-    private static Map<ChunkId, Long> garbage(Database file) {
+    private static Map<ChunkId, Long> garbageNoteIdsByChunk(Database file) {
         Map<ChunkId, Long> notes = new HashMap<>();
         for (List<GarbageNote> page = GarbageTable.listAfter(file, 0, PAGE_SIZE); !page.isEmpty(); page = GarbageTable
                 .listAfter(file,

@@ -106,7 +106,7 @@ public final class ContainerImport {
             if (use == Use.BACKUP) {
                 file.execute("DROP INDEX version_created");
             }
-            imported.add(new Imported(header.ref, header.account, ContainerFile.work(file, header, false),
+            imported.add(new Imported(header.ref, header.account, ContainerFile.readPendingWork(file, header, false),
                     header.usage(), source.time()));
         });
         return imported.getFirst();
@@ -118,7 +118,7 @@ public final class ContainerImport {
      * @param live how many metachunks and garbage notes refer to its chunk files
      */
     public void addWrite(WriteId write, WriteState state, long live, Instant time) {
-        WriteTable.insert(at(time), write, state, live);
+        WriteTable.insert(transactionAt(time), write, state, live);
     }
 
     /**
@@ -136,22 +136,23 @@ public final class ContainerImport {
         byte[] replicas = location instanceof Location.Local local
                 ? Cbor.encodeList(local.replicas(), ChunkReplica.class)
                 : null;
-        new MetachunkTable.MetachunkRow(Ids.raw(owner), metachunk.index(), metachunk.offset(), metachunk.length(),
-                Ids.raw(write), replicas, null, metachunk.blocks().bytes(), body, null).insert(tx);
+        new MetachunkTable.MetachunkRow(Ids.toBytes(owner), metachunk.index(), metachunk.offset(), metachunk.length(),
+                Ids.toBytes(write), replicas, null, metachunk.blocks().bytes(), body, null).insert(tx);
     }
 
     /** Adds the current version of a key. */
     public void addVersion(VersionId version, ObjectHead head, Instant created, Instant modified,
             Optional<Instant> lastRead, Optional<Tiered> tiered) {
-        byte[] id = Ids.raw(version);
-        var blocks = MetachunkTable.blocks(tx.file(), id);
+        byte[] id = Ids.toBytes(version);
+        var blocks = MetachunkTable.blockChecksumsOf(tx.file(), id);
         int extras = VersionTable.storeExtras(tx, id,
                 new VersionTable.Extras(head.attributes(), head.checksums(), head.partSizes()));
         Optional<Tiered> released = tiered.filter(copy -> copy.releaseDue().isEmpty());
         VersionRow.Placement placement = released.isPresent()
                 ? VersionRow.Placement.REMOTE
                 : tiered.isPresent() ? VersionRow.Placement.BOTH : VersionRow.Placement.LOCAL;
-        var value = new VersionRow.Value(head.etag(), head.storagePolicy().value(), ObjectCommands.digest(blocks),
+        var value = new VersionRow.Value(head.etag(), head.storagePolicy().value(),
+                ObjectCommands.digestOfBlocks(blocks),
                 blocks.size(), ++tx.header().lastChange, false, modified.toEpochMilli(), extras, placement,
                 tiered.map(copy -> copy.remote().target()).orElse(null),
                 released.map(copy -> copy.movement().storageClass()).orElse(null), VersionLock.NONE, head.tags());
@@ -181,21 +182,22 @@ public final class ContainerImport {
     /** Adds an open multipart upload, or a completed one whose completion a client may still retry. */
     public void addUpload(UploadEntry upload) {
         if (upload.completed().isPresent()) {
-            UploadTable.markCompleted(tx, upload, Ids.raw(upload.completed().get()));
+            UploadTable.markCompleted(tx, upload, Ids.toBytes(upload.completed().get()));
         } else {
-            UploadTable.insert(at(upload.begun()), upload.id(), upload.head());
+            UploadTable.insert(transactionAt(upload.begun()), upload.id(), upload.head());
             tx.header().openUploads++;
         }
     }
 
     /** Adds a part, which consists of the metachunks added under its write. */
     public void addPart(CommitPart part, Instant modified) {
-        byte[] write = Ids.raw(part.write());
-        UploadTable.insertPart(at(modified), part, write, MetachunkTable.blocks(tx.file(), write).size());
+        byte[] write = Ids.toBytes(part.write());
+        UploadTable.insertPart(transactionAt(modified), part, write,
+                MetachunkTable.blockChecksumsOf(tx.file(), write).size());
     }
 
     public void addGarbageChunks(WriteId write, List<ChunkReplica> replicas) {
-        GarbageTable.noteChunks(tx, replicas, Ids.raw(write));
+        GarbageTable.noteChunks(tx, replicas, Ids.toBytes(write));
     }
 
     /** Notes a remote object that no version refers to. */
@@ -213,7 +215,7 @@ public final class ContainerImport {
                 null, null);
     }
 
-    private Transaction at(Instant time) {
+    private Transaction transactionAt(Instant time) {
         return new Transaction(tx.file(), tx.header(), time.toEpochMilli());
     }
 }

@@ -93,7 +93,7 @@ public final class ContainerRestore {
             if (!header.ref.equals(expected)) {
                 throw new UnusableBackupException("it is the file of container " + header.ref);
             }
-            long earliest = file.one(
+            long earliest = file.queryFirst(
                     "SELECT min(coalesce((SELECT min(created) FROM version),?1), coalesce((SELECT min(created) FROM"
                             + " former),?1))",
                     row -> row.number(1), header.time)
@@ -192,7 +192,7 @@ public final class ContainerRestore {
                     : Optional.empty();
             header.counted = header.lastChange;
             header.store(file);
-            ContainerWork work = ContainerFile.work(file, header, LifecycleTable.isSet(file));
+            ContainerWork work = ContainerFile.readPendingWork(file, header, LifecycleTable.isSet(file));
             file.update("COMMIT");
             return new RestoreResult(work, header.lastChange, header.usage(), aborted, protection);
         }
@@ -206,7 +206,7 @@ public final class ContainerRestore {
         WriteTable.abortKeepingChunks(tx);
         IntentCommands.abandonRecallsKeepingChunks(tx);
         List<UploadId> lost = UploadTable.listOpen(tx.file()).stream()
-                .filter(upload -> UploadTable.parts(tx.file(), upload).stream()
+                .filter(upload -> UploadTable.listParts(tx.file(), upload).stream()
                         .anyMatch(part -> isLost(tx.file(), part.write(), volumes)))
                 .toList();
         lost.forEach(upload -> UploadCommands.discardKeepingChunks(tx, upload));
@@ -258,7 +258,7 @@ public final class ContainerRestore {
                     .filter(version -> version.value().placement() == Placement.LOCAL
                             && isLost(tx.file(), version.rawId(), volumes));
             if (lost.isPresent()) {
-                long pack = GarbageTable.pack(tx.file(), note);
+                long pack = GarbageTable.packIdOf(tx.file(), note);
                 IntentCommands.abandonMove(tx, lost.get().version());
                 Relocation.revertRecall(tx, lost.get(), pack, wayBack);
                 if (--left == 0) {
@@ -290,7 +290,7 @@ public final class ContainerRestore {
         List<VersionRow> page = first.get();
         while (!page.isEmpty()) {
             for (VersionRow version : page) {
-                HistoryBatches.retire(tx, version, graces);
+                HistoryBatches.moveToHistoryOrRemove(tx, version, graces);
                 tx.recordChange(Change.Kind.DELETE, version);
             }
             page = first.get();

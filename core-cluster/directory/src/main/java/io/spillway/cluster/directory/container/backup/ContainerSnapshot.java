@@ -33,12 +33,12 @@ public final class ContainerSnapshot implements OnlineCopy.Content {
         return OMITTED_TABLES.contains(table.name())
                 ? Optional.empty()
                 : Optional.of(table.name().equals("body") && inline instanceof InlineObjects.None
-                        ? table.selecting("id, zeroblob(0)")
+                        ? table.withColumns("id, zeroblob(0)")
                         : table);
     }
 
     @Override
-    public boolean defines(String type, String name) {
+    public boolean includesSchemaObject(String type, String name) {
         return !type.equals("trigger") && !name.equals("version_created");
     }
 

@@ -54,9 +54,11 @@ public final class ContainerSurvey implements AutoCloseable {
             case TransitionState.Attempted attempted -> attempted.attempt().owner().term();
             case TransitionState.Fetching fetching -> fetching.owner().term();
             case TransitionState.Fetched fetched -> fetched.owner().term();
-            case TransitionState.Planned _,TransitionState.Committed _,TransitionState.Released _,
-                    TransitionState.Recalled _,TransitionState.Abandoned _ ->
+            // spotless:off
+            case TransitionState.Planned _, TransitionState.Committed _, TransitionState.Released _,
+                    TransitionState.Recalled _, TransitionState.Abandoned _ ->
                 0;
+            // spotless:on
         };
     }
 
@@ -97,14 +99,15 @@ public final class ContainerSurvey implements AutoCloseable {
          *
          * @param versions the number of versions stored there; 0 for garbage or a move
          */
-        void target(String name, String fingerprint, long versions);
+        void visitTarget(String name, String fingerprint, long versions);
     }
 
     /** Reports every target that a pack, a garbage note or an open move references. */
     public void reportTargets(TargetListener listener) {
         for (List<PackTable.PackRow> page = PackTable.listAfter(file, 0, PAGE_SIZE); !page.isEmpty(); page = PackTable
                 .listAfter(file, page.getLast().id(), PAGE_SIZE)) {
-            page.forEach(pack -> listener.target(pack.object().target(), pack.object().fingerprint(), pack.versions()));
+            page.forEach(
+                    pack -> listener.visitTarget(pack.object().target(), pack.object().fingerprint(), pack.versions()));
         }
         forEachGarbageNote(note -> {
             switch (note) {
@@ -112,15 +115,17 @@ public final class ContainerSurvey implements AutoCloseable {
                     // These notes reference no target.
                 }
                 case GarbageNote.RemoteBytes bytes ->
-                    listener.target(bytes.remote().target(), bytes.remote().fingerprint(), 0);
-                case GarbageNote.DeadBytes dead -> listener.target(dead.remote().target(), dead.remote().fingerprint(),
-                        0);
-                case GarbageNote.RemoteAttempt attempt -> listener.target(attempt.target(), attempt.fingerprint(), 0);
+                    listener.visitTarget(bytes.remote().target(), bytes.remote().fingerprint(), 0);
+                case GarbageNote.DeadBytes dead ->
+                    listener.visitTarget(dead.remote().target(), dead.remote().fingerprint(),
+                            0);
+                case GarbageNote.RemoteAttempt attempt ->
+                    listener.visitTarget(attempt.target(), attempt.fingerprint(), 0);
             }
         });
         forEachCourse(course -> {
             if (course.state() instanceof TransitionState.Open && course.movement() instanceof Movement.Tier tier) {
-                listener.target(tier.target(), tier.fingerprint(), 0);
+                listener.visitTarget(tier.target(), tier.fingerprint(), 0);
             }
         });
     }

@@ -79,16 +79,17 @@ final class Fallback {
     /** Returns the time of the first write that is lost, apart from those before the protection. */
     private long markLost() {
         long first = Long.MAX_VALUE;
-        List<UnprotectedTable.Entry> page = UnprotectedTable.page(tx.file(), Standing.WAITING, 0, new byte[0],
+        List<UnprotectedTable.Entry> page = UnprotectedTable.listAfter(tx.file(), Standing.WAITING, 0, new byte[0],
                 PAGE_SIZE);
         while (!page.isEmpty()) {
             for (UnprotectedTable.Entry entry : page) {
-                if (entry.row(tx.file()).filter(this::isLost).isPresent()) {
+                if (entry.findVersionRow(tx.file()).filter(this::isLost).isPresent()) {
                     entry.store(tx, "REPLACE", Standing.LOST);
                     first = entry.time() > 0 ? Math.min(first, entry.time()) : first;
                 }
             }
-            page = UnprotectedTable.page(tx.file(), Standing.WAITING, page.getLast().time(), page.getLast().version(),
+            page = UnprotectedTable.listAfter(tx.file(), Standing.WAITING, page.getLast().time(),
+                    page.getLast().version(),
                     PAGE_SIZE);
         }
         return first;
@@ -100,7 +101,7 @@ final class Fallback {
             return false;
         }
         long from = Math.max(since, first - 1 - (current.isPresent() ? OVERWRITE_WINDOW_MILLIS : 0));
-        Optional<KeyAsOf> earlier = HistoryLog.after(tx.file(), key.utf8(), from).reversed().stream()
+        Optional<KeyAsOf> earlier = HistoryLog.eventsOfKeyAfter(tx.file(), key.utf8(), from).reversed().stream()
                 .map(event -> event.time() - 1).distinct().map(moment -> KeyAsOf.of(tx.file(), key, moment, true))
                 .filter(state -> state.object().filter(row -> !isLost(row)).isPresent()).findFirst()
                 // It takes no version away from another key, and hides no locked one.

@@ -53,7 +53,7 @@ public final class InlineBodies {
             file.update("BEGIN");
             for (List<MovedBody> page = listMoved(file, FIRST); !page.isEmpty(); page = listMoved(file,
                     page.getLast().intent)) {
-                omit(file, page, target);
+                omitMovedBodies(file, page, target);
             }
             file.execute("PRAGMA incremental_vacuum");
             file.update("COMMIT");
@@ -68,7 +68,7 @@ public final class InlineBodies {
         if (!tx.header().level.isAtLeast(FormatLevel.V26)) {
             return;
         }
-        for (MetachunkTable.MetachunkRow row : MetachunkTable.rows(tx.file(), version.rawId())) {
+        for (MetachunkTable.MetachunkRow row : MetachunkTable.rowsOfOwner(tx.file(), version.rawId())) {
             if (row.body() != null) {
                 tx.file().update("UPDATE body SET bytes=bytes WHERE id=?", row.body());
                 row.replace(tx, row);
@@ -82,14 +82,14 @@ public final class InlineBodies {
     private record MovedBody(byte[] intent, long pack, long body) {}
 
     private static List<MovedBody> listMoved(Database file, byte[] after) {
-        return file.all("""
+        return file.queryAll("""
                 SELECT i.id, m.pack, m.body FROM intent i CROSS JOIN metachunk m ON m.owner=i.version
                 WHERE i.open=1 AND i.id>? AND i.change_sequence>0 AND m.pack IS NOT NULL AND m.body IS NOT NULL
                 ORDER BY i.id LIMIT ?""", row -> new MovedBody(row.bytes(1), row.number(2), row.number(3)), after,
                 PAGE_SIZE);
     }
 
-    private static void omit(Database file, List<MovedBody> page, String target) {
+    private static void omitMovedBodies(Database file, List<MovedBody> page, String target) {
         Map<Long, Boolean> inTarget = new HashMap<>();
         boolean _ = file.inBatch(() -> {
             for (MovedBody moved : page) {
@@ -106,7 +106,7 @@ public final class InlineBodies {
     }
 
     /** Empties the bodies of all versions that may not leave the site. It needs free space for a second file. */
-    public static void withhold(Path backup, InlineObjects.Unheld rule) throws IOException {
+    public static void stripFromBackup(Path backup, InlineObjects.Unheld rule) throws IOException {
         Path clean = backup.resolveSibling(backup.getFileName() + ".clean");
         Database.deleteWithCompanions(clean);
         try {
@@ -138,10 +138,11 @@ public final class InlineBodies {
         for (List<VersionRow> page = after.apply(FIRST, FIRST); !page.isEmpty(); page = after
                 .apply(page.getLast().keyBytes(), page.getLast().rawId())) {
             for (VersionRow version : page) {
-                List<Long> bodies = file.all("SELECT b.id FROM metachunk m JOIN body b ON b.id=m.body WHERE m.owner=?",
+                List<Long> bodies = file.queryAll(
+                        "SELECT b.id FROM metachunk m JOIN body b ON b.id=m.body WHERE m.owner=?",
                         row -> row.number(1), version.rawId());
                 if (!bodies.isEmpty()
-                        && !rule.held().test(CandidatePage.candidate(file, version, false), version.isCurrent())) {
+                        && !rule.held().test(CandidatePage.toCandidate(file, version, false), version.isCurrent())) {
                     bodies.forEach(body -> file.update("INSERT OR IGNORE INTO free VALUES (?)", body));
                 }
             }
@@ -151,7 +152,7 @@ public final class InlineBodies {
     /** Whether a full backup leaves out the bytes of an inline object that is in no target. */
     public static boolean areMissing(Path backup) {
         try (Database file = Database.open(backup, ContainerSchema.FORMAT)) {
-            return file.one(
+            return file.queryFirst(
                     "SELECT 1 FROM metachunk m JOIN body b ON b.id=m.body WHERE m.pack IS NULL AND"
                             + " length(b.bytes)=0 LIMIT 1",
                     _ -> true).isPresent();

@@ -59,32 +59,33 @@ public abstract class FileHistoryReads implements HistoryReads {
         var none = new History.Amount(0, 0);
         return !hasTables()
                 ? new History.Totals(none, none, none, none, none)
-                : new History.Totals(HistoryBatches.total(file, "true"), HistoryBatches.total(file, "released=0"),
-                        UnprotectedTable.total(file, Standing.WAITING), UnprotectedTable.total(file, Standing.HELD),
-                        UnprotectedTable.total(file, Standing.LOST));
+                : new History.Totals(HistoryBatches.sumWhere(file, "true"), HistoryBatches.sumWhere(file, "released=0"),
+                        UnprotectedTable.countAndSize(file, Standing.WAITING),
+                        UnprotectedTable.countAndSize(file, Standing.HELD),
+                        UnprotectedTable.countAndSize(file, Standing.LOST));
     }
 
     @Override
     public History.Steps differences(Instant moment, String prefix, Optional<ObjectKey> after, long now, long passed) {
         boolean logged = historyState(passed).covers(moment);
         byte[] low = Ids.utf8(prefix);
-        List<byte[]> keys = KeyAsOf.keys(file, logged ? List.of("history") : tables(),
+        List<byte[]> keys = KeyAsOf.listDistinctKeys(file, logged ? List.of("history") : tables(),
                 after.map(key -> Ids.successor(key.utf8())).orElse(low),
                 Ids.prefixEnd(low).orElse(KeyRange.afterAllKeys()),
                 History.MAX_KEYS);
         var time = new Transaction(file, Header.load(file), now, passed, now, Origin.APPLIANCE);
         List<Step> steps = new ArrayList<>();
         for (byte[] key : keys) {
-            KeyAsOf state = KeyAsOf.of(file, Ids.key(key), moment.toEpochMilli(), logged);
-            state.action(row -> row.value().lock().isInForce(time))
+            KeyAsOf state = KeyAsOf.of(file, Ids.toObjectKey(key), moment.toEpochMilli(), logged);
+            state.chooseRollbackAction(row -> row.value().lock().isInForce(time))
                     .map(action -> logged
                             ? action
                             : VersionGaps.guardRemoval(time, state, action,
                                     moment.toEpochMilli()))
-                    .map(state::step).ifPresent(steps::add);
+                    .map(state::toRollbackStep).ifPresent(steps::add);
         }
         return new History.Steps(steps,
-                keys.size() < History.MAX_KEYS ? Optional.empty() : Optional.of(Ids.key(keys.getLast())));
+                keys.size() < History.MAX_KEYS ? Optional.empty() : Optional.of(Ids.toObjectKey(keys.getLast())));
     }
 
     private List<String> tables() {
@@ -105,13 +106,13 @@ public abstract class FileHistoryReads implements HistoryReads {
                     : isSubfolder(folder, last)
                             ? Ids.prefixEnd(Ids.utf8(last)).orElse(high)
                             : Ids.successor(Ids.utf8(last));
-            List<byte[]> keys = KeyAsOf.keys(file, tables(), low, high, KEY_FETCH_SIZE);
+            List<byte[]> keys = KeyAsOf.listDistinctKeys(file, tables(), low, high, KEY_FETCH_SIZE);
             if (keys.isEmpty()) {
                 return new History.Listing(entries, Optional.empty());
             }
             for (byte[] utf8 : keys) {
                 looked++;
-                KeyAsOf state = KeyAsOf.of(file, Ids.key(utf8), moment.toEpochMilli(), logged);
+                KeyAsOf state = KeyAsOf.of(file, Ids.toObjectKey(utf8), moment.toEpochMilli(), logged);
                 String key = state.key().value();
                 int slash = key.indexOf('/', folder.length());
                 if (state.object().isPresent() && slash >= 0) {
@@ -125,7 +126,8 @@ public abstract class FileHistoryReads implements HistoryReads {
                 state.object().ifPresent(row -> entries.add(new History.Entry(key, Optional.of(state.generation(row)),
                         Optional.of(
                                 state.edit().map(edit -> Instant.ofEpochMilli(edit.modified())).orElse(row.modified())),
-                        state.action(_ -> false).filter(action -> action != Action.VERSIONS).isPresent())));
+                        state.chooseRollbackAction(_ -> false).filter(action -> action != Action.VERSIONS)
+                                .isPresent())));
             }
         }
         return new History.Listing(entries, Optional.of(last));
@@ -142,7 +144,7 @@ public abstract class FileHistoryReads implements HistoryReads {
 
     @Override
     public History.Waves waves() {
-        return HistoryActivity.waves(file);
+        return HistoryActivity.loadChangeWaves(file);
     }
 
     @Override
@@ -166,18 +168,19 @@ public abstract class FileHistoryReads implements HistoryReads {
     public List<ProtectionQueue.Queued> unprotected(Standing standing, Instant from, Optional<VersionId> after,
             int limit) {
         return UnprotectedTable
-                .page(file, standing, from.toEpochMilli(), after.map(Ids::raw).orElse(new byte[0]), limit).stream()
+                .listAfter(file, standing, from.toEpochMilli(), after.map(Ids::toBytes).orElse(new byte[0]), limit)
+                .stream()
                 .map(entry -> {
-                    VersionRow row = entry.row(file).orElseThrow(() -> new DamagedRowException(
+                    VersionRow row = entry.findVersionRow(file).orElseThrow(() -> new DamagedRowException(
                             file.file() + " is damaged: a version that waits for its copy is missing"));
                     return new ProtectionQueue.Queued(
-                            CandidatePage.candidate(file, row, IntentTable.hasOpen(file, row.version())),
+                            CandidatePage.toCandidate(file, row, IntentTable.hasOpen(file, row.version())),
                             Instant.ofEpochMilli(entry.time()));
                 }).toList();
     }
 
     @Override
     public Optional<ProtectionQueue.Batch> unreleased(Instant before) {
-        return HistoryBatches.unreleased(file, before);
+        return HistoryBatches.findUnreleasedBatch(file, before);
     }
 }

@@ -21,7 +21,7 @@ public final class HistoryActivity {
 
     private HistoryActivity() {}
 
-    static void count(Transaction tx, int overwrites, int deletes) {
+    static void recordChanges(Transaction tx, int overwrites, int deletes) {
         long time = tx.commitTime();
         add(tx, new Minute(time / MINUTE, tx.origin().by(), time, overwrites, deletes));
     }
@@ -33,24 +33,25 @@ public final class HistoryActivity {
                 row.minute(), row.origin(), row.first(), row.overwrites(), row.deletes());
     }
 
-    static void trim(Transaction tx, long before) {
+    static void deleteBefore(Transaction tx, long before) {
         tx.file().update("DELETE FROM history_activity WHERE minute<?", before / MINUTE);
     }
 
     /** Changes before and after the last settlement are summed separately, even within one period. */
     static List<History.Activity> byPeriod(Database file, Instant from, Duration step) {
-        return file.all("""
+        return file.queryAll("""
                 SELECT minute/?1*?1, substr(origin, 1, instr(origin || char(10), char(10)) - 1), min(first),
                   sum(overwrites), sum(deletes)
                 FROM history_activity WHERE minute>=?2 GROUP BY 1, 2, first>?3 ORDER BY 1, 2, 3""",
                 row -> new History.Activity(Instant.ofEpochMilli(row.number(1) * MINUTE), row.text(2),
                         Instant.ofEpochMilli(row.number(3)), row.number(4), row.number(5)),
-                Math.max(1, step.toMinutes()), from.toEpochMilli() / MINUTE, waves(file).settled().toEpochMilli());
+                Math.max(1, step.toMinutes()), from.toEpochMilli() / MINUTE,
+                loadChangeWaves(file).settled().toEpochMilli());
     }
 
     /** Returns the per-minute counts with the most overwrites and deletes in a range of epoch milliseconds. */
     public static List<Minute> busiestMinutes(Database file, long from, long to, int limit) {
-        return file.all("""
+        return file.queryAll("""
                 SELECT * FROM history_activity WHERE minute BETWEEN ? AND ?
                 ORDER BY overwrites+deletes DESC, minute, origin LIMIT ?""",
                 row -> new Minute(row.number(1), row.text(2), row.number(3), row.number(4), row.number(5)),
@@ -62,7 +63,7 @@ public final class HistoryActivity {
         rows.stream().map(Minute::minute).distinct()
                 .forEach(minute -> tx.file().update("DELETE FROM history_activity WHERE minute=?", minute));
         rows.forEach(row -> add(tx, row));
-        if (!waves.equals(waves(tx.file()))) {
+        if (!waves.equals(loadChangeWaves(tx.file()))) {
             WAVES.put(tx, 0, waves);
         }
     }
@@ -71,22 +72,22 @@ public final class HistoryActivity {
         List<Minute> rows = busiestMinutes(tx.file(), fault.wrongFrom(), Long.MAX_VALUE, Integer.MAX_VALUE);
         tx.file().update("DELETE FROM history_activity WHERE minute>=?", fault.wrongFrom() / MINUTE);
         rows.stream().sorted(Comparator.comparingLong(Minute::first)).forEach(row -> {
-            long first = fault.correct(row.first());
+            long first = fault.correctTime(row.first());
             add(tx, new Minute(first / MINUTE, row.origin(), first, row.overwrites(), row.deletes()));
         });
-        UnaryOperator<Instant> correct = time -> Instant.ofEpochMilli(fault.correct(time.toEpochMilli()));
-        History.Waves waves = waves(tx.file());
+        UnaryOperator<Instant> correct = time -> Instant.ofEpochMilli(fault.correctTime(time.toEpochMilli()));
+        History.Waves waves = loadChangeWaves(tx.file());
         WAVES.put(tx, 0, new History.Waves(waves.open().map(wave -> new History.OpenWave(correct.apply(wave.start()),
                 wave.by(), wave.overwrites(), wave.deletes())), correct.apply(waves.settled())));
     }
 
-    public static History.Waves waves(Database file) {
+    public static History.Waves loadChangeWaves(Database file) {
         return WAVES.find(file, 0).orElse(History.Waves.NONE);
     }
 
     /** A wave that was settled while the leader was noting it stays settled. */
     public static Outcome noteWave(Transaction tx, History.OpenWave wave) {
-        Instant settled = waves(tx.file()).settled();
+        Instant settled = loadChangeWaves(tx.file()).settled();
         if (wave.start().isAfter(settled)) {
             WAVES.put(tx, 0, new History.Waves(Optional.of(wave), settled));
         }

@@ -72,7 +72,7 @@ public final class HistoryBatches {
             return batch;
         }
 
-        Batch plus(long time, int rows, long size) {
+        Batch withAddedVersions(long time, int rows, long size) {
             return new Batch(id, opened, Math.max(last, time), until, versions + rows, bytes + rows * size, place);
         }
 
@@ -89,12 +89,12 @@ public final class HistoryBatches {
 
     private static Optional<Batch> find(Transaction tx, long id) {
         return ProtectionRow.of(tx).exists()
-                ? tx.file().one("SELECT * FROM history_batch WHERE id=?", Batch::read, id)
+                ? tx.file().queryFirst("SELECT * FROM history_batch WHERE id=?", Batch::read, id)
                 : Optional.empty();
     }
 
     /** Moves a version into the history or, if the bucket has none, deletes it permanently. */
-    public static void retire(Transaction tx, VersionRow version, Graces graces) {
+    public static void moveToHistoryOrRemove(Transaction tx, VersionRow version, Graces graces) {
         if (ProtectionRow.isLoggingHistory(tx)) {
             setAside(tx, version, 0);
         } else {
@@ -105,7 +105,7 @@ public final class HistoryBatches {
     /** Logs that a version was overwritten, and retires it. */
     public static void retireOverwritten(Transaction tx, VersionRow version, Graces graces) {
         HistoryLog.logOverwrite(tx, version);
-        retire(tx, version, graces);
+        moveToHistoryOrRemove(tx, version, graces);
     }
 
     /**
@@ -124,21 +124,21 @@ public final class HistoryBatches {
 
     private static void setAside(Transaction tx, VersionRow version, long minRetentionMillis, long now) {
         long until = tx.now() + Math.max(minRetentionMillis, ProtectionRow.of(tx).retentionAt(tx.safeTime()));
-        Batch batch = tx.file().one("SELECT * FROM history_batch ORDER BY id DESC LIMIT 1", Batch::read)
+        Batch batch = tx.file().queryFirst("SELECT * FROM history_batch ORDER BY id DESC LIMIT 1", Batch::read)
                 .filter(open -> open.versions < MAX_VERSIONS && open.place == BatchLocation.LOCAL && open.until >= until
                         && open.until <= until + BATCH_WINDOW_MILLIS
                         && Math.abs(now - open.opened) <= BATCH_WINDOW_MILLIS)
                 .orElseGet(() -> new Batch(GarbageTable.noteExpired(tx, until + BATCH_WINDOW_MILLIS), now, now,
                         until + BATCH_WINDOW_MILLIS,
                         0, 0, BatchLocation.LOCAL));
-        batch.plus(now, 1, version.size()).store(tx);
+        batch.withAddedVersions(now, 1, version.size()).store(tx);
         version.delete(tx);
         version.inTable(new RowTable.Expired(batch.id, RowTable.Kind.VERSION)).insert(tx);
     }
 
     /** Subtracts a version that was restored from its batch's totals. */
     public static void subtractVersion(Transaction tx, long id, long size) {
-        find(tx, id).ifPresent(batch -> batch.plus(0, -1, size).store(tx));
+        find(tx, id).ifPresent(batch -> batch.withAddedVersions(0, -1, size).store(tx));
     }
 
     /**
@@ -169,15 +169,16 @@ public final class HistoryBatches {
         tx.file().update("DELETE FROM history_batch WHERE id=?", id);
         // Versions set aside by a rollback outlive a short history, so the rollback can still be undone for unchanged
         // keys.
-        if (isAwaited || tx.file().one("SELECT 1 FROM history_batch WHERE id<? AND until>? LIMIT 1", _ -> true, id,
-                Math.max(batch.until, tx.now()) + RETRY_MILLIS).isEmpty()) {
+        if (isAwaited
+                || tx.file().queryFirst("SELECT 1 FROM history_batch WHERE id<? AND until>? LIMIT 1", _ -> true, id,
+                        Math.max(batch.until, tx.now()) + RETRY_MILLIS).isEmpty()) {
             protection.withStart(batch.last).store(tx);
         }
         return false;
     }
 
     private static Optional<Batch> adoptRuleBatch(Transaction tx, long id, long since) {
-        Optional<Batch> adopted = tx.file().one(
+        Optional<Batch> adopted = tx.file().queryFirst(
                 """
                         SELECT e.time, e.until, count(v.size), coalesce(sum(v.size),0) FROM expiry e
                         LEFT JOIN expired v ON v.batch=e.id AND v.marked<>1 WHERE e.id=? AND e.time>? AND NOT (e.%s) \
@@ -193,7 +194,7 @@ public final class HistoryBatches {
     public static Outcome purge(Transaction tx, HistoryCommand.PurgeHistory command) {
         long before = Math.min(command.before().toEpochMilli(), tx.commitTime());
         int ended = expireBefore(tx, before, MAX_BATCHES_PER_PURGE);
-        if (ended > 0 && HistoryNotes.exist(tx)) {
+        if (ended > 0 && HistoryNotes.tableExists(tx)) {
             // A secondary's positions are the primary's, so it must not count a change of its own.
             if (tx.header().state == Header.State.OPEN) {
                 ReplicatedHistory.notePurge(tx, before);
@@ -212,7 +213,7 @@ public final class HistoryBatches {
     }
 
     private static void continuePurge(Transaction tx, int batches) {
-        if (HistoryNotes.exist(tx)
+        if (HistoryNotes.tableExists(tx)
                 && PURGING.find(tx.file(), 0).filter(before -> expireBefore(tx, before, batches) < batches)
                         .isPresent()) {
             PURGING.removeFrom(tx, 0);
@@ -222,7 +223,7 @@ public final class HistoryBatches {
     /** Hands the batches up to a time to the collector, and returns their number. */
     private static int expireBefore(Transaction tx, long before, int limit) {
         ProtectionRow.of(tx).withStart(before).store(tx);
-        List<Long> ended = tx.file().all("SELECT id FROM history_batch WHERE last<=? ORDER BY id LIMIT ?",
+        List<Long> ended = tx.file().queryAll("SELECT id FROM history_batch WHERE last<=? ORDER BY id LIMIT ?",
                 row -> row.number(1), before, limit);
         for (long id : ended) {
             tx.file().update("DELETE FROM history_batch WHERE id=?", id);
@@ -232,8 +233,10 @@ public final class HistoryBatches {
     }
 
     static void correctTimes(Transaction tx, ClockFault fault) {
-        for (Batch batch : tx.file().all("SELECT * FROM history_batch WHERE last>=?", Batch::read, fault.wrongFrom())) {
-            new Batch(batch.id, fault.correct(batch.opened), fault.correct(batch.last), batch.until, batch.versions,
+        for (Batch batch : tx.file().queryAll("SELECT * FROM history_batch WHERE last>=?", Batch::read,
+                fault.wrongFrom())) {
+            new Batch(batch.id, fault.correctTime(batch.opened), fault.correctTime(batch.last), batch.until,
+                    batch.versions,
                     batch.bytes, batch.place).store(tx);
         }
     }
@@ -243,21 +246,22 @@ public final class HistoryBatches {
         return version.value().placement() == VersionRow.Placement.LOCAL
                 && version.table() instanceof RowTable.Expired(long batch, var _)
                 && ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25)
-                && file.one("SELECT 1 FROM history_batch WHERE id=? AND opened<?", _ -> true, batch, time).isPresent();
+                && file.queryFirst("SELECT 1 FROM history_batch WHERE id=? AND opened<?", _ -> true, batch, time)
+                        .isPresent();
     }
 
-    static Optional<Long> oldest(Database file) {
-        return file.one("SELECT opened FROM history_batch ORDER BY id LIMIT 1", row -> row.number(1));
+    static Optional<Long> oldestOpenTime(Database file) {
+        return file.queryFirst("SELECT opened FROM history_batch ORDER BY id LIMIT 1", row -> row.number(1));
     }
 
-    static Optional<ProtectionQueue.Batch> unreleased(Database file, Instant before) {
-        return file.one("""
+    static Optional<ProtectionQueue.Batch> findUnreleasedBatch(Database file, Instant before) {
+        return file.queryFirst("""
                 SELECT id FROM history_batch b WHERE released<>1 AND last<? AND NOT EXISTS (SELECT 1 FROM expired v
                 JOIN unprotected u ON u.version=v.version WHERE v.batch=b.id AND u.standing=0) ORDER BY id LIMIT 1""",
                 row -> row.number(1), before.toEpochMilli())
                 .map(id -> new ProtectionQueue.Batch(id, ExpiredTable.ofBatch(file, id).stream()
                         .filter(row -> !row.isMarker())
-                        .map(row -> CandidatePage.candidate(file, row, IntentTable.hasOpen(file, row.version())))
+                        .map(row -> CandidatePage.toCandidate(file, row, IntentTable.hasOpen(file, row.version())))
                         .toList()));
     }
 
@@ -272,9 +276,10 @@ public final class HistoryBatches {
      * version is checked.
      */
     public static void markMissingBatches(Transaction tx, AvailableVolumes volumes) {
-        for (Batch batch : tx.file().all("SELECT * FROM history_batch WHERE released=0", Batch::read)) {
+        for (Batch batch : tx.file().queryAll("SELECT * FROM history_batch WHERE released=0", Batch::read)) {
             if (tx.file()
-                    .one("SELECT version FROM expired WHERE batch=? ORDER BY size DESC LIMIT 1", row -> row.bytes(1),
+                    .queryFirst("SELECT version FROM expired WHERE batch=? ORDER BY size DESC LIMIT 1",
+                            row -> row.bytes(1),
                             batch.id)
                     .stream().flatMap(version -> MetachunkTable.of(tx.file(), version).stream())
                     .anyMatch(metachunk -> volumes.isLostLocally(metachunk.location()))) {
@@ -283,9 +288,11 @@ public final class HistoryBatches {
         }
     }
 
-    static History.Amount total(Database file, String condition) {
+    static History.Amount sumWhere(Database file, String condition) {
         return file
-                .one("SELECT coalesce(sum(versions),0), coalesce(sum(bytes),0) FROM history_batch WHERE " + condition,
+                .queryFirst(
+                        "SELECT coalesce(sum(versions),0), coalesce(sum(bytes),0) FROM history_batch WHERE "
+                                + condition,
                         row -> new History.Amount(row.number(1), row.number(2)))
                 .orElseThrow();
     }

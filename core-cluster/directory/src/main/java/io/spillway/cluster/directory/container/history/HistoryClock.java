@@ -37,12 +37,12 @@ public final class HistoryClock {
     /** Returns the time for the event with this number, after correcting earlier events if that is necessary. */
     static long timeOfNextEvent(Transaction tx, long seq) {
         long time = tx.commitTime();
-        if (!HistoryNotes.exist(tx)) {
+        if (!HistoryNotes.tableExists(tx)) {
             return time;
         }
         long last = HistoryLog.lastTime(tx.file());
         if (Math.max(last, ProtectionRow.of(tx).since()) > time + TOLERANCE_MILLIS) {
-            correct(tx);
+            correctClockFault(tx);
             last = time;
         } else if (time > tx.clock() + TOLERANCE_MILLIS) {
             noteClockBehind(tx, time);
@@ -60,7 +60,7 @@ public final class HistoryClock {
     /** Corrects a bucket that nobody writes to. It counts as a change, so that the bucket is backed up again. */
     public static Outcome correctIfAhead(Transaction tx) {
         if (isAhead(tx.file(), ProtectionRow.of(tx), tx.commitTime())) {
-            correct(tx);
+            correctClockFault(tx);
             if (tx.header().isInUse()) {
                 tx.recordSettings();
             }
@@ -69,10 +69,10 @@ public final class HistoryClock {
     }
 
     private static long lagAt(Transaction tx, long seq) {
-        return LAGS.floor(tx.file(), seq).orElse(0L);
+        return LAGS.findAtOrBefore(tx.file(), seq).orElse(0L);
     }
 
-    private static void correct(Transaction tx) {
+    private static void correctClockFault(Transaction tx) {
         long time = tx.commitTime();
         long since = ProtectionRow.of(tx).since();
         long wrongTo = Math.max(HistoryLog.lastTime(tx.file()), since);
@@ -83,12 +83,12 @@ public final class HistoryClock {
         long shift = Math.clamp(lagAt(tx, Long.MAX_VALUE) - lag, least, Math.max(least, 2 * (tx.now() - time)));
 
         long wrongFrom = since > time ? since : wrongTo;
-        Optional<HistoryLog.Event> event = HistoryLog.before(tx.file(), Long.MAX_VALUE);
+        Optional<HistoryLog.Event> event = HistoryLog.lastEventBefore(tx.file(), Long.MAX_VALUE);
         while (event.filter(each -> each.time() >= time
                 || (each.time() > time - CATCH_UP_FACTOR * shift && lagAt(tx, each.seq()) - lag >= shift / 2))
                 .isPresent()) {
             wrongFrom = Math.min(wrongFrom, event.get().time());
-            event = HistoryLog.before(tx.file(), event.get().seq());
+            event = HistoryLog.lastEventBefore(tx.file(), event.get().seq());
         }
         long lastSound = Math.max(event.map(HistoryLog.Event::time).orElse(0L), since > time ? since - shift : since);
         var fault = new ClockFault(tx.nextStamp(), wrongFrom, wrongTo, shift, Math.min(lastSound + 1, time - 1),
@@ -99,10 +99,10 @@ public final class HistoryClock {
 
     private static void correctTimes(Transaction tx, ClockFault fault) {
         long sound = HistoryLog.lastBefore(tx.file(), fault.wrongFrom());
-        List<HistoryLog.Event> page = HistoryLog.page(tx.file(), sound, PAGE_SIZE);
+        List<HistoryLog.Event> page = HistoryLog.listAfter(tx.file(), sound, PAGE_SIZE);
         while (!page.isEmpty()) {
-            page.forEach(event -> event.withTime(fault.correct(event.time())).store(tx));
-            page = HistoryLog.page(tx.file(), page.getLast().seq(), PAGE_SIZE);
+            page.forEach(event -> event.withTime(fault.correctTime(event.time())).store(tx));
+            page = HistoryLog.listAfter(tx.file(), page.getLast().seq(), PAGE_SIZE);
         }
         LAGS.removeFrom(tx, sound + 1);
         ProtectionRow.of(tx).withCorrectedTimes(fault).store(tx);
@@ -117,7 +117,7 @@ public final class HistoryClock {
      */
     private static void noteClockBehind(Transaction tx, long time) {
         long earliest = tx.clock() - (time - tx.clock());
-        ClockFault open = FAULTS.floor(tx.file(), Long.MAX_VALUE)
+        ClockFault open = FAULTS.findAtOrBefore(tx.file(), Long.MAX_VALUE)
                 .filter(last -> last.shift() == 0 && last.latest() >= earliest)
                 .orElse(new ClockFault(tx.nextStamp(), time, time, 0, earliest, time));
         if (open.latest() <= time) {
@@ -148,8 +148,8 @@ public final class HistoryClock {
     }
 
     /** Deletes the recorded lags of the events before this sequence number. */
-    static void trim(Transaction tx, long seq) {
-        if (HistoryNotes.exist(tx)) {
+    static void trimLagNotes(Transaction tx, long seq) {
+        if (HistoryNotes.tableExists(tx)) {
             LAGS.trim(tx, seq, 1);
         }
     }

@@ -123,19 +123,19 @@ public final class HistoryLog {
                 boolean mayBeOld = ProtectionRow.of(tx).seed() != null && tx.origin().way() != Origin.Way.DIRECT
                         && tx.origin().way() != Origin.Way.FORM;
                 UnprotectedTable.add(tx, row, mayBeOld ? 0 : tx.commitTime());
-                count(tx, replaces ? 1 : 0, 0);
+                recordActivity(tx, replaces ? 1 : 0, 0);
             }
             case MARKER -> {
                 append(tx, row, Kind.ADDED, null);
-                count(tx, 0, replaces ? 1 : 0);
+                recordActivity(tx, 0, replaces ? 1 : 0);
             }
             case DELETE -> {
                 append(tx, row, Kind.REMOVED, null);
                 // A rename counts as an overwrite, because ransomware also renames files.
                 boolean renames = tx.origin().way() == Origin.Way.COPY;
-                count(tx, renames ? 1 : 0, renames || row.isMarker() ? 0 : 1);
+                recordActivity(tx, renames ? 1 : 0, renames || row.isMarker() ? 0 : 1);
             }
-            case ATTRIBUTES -> count(tx, 1, 0);
+            case ATTRIBUTES -> recordActivity(tx, 1, 0);
             // No rollback undoes these, but the recovery point has to know of them.
             case ACL, LOCK -> append(tx, row, Kind.EDITED, null);
             default -> {
@@ -159,21 +159,21 @@ public final class HistoryLog {
 
     private static void append(Transaction tx, VersionRow row, Kind kind, byte @Nullable [] before) {
         long seq = lastSequence(tx.file()) + 1;
-        long ofRollback = HistoryNotes.exist(tx) ? -tx.nextStamp() : 0;
+        long ofRollback = HistoryNotes.tableExists(tx) ? -tx.nextStamp() : 0;
         new Event(seq, HistoryClock.timeOfNextEvent(tx, seq), row.keyBytes(), row.rawId(), kind,
                 isRollback(tx) ? ofRollback : tx.nextStamp(), before).store(tx);
     }
 
-    private static void count(Transaction tx, int overwrites, int deletes) {
+    private static void recordActivity(Transaction tx, int overwrites, int deletes) {
         if (overwrites + deletes > 0 && tx.origin().way() != Origin.Way.RULE && !isRollback(tx)) {
-            HistoryActivity.count(tx, overwrites, deletes);
+            HistoryActivity.recordChanges(tx, overwrites, deletes);
         }
     }
 
     /**
      * Encrypting an object gives it another id, but is no change of its content, and its plaintext must not be kept.
      */
-    public static Outcome rewrite(Transaction tx, VersionRow old, VersionId next, Supplier<Outcome> commit) {
+    public static Outcome rewriteVersion(Transaction tx, VersionRow old, VersionId next, Supplier<Outcome> commit) {
         ProtectionRow protection = ProtectionRow.of(tx);
         if (!protection.exists()) {
             return commit.get();
@@ -200,42 +200,42 @@ public final class HistoryLog {
 
     public static void replaceVersion(Transaction tx, List<byte[]> keys, VersionRow old, VersionId next) {
         for (byte[] key : keys) {
-            tx.file().all("SELECT * FROM history WHERE key=? AND version=?", Event::read, key, old.rawId())
-                    .forEach(event -> new Event(event.seq, event.time, event.key, Ids.raw(next), event.kind,
+            tx.file().queryAll("SELECT * FROM history WHERE key=? AND version=?", Event::read, key, old.rawId())
+                    .forEach(event -> new Event(event.seq, event.time, event.key, Ids.toBytes(next), event.kind,
                             event.position, event.before).store(tx));
         }
     }
 
     /** The events of a key after a time, oldest first. */
-    public static List<Event> after(Database file, byte[] key, long time) {
-        return !exists(file)
+    public static List<Event> eventsOfKeyAfter(Database file, byte[] key, long time) {
+        return !tableExists(file)
                 ? List.of()
-                : file.all("SELECT * FROM history WHERE key=? AND time>? ORDER BY seq", Event::read, key, time);
+                : file.queryAll("SELECT * FROM history WHERE key=? AND time>? ORDER BY seq", Event::read, key, time);
     }
 
     static boolean hasEventsUnder(Database file, byte[] prefix, long after) {
-        return file.one("SELECT 1 FROM history WHERE key>=? AND key<? AND time>? LIMIT 1", _ -> true, prefix,
+        return file.queryFirst("SELECT 1 FROM history WHERE key>=? AND key<? AND time>? LIMIT 1", _ -> true, prefix,
                 Ids.prefixEnd(prefix).orElse(KeyRange.afterAllKeys()), after).isPresent();
     }
 
     /** The keys that have changed at a time or later. */
     public static List<ObjectKey> keysSince(Database file, long time) {
-        return file.all("""
+        return file.queryAll("""
                 SELECT DISTINCT key FROM history NOT INDEXED
                 WHERE seq>coalesce((SELECT seq FROM history WHERE time<? ORDER BY seq DESC LIMIT 1), 0)""",
-                row -> Ids.key(row.bytes(1)), time);
+                row -> Ids.toObjectKey(row.bytes(1)), time);
     }
 
     /** The other key that a renamed version had at a time. Empty if it did not exist then. */
     static Optional<ObjectKey> keyAt(Database file, VersionRow row, long time) {
         for (byte[] key = row.keyBytes();;) {
-            Optional<Event> first = file.one(
+            Optional<Event> first = file.queryFirst(
                     "SELECT * FROM history WHERE key=? AND version=? AND kind<>2 AND time>? ORDER BY seq LIMIT 1",
                     Event::read, key, row.rawId(), time);
             if (first.filter(event -> event.kind == Kind.REMOVED).isPresent()) {
-                return Optional.of(Ids.key(key));
+                return Optional.of(Ids.toObjectKey(key));
             }
-            Optional<Event> left = first.flatMap(added -> file.one(
+            Optional<Event> left = first.flatMap(added -> file.queryFirst(
                     "SELECT * FROM history WHERE seq<?1 AND seq>?1-?2 AND version=?3 AND kind=1 AND time>?4 ORDER BY"
                             + " seq DESC LIMIT 1",
                     Event::read, added.seq, MAX_RENAME_EVENT_GAP, row.rawId(), time));
@@ -248,37 +248,39 @@ public final class HistoryLog {
 
     /** What a version's metadata was at a time, if it has been edited since, under any key. */
     static Optional<Editable> editableAt(Database file, byte[] version, long time) {
-        return !exists(file)
+        return !tableExists(file)
                 ? Optional.empty()
-                : file.one(
+                : file.queryFirst(
                         "SELECT * FROM history WHERE version=? AND before IS NOT NULL AND time>? ORDER BY seq LIMIT 1",
                         Event::read, version, time)
                         .map(event -> Cbor.decode(Objects.requireNonNull(event.before), Editable.class));
     }
 
-    private static boolean exists(Database file) {
+    private static boolean tableExists(Database file) {
         return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25);
     }
 
     public static long lastSequence(Database file) {
-        return file.one("SELECT max(seq) FROM history", row -> row.number(1)).orElseThrow();
+        return file.queryFirst("SELECT max(seq) FROM history", row -> row.number(1)).orElseThrow();
     }
 
     public static long lastTime(Database file) {
         return lastTimeUpTo(file, Long.MAX_VALUE).orElse(0L);
     }
 
-    static Optional<Event> before(Database file, long seq) {
-        return file.one("SELECT * FROM history WHERE seq<? ORDER BY seq DESC LIMIT 1", Event::read, seq);
+    static Optional<Event> lastEventBefore(Database file, long seq) {
+        return file.queryFirst("SELECT * FROM history WHERE seq<? ORDER BY seq DESC LIMIT 1", Event::read, seq);
     }
 
-    public static List<Event> page(Database file, long after, int limit) {
-        return file.all("SELECT * FROM history WHERE seq>? ORDER BY seq LIMIT ?", Event::read, after, limit);
+    public static List<Event> listAfter(Database file, long after, int limit) {
+        return file.queryAll("SELECT * FROM history WHERE seq>? ORDER BY seq LIMIT ?", Event::read, after, limit);
     }
 
     /** Returns the number of the last event before a time, or 0. */
     static long lastBefore(Database file, long time) {
-        return file.one("SELECT seq FROM history WHERE time<? ORDER BY seq DESC LIMIT 1", row -> row.number(1), time)
+        return file
+                .queryFirst("SELECT seq FROM history WHERE time<? ORDER BY seq DESC LIMIT 1", row -> row.number(1),
+                        time)
                 .orElse(0L);
     }
 
@@ -290,7 +292,8 @@ public final class HistoryLog {
         long low = Math.max(0, firstSequence(file) - 1);
         for (long high = lastSequence(file); low < high;) {
             long middle = (low + high + 1) >>> 1;
-            if (before(file, middle + 1).filter(event -> event.change() > position && event.time >= since).isEmpty()) {
+            if (lastEventBefore(file, middle + 1).filter(event -> event.change() > position && event.time >= since)
+                    .isEmpty()) {
                 low = middle;
             } else {
                 high = middle - 1;
@@ -304,7 +307,7 @@ public final class HistoryLog {
     }
 
     private static long firstSequence(Database file) {
-        return file.one("SELECT min(seq) FROM history", row -> row.number(1)).orElseThrow();
+        return file.queryFirst("SELECT min(seq) FROM history", row -> row.number(1)).orElseThrow();
     }
 
     static boolean isTrimmedAfter(Database file, long seq) {
@@ -312,11 +315,13 @@ public final class HistoryLog {
     }
 
     public static Optional<Long> lastTimeUpTo(Database file, long time) {
-        return file.one("SELECT time FROM history WHERE time<=? ORDER BY seq DESC LIMIT 1", row -> row.number(1), time);
+        return file.queryFirst("SELECT time FROM history WHERE time<=? ORDER BY seq DESC LIMIT 1", row -> row.number(1),
+                time);
     }
 
     static Optional<Long> timeOfEventAfter(Database file, long seq) {
-        return file.one("SELECT * FROM history WHERE seq>? ORDER BY seq LIMIT 1", Event::read, seq).map(Event::time);
+        return file.queryFirst("SELECT * FROM history WHERE seq>? ORDER BY seq LIMIT 1", Event::read, seq)
+                .map(Event::time);
     }
 
     /**
@@ -331,22 +336,24 @@ public final class HistoryLog {
         Database file = tx.file();
         long keep = protection.retentionAt(tx.safeTime());
         long over = tx.safeTime() - (keep > 0 ? keep : Expiry.UNDELETE_PERIOD.toMillis());
-        long needed = Math.min(HistoryBatches.oldest(file).orElse(over), UnprotectedTable.oldestWaitingTime(file)
-                .map(time -> Math.max(time, over - HistoryBatches.MAX_DELAY)).orElse(over));
+        long needed = Math.min(HistoryBatches.oldestOpenTime(file).orElse(over),
+                UnprotectedTable.oldestWaitingTime(file)
+                        .map(time -> Math.max(time, over - HistoryBatches.MAX_DELAY)).orElse(over));
         long before = Math.max(Math.min(over, needed), keep > 0 ? protection.since() : 0);
         long first = firstSequence(file);
         // The last event stays, so that no number is given twice.
         long bound = Math.min(first + TRIM_BATCH_SIZE, lastSequence(file));
         long end = file
-                .one("SELECT seq FROM history WHERE seq<? AND time>=? ORDER BY seq LIMIT 1", row -> row.number(1),
+                .queryFirst("SELECT seq FROM history WHERE seq<? AND time>=? ORDER BY seq LIMIT 1",
+                        row -> row.number(1),
                         bound, before)
                 .orElse(bound);
         if (end > first) {
-            protection.withStart(file.one("SELECT max(time) FROM history WHERE seq<?", row -> row.number(1), end)
+            protection.withStart(file.queryFirst("SELECT max(time) FROM history WHERE seq<?", row -> row.number(1), end)
                     .orElseThrow()).store(tx);
             file.update("DELETE FROM history WHERE seq<?", end);
-            HistoryActivity.trim(tx, Math.min(over, tx.safeTime() - MIN_ACTIVITY_RETENTION));
-            HistoryClock.trim(tx, end);
+            HistoryActivity.deleteBefore(tx, Math.min(over, tx.safeTime() - MIN_ACTIVITY_RETENTION));
+            HistoryClock.trimLagNotes(tx, end);
         }
         return end - first;
     }

@@ -21,7 +21,7 @@ public record HistoryNotes<T>(String kind, Class<T> type) {
               kind TEXT NOT NULL, id INTEGER NOT NULL, value BLOB NOT NULL, crc INTEGER NOT NULL,
               PRIMARY KEY (kind, id)) STRICT, WITHOUT ROWID""";
 
-    public static boolean exist(Transaction tx) {
+    public static boolean tableExists(Transaction tx) {
         return tx.header().level.isAtLeast(FormatLevel.V26);
     }
 
@@ -30,7 +30,7 @@ public record HistoryNotes<T>(String kind, Class<T> type) {
     }
 
     /** Returns the note with the highest ID up to the given one. */
-    Optional<T> floor(Database file, long id) {
+    Optional<T> findAtOrBefore(Database file, long id) {
         return select(file, "id<=? ORDER BY id DESC LIMIT 1", id).stream().findFirst();
     }
 
@@ -40,7 +40,7 @@ public record HistoryNotes<T>(String kind, Class<T> type) {
 
     private List<T> select(Database file, String condition, long id) {
         return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V26)
-                ? file.all("SELECT * FROM history_note WHERE kind=? AND " + condition, this::read, kind, id)
+                ? file.queryAll("SELECT * FROM history_note WHERE kind=? AND " + condition, this::read, kind, id)
                 : List.of();
     }
 

@@ -45,10 +45,10 @@ public record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> mi
         byte[] utf8 = key.utf8();
         Map<VersionId, Boolean> had = new LinkedHashMap<>();
         long position = 0;
-        for (HistoryLog.Event event : HistoryLog.after(file, utf8, moment)) {
+        for (HistoryLog.Event event : HistoryLog.eventsOfKeyAfter(file, utf8, moment)) {
             position = Math.max(position, event.position());
             if (event.kind() != HistoryLog.Kind.EDITED) {
-                had.putIfAbsent(Ids.version(event.version()), event.kind() == HistoryLog.Kind.REMOVED);
+                had.putIfAbsent(Ids.toVersionId(event.version()), event.kind() == HistoryLog.Kind.REMOVED);
             }
         }
         if (!logged) {
@@ -70,7 +70,7 @@ public record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> mi
         Optional<VersionRow> current = VersionTable.findRow(file, key, null);
         Optional<VersionRow> stays = Optional.empty();
         List<VersionRow> page = current.map(List::of)
-                .orElseGet(() -> NoncurrentTable.older(file, utf8, Long.MAX_VALUE, PAGE_SIZE));
+                .orElseGet(() -> NoncurrentTable.listOlderThan(file, utf8, Long.MAX_VALUE, PAGE_SIZE));
         while (stays.isEmpty() && !page.isEmpty()) {
             for (VersionRow row : page) {
                 if (stays.isEmpty() && !logged && writeTime(row) > moment) {
@@ -82,7 +82,7 @@ public record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> mi
             }
             page = stays.isPresent()
                     ? List.of()
-                    : NoncurrentTable.older(file, utf8, page.getLast().value().stamp(),
+                    : NoncurrentTable.listOlderThan(file, utf8, page.getLast().value().stamp(),
                             PAGE_SIZE);
         }
         Comparator<VersionRow> byStamp = Comparator.comparingLong(row -> row.value().stamp());
@@ -121,7 +121,7 @@ public record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> mi
     }
 
     /** Returns what a rollback must do to the key, or empty for nothing. */
-    Optional<Action> action(Predicate<VersionRow> isLocked) {
+    Optional<Action> chooseRollbackAction(Predicate<VersionRow> isLocked) {
         if (gone) {
             return Optional.of(Action.GONE);
         }
@@ -141,7 +141,7 @@ public record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> mi
         return Optional.of(object().isEmpty() ? Action.REMOVE : current.isEmpty() ? Action.RESTORE : Action.REVERT);
     }
 
-    Step step(Action action) {
+    Step toRollbackStep(Action action) {
         return new Step(key, action, object().map(this::generation));
     }
 
@@ -150,11 +150,12 @@ public record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> mi
     }
 
     /** The first distinct keys of some tables, from {@code low} on and before {@code high}. */
-    static List<byte[]> keys(Database file, List<String> tables, byte[] low, byte[] high, int limit) {
+    static List<byte[]> listDistinctKeys(Database file, List<String> tables, byte[] low, byte[] high, int limit) {
         TreeSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
         for (String table : tables) {
-            keys.addAll(file.all("SELECT DISTINCT key FROM " + table + " WHERE key>=? AND key<? ORDER BY key LIMIT ?",
-                    row -> row.bytes(1), low, high, limit));
+            keys.addAll(
+                    file.queryAll("SELECT DISTINCT key FROM " + table + " WHERE key>=? AND key<? ORDER BY key LIMIT ?",
+                            row -> row.bytes(1), low, high, limit));
         }
         return keys.stream().limit(limit).toList();
     }

@@ -39,7 +39,7 @@ public record ProtectionRow(@Nullable String target, long keep, long formerKeep,
     private static final long MIN_PROTECTED_HISTORY_MILLIS = Duration.ofMinutes(10).toMillis();
 
     public static ProtectionRow load(Database file, Header header) {
-        return !header.level.isAtLeast(FormatLevel.V25) ? NONE : file.one("SELECT * FROM protection", row -> {
+        return !header.level.isAtLeast(FormatLevel.V25) ? NONE : file.queryFirst("SELECT * FROM protection", row -> {
             row.startChecksum();
             row.number(1);
             var read = new ProtectionRow(row.textOrNull(2), row.number(3), row.number(4), row.number(5), row.number(6),
@@ -83,7 +83,7 @@ public record ProtectionRow(@Nullable String target, long keep, long formerKeep,
      * Adopts the primary's history length at a secondary. It lapses after promotion unless the site's own policy
      * confirms it.
      */
-    public ProtectionRow inherit(long length) {
+    public ProtectionRow withInheritedRetention(long length) {
         return new ProtectionRow(target, Math.min(keep, length), length, Long.MAX_VALUE, since, point, mark, seed);
     }
 
@@ -93,7 +93,7 @@ public record ProtectionRow(@Nullable String target, long keep, long formerKeep,
 
     /** The recovery point is withdrawn, since its backup has the wrong times. */
     ProtectionRow withCorrectedTimes(ClockFault fault) {
-        long start = since < fault.wrongFrom() ? since : fault.correct(since) - 1;
+        long start = since < fault.wrongFrom() ? since : fault.correctTime(since) - 1;
         return new ProtectionRow(target, keep, formerKeep, formerUntil, start, null, null, seed);
     }
 
@@ -156,7 +156,7 @@ public record ProtectionRow(@Nullable String target, long keep, long formerKeep,
     }
 
     /** Publishes a recovery point, unless it precedes the history's start, where the fallback versions are gone. */
-    public static Outcome publish(Transaction tx, HistoryCommand.PublishRecoveryPoint command) {
+    public static Outcome publishRecoveryPoint(Transaction tx, HistoryCommand.PublishRecoveryPoint command) {
         ProtectionRow row = of(tx);
         long point = command.point().toEpochMilli();
         if (row.target != null && row.seed == null && (command.mark().isPresent() || point + 1 >= row.since)) {

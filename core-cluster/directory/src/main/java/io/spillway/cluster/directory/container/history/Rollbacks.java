@@ -54,9 +54,9 @@ public final class Rollbacks {
                 .orElse(History.Changed.NONE);
     }
 
-    private static void count(Transaction tx, HistoryCommand.RollBack command, List<Step> steps) {
-        if (!HistoryNotes.exist(tx)) {
-            HistoryActivity.count(tx, (int) steps.stream()
+    private static void recordActivity(Transaction tx, HistoryCommand.RollBack command, List<Step> steps) {
+        if (!HistoryNotes.tableExists(tx)) {
+            HistoryActivity.recordChanges(tx, (int) steps.stream()
                     .filter(step -> step.action() != Action.SKIPPED && step.action() != Action.GONE).count(), 0);
         } else if (command.job().isPresent()) {
             String job = command.job().get();
@@ -80,8 +80,8 @@ public final class Rollbacks {
         List<Step> steps = new ArrayList<>();
         for (HistoryCommand.RollBack.Key key : command.keys()) {
             KeyAsOf state = KeyAsOf.of(tx.file(), key.key(), moment, logged);
-            state.action(row -> row.value().lock().isInForce(tx))
-                    .map(action -> logged || !HistoryNotes.exist(tx)
+            state.chooseRollbackAction(row -> row.value().lock().isInForce(tx))
+                    .map(action -> logged || !HistoryNotes.tableExists(tx)
                             ? action
                             : VersionGaps.guardRemoval(tx, state, action, moment))
                     .map(action -> state.position() > command.position() ? Action.SKIPPED : action)
@@ -92,10 +92,10 @@ public final class Rollbacks {
                             rollBack(tx, renamed.isEmpty() ? state : KeyAsOf.of(tx.file(), key.key(), moment, true),
                                     key.marker(), UNDO_WINDOW_MILLIS);
                         }
-                        steps.add(state.step(action));
+                        steps.add(state.toRollbackStep(action));
                     });
         }
-        count(tx, command, steps);
+        recordActivity(tx, command, steps);
         return new Outcome.RolledBack(steps);
     }
 
@@ -118,12 +118,12 @@ public final class Rollbacks {
         } else if (current.isPresent()
                 && !current.map(VersionRow::version).equals(state.current().map(VersionRow::version))) {
             // Mark the version as touched, so that policies evaluate it again.
-            current.get().touched(tx).update(tx);
+            current.get().withTouchTime(tx).update(tx);
         }
         state.edit().ifPresent(before -> {
             VersionRow row = VersionTable.findRow(tx.file(), state.key(), state.object().orElseThrow().version())
                     .orElseThrow();
-            VersionTable.restore(tx, row, before);
+            VersionTable.restoreAttributes(tx, row, before);
             tx.recordChange(Change.Kind.ATTRIBUTES, row);
         });
     }
@@ -143,13 +143,13 @@ public final class Rollbacks {
                 tx.recordChange(Change.Kind.DELETE, other);
             });
         }
-        VersionRow back = row.touched(tx);
+        VersionRow back = row.withTouchTime(tx);
         if (row.table() instanceof RowTable.Expired(long batch, var _)) {
             back = ExpiryBatchTable.isOfRule(tx.file(), batch)
                     ? row.withExemption(tx, tx.date().plus(EXEMPTION_PERIOD))
                     : back;
             ExpiredTable.removeRestoredRow(tx, row);
-            IntentTable.latest(tx.file(), row.version())
+            IntentTable.findLatestForVersion(tx.file(), row.version())
                     .filter(intent -> intent.state() instanceof TransitionState.Committed
                             && intent.cause().isRequest(Cause.ByRequest.HISTORY))
                     .ifPresent(release -> IntentTable.store(tx,
@@ -163,7 +163,7 @@ public final class Rollbacks {
         if (row.key().equals(key)) {
             back.insert(tx);
         } else {
-            back = back.renamed(tx, key, tx.nextStamp());
+            back = back.withKeyAndStamp(tx, key, tx.nextStamp());
             Renames.insert(tx, back,
                     Renames.find(tx.file(), row.version()).map(Renames.Keys::origin).orElse(row.key()));
         }
@@ -182,7 +182,7 @@ public final class Rollbacks {
                         .filter(former -> former.extra().isEmpty() && !former.gone() && former.object().isPresent())
                         .ifPresent(former -> {
                             rollBack(tx, former, VersionId.NULL, UNDO_WINDOW_MILLIS);
-                            steps.add(former.step(Action.RESTORE));
+                            steps.add(former.toRollbackStep(Action.RESTORE));
                         });
             }
         }

@@ -59,8 +59,8 @@ public final class UnprotectedTable {
             }
         }
 
-        public Optional<VersionRow> row(Database file) {
-            return VersionTable.findRowAnywhere(file, Ids.key(key), Ids.version(version));
+        public Optional<VersionRow> findVersionRow(Database file) {
+            return VersionTable.findRowAnywhere(file, Ids.toObjectKey(key), Ids.toVersionId(version));
         }
     }
 
@@ -85,12 +85,12 @@ public final class UnprotectedTable {
     }
 
     static void correctTimes(Transaction tx, ClockFault fault) {
-        List<Entry> page = page(tx.file(), Standing.WAITING, fault.wrongFrom(), new byte[0], SEED_BATCH_SIZE);
+        List<Entry> page = listAfter(tx.file(), Standing.WAITING, fault.wrongFrom(), new byte[0], SEED_BATCH_SIZE);
         while (!page.isEmpty()) {
             // No entry moves forward in time, so none is visited twice.
             page.forEach(entry -> new Entry(entry.version, entry.key, entry.size,
-                    Math.min(entry.time, fault.correct(entry.time))).store(tx, "REPLACE", Standing.WAITING));
-            page = page(tx.file(), Standing.WAITING, page.getLast().time, page.getLast().version, SEED_BATCH_SIZE);
+                    Math.min(entry.time, fault.correctTime(entry.time))).store(tx, "REPLACE", Standing.WAITING));
+            page = listAfter(tx.file(), Standing.WAITING, page.getLast().time, page.getLast().version, SEED_BATCH_SIZE);
         }
     }
 
@@ -102,26 +102,26 @@ public final class UnprotectedTable {
      * Queues the next page of existing versions. It scans by key, because a replaced version changes its table but not
      * its key. A rename queues its own version.
      */
-    public static Outcome seed(Transaction tx) {
+    public static Outcome enqueueExistingVersions(Transaction tx) {
         ProtectionRow protection = ProtectionRow.of(tx);
         byte[] from = protection.seed();
         if (from != null) {
-            List<byte[]> keys = KeyAsOf.keys(tx.file(), List.of("version", "former", "expired"), from,
+            List<byte[]> keys = KeyAsOf.listDistinctKeys(tx.file(), List.of("version", "former", "expired"), from,
                     KeyRange.afterAllKeys(),
                     SEED_BATCH_SIZE);
             byte[] end = keys.size() < SEED_BATCH_SIZE ? KeyRange.afterAllKeys() : Ids.successor(keys.getLast());
             Stream.of(VersionTable.listRows(tx.file(), from, end, Integer.MAX_VALUE),
-                    NoncurrentTable.range(tx.file(), from, end, Integer.MAX_VALUE),
-                    ExpiredTable.range(tx.file(), from, end))
+                    NoncurrentTable.listKeyRange(tx.file(), from, end, Integer.MAX_VALUE),
+                    ExpiredTable.listKeyRange(tx.file(), from, end))
                     .flatMap(List::stream).forEach(row -> add(tx, row, 0));
             protection.withSeedPosition(keys.size() < SEED_BATCH_SIZE ? null : end).store(tx);
         }
         return new Outcome.Done();
     }
 
-    public static Outcome mark(Transaction tx, HistoryCommand.MarkUnprotected command) {
+    public static Outcome markUnprotected(Transaction tx, HistoryCommand.MarkUnprotected command) {
         for (VersionId version : command.versions()) {
-            tx.file().one("SELECT * FROM unprotected WHERE version=?", Entry::read, Ids.raw(version))
+            tx.file().queryFirst("SELECT * FROM unprotected WHERE version=?", Entry::read, Ids.toBytes(version))
                     .map(entry -> command.standing() == Standing.WAITING
                             ? new Entry(entry.version, entry.key, entry.size, 0)
                             : entry)
@@ -141,17 +141,18 @@ public final class UnprotectedTable {
     }
 
     public static Optional<Long> oldestWaitingTime(Database file) {
-        return file.one("SELECT time FROM unprotected WHERE standing=0 ORDER BY time LIMIT 1", row -> row.number(1));
+        return file.queryFirst("SELECT time FROM unprotected WHERE standing=0 ORDER BY time LIMIT 1",
+                row -> row.number(1));
     }
 
-    public static List<Entry> page(Database file, Standing standing, long from, byte[] after, int limit) {
-        return file.all(
+    public static List<Entry> listAfter(Database file, Standing standing, long from, byte[] after, int limit) {
+        return file.queryAll(
                 "SELECT * FROM unprotected WHERE standing=? AND (time, version)>(?,?) ORDER BY time, version LIMIT ?",
                 Entry::read, standing.ordinal(), from, after, limit);
     }
 
-    static History.Amount total(Database file, Standing standing) {
-        return file.one("SELECT count(*), coalesce(sum(size),0) FROM unprotected WHERE standing=?",
+    static History.Amount countAndSize(Database file, Standing standing) {
+        return file.queryFirst("SELECT count(*), coalesce(sum(size),0) FROM unprotected WHERE standing=?",
                 row -> new History.Amount(row.number(1), row.number(2)), standing.ordinal()).orElseThrow();
     }
 }

@@ -27,8 +27,8 @@ public final class VersionGaps {
     private VersionGaps() {}
 
     public static void noteDestroyed(Transaction tx, VersionRow version) {
-        if (tx.header().versioning != Versioning.OFF && HistoryNotes.exist(tx) && !version.isMarker()) {
-            long slot = slot(version.key());
+        if (tx.header().versioning != Versioning.OFF && HistoryNotes.tableExists(tx) && !version.isMarker()) {
+            long slot = hashSlotOf(version.key());
             long from = version.version().writtenAt().toEpochMilli();
             long to = ExpiredTable.timeOfExpiry(tx.file(), version).orElse(tx.commitTime());
             Gap known = GAPS.find(tx.file(), slot).orElse(new Gap(from, to));
@@ -40,14 +40,14 @@ public final class VersionGaps {
     public static void noteVersioning(Transaction tx, Versioning next) {
         Header header = tx.header();
         if (header.versioning == Versioning.OFF && next != Versioning.OFF && header.lastChange > 0
-                && HistoryNotes.exist(tx)) {
+                && HistoryNotes.tableExists(tx)) {
             GAPS.put(tx, ALL_KEYS, new Gap(0, tx.commitTime()));
         }
     }
 
     /** Turns the removal of a key into {@link Action#GONE}, unless its versions prove that it did not exist then. */
     static Action guardRemoval(Transaction tx, KeyAsOf state, Action action, long moment) {
-        boolean unknown = action == Action.REMOVE && (Stream.of(ALL_KEYS, slot(state.key()))
+        boolean unknown = action == Action.REMOVE && (Stream.of(ALL_KEYS, hashSlotOf(state.key()))
                 .flatMap(slot -> GAPS.find(tx.file(), slot).stream())
                 .anyMatch(gap -> gap.from <= moment && moment < gap.to)
                 // A null version may have replaced another, and a date in the future proves nothing.
@@ -57,7 +57,7 @@ public final class VersionGaps {
         return unknown ? Action.GONE : action;
     }
 
-    private static long slot(ObjectKey key) {
+    private static long hashSlotOf(ObjectKey key) {
         return Math.floorMod(Arrays.hashCode(key.utf8()), SLOTS);
     }
 }

@@ -40,7 +40,7 @@ public final class GarbageTable {
     private static final String SELECT = "SELECT id, due, ends, write, pack, position, note, crc FROM garbage ";
 
     private static final byte[] NO_WRITE = {};
-    private static final RowWrite INSERT = RowWrite.into("INSERT", "garbage", 8);
+    private static final RowWrite INSERT = RowWrite.insertInto("INSERT", "garbage", 8);
 
     private GarbageTable() {}
 
@@ -96,7 +96,8 @@ public final class GarbageTable {
 
     /** Records a version's share of its pack as garbage. Other versions may still use the pack. */
     public static void noteShare(Transaction tx, byte[] version, Optional<GarbageNote.WayBack> wayBack, long due) {
-        noteShare(tx, MetachunkTable.pack(tx.file(), version), MetachunkTable.share(tx.file(), version), wayBack, due);
+        noteShare(tx, MetachunkTable.packIdOf(tx.file(), version), MetachunkTable.packShareOf(tx.file(), version),
+                wayBack, due);
     }
 
     /** Records several versions' share of a pack as garbage. */
@@ -188,12 +189,13 @@ public final class GarbageTable {
                 Cbor.encode(note, GarbageNote.class));
     }
 
-    public static Outcome settle(Transaction tx, SettleGarbage command) {
-        command.notes().forEach(id -> find(tx.file(), id).ifPresent(note -> settle(tx, id, note, Optional.empty())));
+    public static Outcome settleGarbage(Transaction tx, SettleGarbage command) {
+        command.notes()
+                .forEach(id -> find(tx.file(), id).ifPresent(note -> settleGarbage(tx, id, note, Optional.empty())));
         return new Outcome.Done();
     }
 
-    private static void settle(Transaction tx, long id, GarbageRow note, Optional<Instant> deadUntil) {
+    private static void settleGarbage(Transaction tx, long id, GarbageRow note, Optional<Instant> deadUntil) {
         if (note.write != null) {
             List<byte[]> writes = new ArrayList<>();
             for (int at = 0; at < note.write.length; at += Ids.BYTES) {
@@ -220,7 +222,7 @@ public final class GarbageTable {
                 Optional<PackTable.PackRow> pack = Optional.ofNullable(note.pack)
                         .map(shared -> PackTable.get(tx.file(), shared));
                 if (pack.filter(PackTable.PackRow::isShared).isPresent()) {
-                    settle(tx, id, note, Optional.of(command.deadUntil()));
+                    settleGarbage(tx, id, note, Optional.of(command.deadUntil()));
                 } else if (pack.isEmpty() || !updateLocation(tx, id, pack.get().object())) {
                     last.add(id);
                 }
@@ -243,27 +245,27 @@ public final class GarbageTable {
                         Optional.of(new GarbageNote.DeadBytes(id, dead.due(), object, dead.refusal()));
                     case GarbageNote _ -> Optional.empty();
                 });
-        renamed.ifPresent(note -> store(tx, note, stored -> stored.ends));
+        renamed.ifPresent(note -> updateNote(tx, note, stored -> stored.ends));
         return renamed.isPresent();
     }
 
     /** A note that was settled in the meantime stays settled. */
-    public static Outcome defer(Transaction tx, DeferGarbage command) {
-        store(tx, command.note(), stored -> stored.ends);
+    public static Outcome deferGarbage(Transaction tx, DeferGarbage command) {
+        updateNote(tx, command.note(), stored -> stored.ends);
         return new Outcome.Done();
     }
 
     /** Postpones a note to its new due time. */
     public static void postpone(Transaction tx, GarbageNote note) {
-        store(tx, note, _ -> note.due().toEpochMilli() - tx.lag());
+        updateNote(tx, note, _ -> note.due().toEpochMilli() - tx.lag());
     }
 
     /** Ends a note's grace period immediately. */
     public static void makeDue(Transaction tx, GarbageNote note) {
-        store(tx, note, _ -> tx.safeTime());
+        updateNote(tx, note, _ -> tx.safeTime());
     }
 
-    private static void store(Transaction tx, GarbageNote note, ToLongFunction<GarbageRow> ends) {
+    private static void updateNote(Transaction tx, GarbageNote note, ToLongFunction<GarbageRow> ends) {
         find(tx.file(), note.id()).ifPresent(stored -> tx.file().updateChecked(
                 "UPDATE garbage SET due=?2, ends=?3, write=?4, pack=?5, position=?6, note=?7, crc=?8 WHERE id=?1",
                 note.id(),
@@ -273,7 +275,7 @@ public final class GarbageTable {
     }
 
     private static Optional<GarbageRow> find(Database file, long id) {
-        return file.one(SELECT + "WHERE id=?", GarbageTable::read, id);
+        return file.queryFirst(SELECT + "WHERE id=?", GarbageTable::read, id);
     }
 
     /**
@@ -306,7 +308,7 @@ public final class GarbageTable {
     }
 
     /** Returns the ID of the pack that a note references. */
-    public static long pack(Database file, GarbageNote note) {
+    public static long packIdOf(Database file, GarbageNote note) {
         return find(file, note.id()).map(GarbageRow::pack)
                 .orElseThrow(() -> new IllegalStateException("note " + note.id() + " keeps no share of a pack"));
     }
@@ -318,7 +320,7 @@ public final class GarbageTable {
 
     private static List<GarbageNote> listDue(Database file, String which, long now, long passed,
             Optional<GarbageNote> after, int limit) {
-        return notes(file.all(
+        return decodeNotes(file.queryAll(
                 SELECT + "WHERE due<=? AND ends<=? AND (due, id)>(?,?) " + which + " ORDER BY due, id LIMIT ?",
                 GarbageTable::read, now, passed, after.map(note -> note.due().toEpochMilli()).orElse(Long.MIN_VALUE),
                 after.map(GarbageNote::id).orElse(0L), limit));
@@ -326,10 +328,10 @@ public final class GarbageTable {
 
     /** Lists notes in ID order, whether due or not. */
     public static List<GarbageNote> listAfter(Database file, long after, int limit) {
-        return notes(file.all(SELECT + "WHERE id>? ORDER BY id LIMIT ?", GarbageTable::read, after, limit));
+        return decodeNotes(file.queryAll(SELECT + "WHERE id>? ORDER BY id LIMIT ?", GarbageTable::read, after, limit));
     }
 
-    private static List<GarbageNote> notes(List<GarbageRow> rows) {
+    private static List<GarbageNote> decodeNotes(List<GarbageRow> rows) {
         return rows.stream().map(stored -> Cbor.decode(stored.note, GarbageNote.class)).toList();
     }
 
@@ -354,6 +356,6 @@ public final class GarbageTable {
     private record GarbageRow(long ends, byte @Nullable [] write, @Nullable Long pack, long position, byte[] note) {}
 
     public static Optional<Long> oldestDue(Database file) {
-        return file.one("SELECT due FROM garbage ORDER BY due LIMIT 1", row -> row.number(1));
+        return file.queryFirst("SELECT due FROM garbage ORDER BY due LIMIT 1", row -> row.number(1));
     }
 }

@@ -50,11 +50,11 @@ public final class MetachunkTable {
     private static final HexFormat HEX = HexFormat.of();
     /** The placeholder for a pack ID that is not yet known. */
     private static final long UNASSIGNED_PACK = 0;
-    private static final RowWrite INSERT = RowWrite.into("INSERT", "metachunk", 13);
+    private static final RowWrite INSERT = RowWrite.insertInto("INSERT", "metachunk", 13);
     private static final RowWrite UPDATE = RowWrite.update("metachunk",
             "owner idx position length write local pack place stored blocks body policy crc", "owner idx",
             "write local pack place stored body policy crc");
-    private static final RowWrite INSERT_BODY = RowWrite.into("INSERT", "body", 2);
+    private static final RowWrite INSERT_BODY = RowWrite.insertInto("INSERT", "body", 2);
     public static final RowWrite DELETE_BODY = RowWrite.delete("body", "id");
 
     private MetachunkTable() {}
@@ -187,19 +187,19 @@ public final class MetachunkTable {
     }
 
     public static List<Metachunk> of(Database file, byte[] owner) {
-        return file.all(SELECT_WITH_LOCATIONS + "WHERE m.owner=? ORDER BY m.idx", MetachunkTable::read, owner);
+        return file.queryAll(SELECT_WITH_LOCATIONS + "WHERE m.owner=? ORDER BY m.idx", MetachunkTable::read, owner);
     }
 
     /** Returns all metachunks of an owner, and reports damage unless there are exactly {@code count}. */
     public static List<Metachunk> requireAll(Database file, byte[] owner, int count) {
         List<Metachunk> all = of(file, owner);
         if (all.size() != count) {
-            throw missing(file, count);
+            throw missingMetachunkError(file, count);
         }
         return all;
     }
 
-    private static DamagedRowException missing(Database file, long index) {
+    private static DamagedRowException missingMetachunkError(Database file, long index) {
         return new DamagedRowException(file.file() + " is damaged: metachunk " + index + " of an object is missing");
     }
 
@@ -211,12 +211,13 @@ public final class MetachunkTable {
         for (WithBody each : file.allIn(
                 COLUMNS + ", b.bytes FROM metachunk m LEFT JOIN body b ON b.id=m.body WHERE m.idx<2 AND m.owner IN",
                 row -> new WithBody(MetachunkRow.read(row), Optional.ofNullable(row.bytesOrNull(14))),
-                versions.stream().distinct().map(Ids::raw).toList())) {
+                versions.stream().distinct().map(Ids::toBytes).toList())) {
             PackLocation place = each.row.remote;
             RemoteObject pack = place == null
                     ? null
                     : packs.computeIfAbsent(place.pack, id -> PackTable.get(file, id).object());
-            found.merge(Ids.version(each.row.owner), Optional.of(each.row.toMetachunk(each.body.orElse(null), pack)),
+            found.merge(Ids.toVersionId(each.row.owner),
+                    Optional.of(each.row.toMetachunk(each.body.orElse(null), pack)),
                     (_, _) -> Optional.empty());
         }
         return versions.stream().map(version -> found.getOrDefault(version, Optional.empty())).toList();
@@ -226,22 +227,23 @@ public final class MetachunkTable {
         return file.allIn(SELECT + "WHERE m.idx=0 AND m.owner IN", MetachunkRow::read, owners);
     }
 
-    public static List<MetachunkRow> rows(Database file, byte[] owner) {
-        return file.all(SELECT + "WHERE m.owner=? ORDER BY m.idx", MetachunkRow::read, owner);
+    public static List<MetachunkRow> rowsOfOwner(Database file, byte[] owner) {
+        return file.queryAll(SELECT + "WHERE m.owner=? ORDER BY m.idx", MetachunkRow::read, owner);
     }
 
     /** Lists an owner's metachunks that end after {@code offset}. */
     public static List<Metachunk> listFromOffset(Database file, byte[] owner, long offset, int limit) {
-        int first = file.one("""
+        int first = file.queryFirst("""
                 SELECT idx FROM metachunk WHERE owner=? AND position+length>? ORDER BY idx LIMIT 1""",
                 row -> row.integer(1), owner, offset).orElse(Integer.MAX_VALUE);
-        List<Metachunk> found = file.all(SELECT_WITH_LOCATIONS + "WHERE m.owner=? AND m.idx>=? ORDER BY m.idx LIMIT ?",
+        List<Metachunk> found = file.queryAll(
+                SELECT_WITH_LOCATIONS + "WHERE m.owner=? AND m.idx>=? ORDER BY m.idx LIMIT ?",
                 MetachunkTable::read, owner, first, limit);
         long reached = found.isEmpty() ? offset : Math.min(offset, found.getFirst().offset());
         for (Metachunk metachunk : found) {
             // Damage in a page can hide a row, or show one twice.
             if (metachunk.offset() != reached) {
-                throw missing(file, metachunk.index() - 1L);
+                throw missingMetachunkError(file, metachunk.index() - 1L);
             }
             reached = metachunk.offset() + metachunk.length();
         }
@@ -249,14 +251,16 @@ public final class MetachunkTable {
     }
 
     static List<MetachunkRow> listAfter(Database file, byte[] owner, int index, int limit) {
-        return file.all(SELECT + "WHERE (m.owner, m.idx)>(?,?) ORDER BY m.owner, m.idx LIMIT ?", MetachunkRow::read,
+        return file.queryAll(SELECT + "WHERE (m.owner, m.idx)>(?,?) ORDER BY m.owner, m.idx LIMIT ?",
+                MetachunkRow::read,
                 owner,
                 index, limit);
     }
 
     /** Lists the rows that have chunk files, after the given owner and index. */
     public static List<MetachunkRow> listWithChunkFiles(Database file, byte[] owner, int index, int limit) {
-        return file.all(SELECT + "WHERE (m.owner, m.idx)>(?,?) AND m.local IS NOT NULL ORDER BY m.owner, m.idx LIMIT ?",
+        return file.queryAll(
+                SELECT + "WHERE (m.owner, m.idx)>(?,?) AND m.local IS NOT NULL ORDER BY m.owner, m.idx LIMIT ?",
                 MetachunkRow::read, owner, index, limit);
     }
 
@@ -264,8 +268,8 @@ public final class MetachunkTable {
      * Returns the count, total length and end of an owner's metachunks, which reveal any gap, and how many have chunk
      * files.
      */
-    public static Extent extent(Database file, byte[] owner) {
-        return file.one("""
+    public static Extent extentOf(Database file, byte[] owner) {
+        return file.queryFirst("""
                 SELECT count(*), coalesce(max(idx)+1,0), coalesce(sum(length),0), coalesce(max(position+length),0),
                   count(local) FROM metachunk WHERE owner=?""",
                 row -> new Extent(row.integer(1), row.integer(2), row.number(3), row.number(4), row.integer(5)), owner)
@@ -295,20 +299,20 @@ public final class MetachunkTable {
 
     /** The lowest index without a metachunk. Those of another site are staged in any order. */
     public static int firstMissing(Database file, byte[] owner) {
-        return file.one("""
+        return file.queryFirst("""
                 SELECT min(next) FROM (SELECT 0 AS next UNION ALL SELECT idx+1 FROM metachunk WHERE owner=?1)
                 WHERE NOT EXISTS (SELECT 1 FROM metachunk WHERE owner=?1 AND idx=next)""",
                 row -> row.integer(1), owner).orElseThrow();
     }
 
     /** The block checksums of each metachunk. */
-    public static List<byte[]> blocks(Database file, byte[] owner) {
-        return rows(file, owner).stream().map(MetachunkRow::blocks).toList();
+    public static List<byte[]> blockChecksumsOf(Database file, byte[] owner) {
+        return rowsOfOwner(file, owner).stream().map(MetachunkRow::blocks).toList();
     }
 
     /** Reassigns metachunks to another owner, after its existing ones. */
-    public static void reassign(Transaction tx, byte[] from, byte[] to, int firstIndex, long offset) {
-        List<MetachunkRow> rows = rows(tx.file(), from);
+    public static void changeOwner(Transaction tx, byte[] from, byte[] to, int firstIndex, long offset) {
+        List<MetachunkRow> rows = rowsOfOwner(tx.file(), from);
         rows.forEach(row -> ReverseDirectoryTable.remove(tx, row));
         tx.file().update("DELETE FROM metachunk WHERE owner=?", from);
         rows.forEach(row -> new MetachunkRow(to, firstIndex + row.index, offset + row.position, row.length, row.write,
@@ -316,7 +320,7 @@ public final class MetachunkTable {
     }
 
     public static void delete(Transaction tx, byte[] owner) {
-        rows(tx.file(), owner).forEach(row -> deleteDependents(tx, row));
+        rowsOfOwner(tx.file(), owner).forEach(row -> deleteDependents(tx, row));
         tx.file().update("DELETE FROM metachunk WHERE owner=?", owner);
     }
 
@@ -335,7 +339,7 @@ public final class MetachunkTable {
     /** Deletes an owner's metachunks and records their chunk files as garbage. Returns how many had chunk files. */
     public static int dropAll(Transaction tx, byte[] owner) {
         int noted = 0;
-        for (MetachunkRow row : rows(tx.file(), owner)) {
+        for (MetachunkRow row : rowsOfOwner(tx.file(), owner)) {
             noted += noteLocal(tx, row);
             deleteDependents(tx, row);
         }
@@ -354,7 +358,7 @@ public final class MetachunkTable {
 
     public static int dropOne(Transaction tx, byte[] owner, int index) {
         int noted = 0;
-        for (MetachunkRow row : rows(tx.file(), owner, index)) {
+        for (MetachunkRow row : rowsOfOwner(tx.file(), owner, index)) {
             noted += noteLocal(tx, row);
             deleteDependents(tx, row);
         }
@@ -362,8 +366,8 @@ public final class MetachunkTable {
         return noted;
     }
 
-    private static List<MetachunkRow> rows(Database file, byte[] owner, int index) {
-        return file.all(SELECT + "WHERE m.owner=? AND m.idx=?", MetachunkRow::read, owner, index);
+    private static List<MetachunkRow> rowsOfOwner(Database file, byte[] owner, int index) {
+        return file.queryAll(SELECT + "WHERE m.owner=? AND m.idx=?", MetachunkRow::read, owner, index);
     }
 
     /**
@@ -372,7 +376,7 @@ public final class MetachunkTable {
      * @param places each metachunk's position in the pack, in order
      */
     public static void setRemote(Transaction tx, byte[] owner, long pack, List<PackEntry> places) {
-        setRemote(tx, rows(tx.file(), owner), pack, places);
+        setRemote(tx, rowsOfOwner(tx.file(), owner), pack, places);
     }
 
     public static void setRemote(Transaction tx, List<MetachunkRow> rows, long pack, List<PackEntry> places) {
@@ -384,31 +388,32 @@ public final class MetachunkTable {
 
     /** Assigns the pack of replicated metachunks that were inserted with only their positions. */
     public static void assignPack(Transaction tx, byte[] owner, long pack) {
-        rows(tx.file(), owner).stream().filter(row -> row.remote != null && row.remote.pack == UNASSIGNED_PACK)
+        rowsOfOwner(tx.file(), owner).stream().filter(row -> row.remote != null && row.remote.pack == UNASSIGNED_PACK)
                 .forEach(row -> row.withLocations(null, new PackLocation(pack, row.remote.entry), null).replace(tx,
                         row));
     }
 
     public static void clearRemote(Transaction tx, byte[] owner) {
-        rows(tx.file(), owner).forEach(row -> row.withLocations(row.local, null, row.body).replace(tx, row));
+        rowsOfOwner(tx.file(), owner).forEach(row -> row.withLocations(row.local, null, row.body).replace(tx, row));
     }
 
     /** The pack that holds the remote bytes of a version. */
-    public static long pack(Database file, byte[] version) {
-        return file.one("SELECT pack FROM metachunk WHERE owner=? AND idx=0 AND pack IS NOT NULL", row -> row.number(1),
-                version).orElseThrow(() -> missing(file, 0));
+    public static long packIdOf(Database file, byte[] version) {
+        return file.queryFirst("SELECT pack FROM metachunk WHERE owner=? AND idx=0 AND pack IS NOT NULL",
+                row -> row.number(1),
+                version).orElseThrow(() -> missingMetachunkError(file, 0));
     }
 
     /** Returns whether an owner's first metachunk has the same pack position as the given one. */
     public static boolean beginsWith(Database file, byte[] owner, Metachunk first) {
-        return first.location() instanceof Location.Remote(RemoteCopy copy) && rows(file, owner, 0).stream()
+        return first.location() instanceof Location.Remote(RemoteCopy copy) && rowsOfOwner(file, owner, 0).stream()
                 .anyMatch(row -> row.remote != null
                         && row.remote.entry.equals(new PackEntry(copy.offset(), copy.stored())));
     }
 
     /** Returns the space that a version occupies in its pack. */
-    public static PackTable.Share share(Database file, byte[] version) {
-        return new PackTable.Share(1, file.one("SELECT coalesce(sum(stored),0) FROM metachunk WHERE owner=?",
+    public static PackTable.Share packShareOf(Database file, byte[] version) {
+        return new PackTable.Share(1, file.queryFirst("SELECT coalesce(sum(stored),0) FROM metachunk WHERE owner=?",
                 row -> row.number(1), version).orElseThrow());
     }
 
@@ -425,7 +430,7 @@ public final class MetachunkTable {
 
     /** Assigns a storage policy to a version's chunk files. Repair converts them later. */
     public static void setStoragePolicy(Transaction tx, byte[] owner, StoragePolicyName policy) {
-        rows(tx.file(), owner).stream().filter(row -> row.local != null)
+        rowsOfOwner(tx.file(), owner).stream().filter(row -> row.local != null)
                 .forEach(row -> row.withPolicy(policy.value()).replace(tx, row));
     }
 
@@ -448,7 +453,7 @@ public final class MetachunkTable {
         Set<ChunkReplica> unused = new LinkedHashSet<>(expected.get());
         int taken = 0;
         for (TakeCopies.Exchange exchange : command.exchanges()) {
-            for (MetachunkRow row : rows(tx.file(), HEX.parseHex(exchange.owner()), exchange.index())) {
+            for (MetachunkRow row : rowsOfOwner(tx.file(), HEX.parseHex(exchange.owner()), exchange.index())) {
                 if (row.local != null && row.replicas().equals(exchange.former())) {
                     row.withLocations(encode(exchange.now()), row.remote, row.body).replace(tx, row);
                     exchange.former().stream().filter(ChunkReplica::isMade).map(ChunkReplica::withoutFragment)
@@ -468,15 +473,15 @@ public final class MetachunkTable {
         return new Outcome.Moved(taken);
     }
 
-    public static void relink(Transaction tx, Copies metachunk, List<ChunkReplica> files) {
-        rows(tx.file(), HEX.parseHex(metachunk.owner()), metachunk.index())
+    public static void replaceReplicas(Transaction tx, Copies metachunk, List<ChunkReplica> files) {
+        rowsOfOwner(tx.file(), HEX.parseHex(metachunk.owner()), metachunk.index())
                 .forEach(row -> row.withLocations(encode(files), row.remote, row.body).replace(tx, row));
         Backups.markOutdated(tx.header());
     }
 
     public static void setLocal(Transaction tx, byte[] owner, int index, List<ChunkReplica> replicas, byte[] write,
             boolean keepsRemote) {
-        for (MetachunkRow row : rows(tx.file(), owner, index)) {
+        for (MetachunkRow row : rowsOfOwner(tx.file(), owner, index)) {
             setRecalledLocation(tx, row, new Location.Local(replicas), write, keepsRemote);
         }
     }

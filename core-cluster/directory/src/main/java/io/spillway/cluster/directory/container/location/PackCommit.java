@@ -13,16 +13,17 @@ public final class PackCommit {
     private final Transaction tx;
     private final long garbageNote;
     private final RemoteObject remote;
-    private final Optional<PackTable.PackRow> known;
+    private final Optional<PackTable.PackRow> existingPack;
     private final long id;
     private PackTable.Share live = PackTable.Share.NONE;
 
-    private PackCommit(Transaction tx, long garbageNote, RemoteObject remote, Optional<PackTable.PackRow> known) {
+    private PackCommit(Transaction tx, long garbageNote, RemoteObject remote,
+            Optional<PackTable.PackRow> existingPack) {
         this.tx = tx;
         this.garbageNote = garbageNote;
         this.remote = remote;
-        this.known = known;
-        this.id = known.map(PackTable.PackRow::id).orElseGet(() -> PackTable.nextId(tx.file()));
+        this.existingPack = existingPack;
+        this.id = existingPack.map(PackTable.PackRow::id).orElseGet(() -> PackTable.nextId(tx.file()));
     }
 
     /** Returns nothing if the collector may have deleted the pack: its note is due, or no version needs it. */
@@ -44,8 +45,8 @@ public final class PackCommit {
 
     /** Stores the pack's row. Entries that no command has committed yet count as dead. */
     public void store(Evidence evidence, int entryCount, long filled, Instant compactionDue) {
-        if (known.isPresent()) {
-            PackTable.addVersions(tx, known.get(), live, entryCount, filled);
+        if (existingPack.isPresent()) {
+            PackTable.addVersions(tx, existingPack.get(), live, entryCount, filled);
         } else if (live.versions() > 0) {
             PackTable.insert(tx, id, remote, evidence, live, filled,
                     Optional.of(compactionDue).filter(_ -> live.versions() < entryCount));

@@ -109,7 +109,7 @@ public final class PackTable {
     }
 
     public static long nextId(Database file) {
-        return file.one("SELECT coalesce(max(id),0)+1 FROM pack", row -> row.number(1)).orElseThrow();
+        return file.queryFirst("SELECT coalesce(max(id),0)+1 FROM pack", row -> row.number(1)).orElseThrow();
     }
 
     /**
@@ -129,7 +129,7 @@ public final class PackTable {
     }
 
     public static boolean hasPacks(Database file) {
-        return file.one("SELECT 1 FROM pack LIMIT 1", _ -> true).orElse(false);
+        return file.queryFirst("SELECT 1 FROM pack LIMIT 1", _ -> true).orElse(false);
     }
 
     /**
@@ -140,7 +140,7 @@ public final class PackTable {
         Optional<PackRow> known = find(tx.file(), object);
         if (known.isPresent()) {
             PackRow pack = known.get();
-            revive(tx, pack.withReferences(pack.live.plus(version), pack.notes));
+            storeAndRescheduleCompaction(tx, pack.withReferences(pack.live.plus(version), pack.notes));
             return pack.id;
         }
         long id = nextId(tx.file());
@@ -162,12 +162,13 @@ public final class PackTable {
     }
 
     static Optional<PackRow> find(Database file, RemoteObject object) {
-        return file.one(SELECT + "WHERE substr(p.object, -16)=substr(?1, -16) AND p.object=?1", row -> read(row, 1),
+        return file.queryFirst(SELECT + "WHERE substr(p.object, -16)=substr(?1, -16) AND p.object=?1",
+                row -> read(row, 1),
                 IntentCodec.encode(object));
     }
 
     public static Optional<PackRow> find(Database file, long id) {
-        return file.one(SELECT + "WHERE p.id=?", row -> read(row, 1), id);
+        return file.queryFirst(SELECT + "WHERE p.id=?", row -> read(row, 1), id);
     }
 
     public static PackRow get(Database file, long id) {
@@ -186,7 +187,7 @@ public final class PackTable {
 
     /** Lists packs after an ID, in ID order. */
     public static List<PackRow> listAfter(Database file, long id, int limit) {
-        return file.all(SELECT + "WHERE p.id>? ORDER BY p.id LIMIT ?", row -> read(row, 1), id, limit);
+        return file.queryAll(SELECT + "WHERE p.id>? ORDER BY p.id LIMIT ?", row -> read(row, 1), id, limit);
     }
 
     /** Replaces the references of some versions by that of a garbage note. */
@@ -210,20 +211,20 @@ public final class PackTable {
     /** Turns a garbage note's reference back into a live version's. */
     public static void restoreShare(Transaction tx, long id, Share version) {
         PackRow pack = get(tx.file(), id);
-        revive(tx, pack.withReferences(pack.live.plus(version), pack.notes - 1));
+        storeAndRescheduleCompaction(tx, pack.withReferences(pack.live.plus(version), pack.notes - 1));
     }
 
     /** Counts a version that points to the pack again, while its note stays. */
     public static void addShare(Transaction tx, long id, Share version) {
         PackRow pack = get(tx.file(), id);
-        revive(tx, pack.withReferences(pack.live.plus(version), pack.notes));
+        storeAndRescheduleCompaction(tx, pack.withReferences(pack.live.plus(version), pack.notes));
     }
 
     /**
      * Stores a pack that has gained a version. A compaction that lapsed while it had no live versions becomes due
      * again.
      */
-    private static void revive(Transaction tx, PackRow pack) {
+    private static void storeAndRescheduleCompaction(Transaction tx, PackRow pack) {
         boolean isOverdue = pack.compactionNote != null && !GarbageTable.exists(tx.file(), pack.compactionNote);
         (isOverdue ? pack.withCompactionNote(GarbageTable.noteDeadBytes(tx, pack.object, tx.instant())) : pack)
                 .store(tx);

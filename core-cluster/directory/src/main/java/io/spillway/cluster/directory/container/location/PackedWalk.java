@@ -51,14 +51,14 @@ public final class PackedWalk implements RemoteCalls.Cursor {
         return tables.isEmpty();
     }
 
-    public List<RemoteObjects.Packed> next(Database file) {
+    public List<RemoteObjects.Packed> nextPage(Database file) {
         List<RemoteObjects.Packed> packed = new ArrayList<>();
         for (String table : List.copyOf(tables.keySet())) {
-            List<Found> rows = page(file, table, Objects.requireNonNull(tables.get(table)));
+            List<Found> rows = readTablePage(file, table, Objects.requireNonNull(tables.get(table)));
             for (Found row : rows) {
                 Long pack = row.pack();
                 if (pack != null && packs.contains(pack)) {
-                    CandidatePage.findVersion(file, Ids.key(row.key()), Ids.version(row.version()))
+                    CandidatePage.findVersion(file, Ids.toObjectKey(row.key()), Ids.toVersionId(row.version()))
                             .ifPresent(version -> packed.add(new RemoteObjects.Packed(pack, version)));
                 }
             }
@@ -67,14 +67,14 @@ public final class PackedWalk implements RemoteCalls.Cursor {
         return packed;
     }
 
-    private static List<Found> page(Database file, String table, Found last) {
+    private static List<Found> readTablePage(Database file, String table, Found last) {
         Row.Reader<Found> reader = row -> new Found(row.number(1), row.bytes(2), row.bytes(3), row.numberOrNull(4));
         String select = "SELECT v.created, v.key, v.version, m.pack FROM " + table
                 + " v LEFT JOIN metachunk m ON m.owner=v.version AND m.idx=0 WHERE ";
         return table.equals("version")
-                ? file.all(select + "(v.created, v.key, v.version)<(?,?,?) ORDER BY v.created DESC, v.key DESC,"
+                ? file.queryAll(select + "(v.created, v.key, v.version)<(?,?,?) ORDER BY v.created DESC, v.key DESC,"
                         + " v.version DESC LIMIT ?", reader, last.created(), last.key(), last.version(), ROWS_PER_STEP)
-                : file.all(select + "v.version<? ORDER BY v.version DESC LIMIT ?", reader, last.version(),
+                : file.queryAll(select + "v.version<? ORDER BY v.version DESC LIMIT ?", reader, last.version(),
                         ROWS_PER_STEP);
     }
 }

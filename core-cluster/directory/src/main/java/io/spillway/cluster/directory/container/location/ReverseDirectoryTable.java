@@ -37,14 +37,14 @@ import io.spillway.cluster.directory.sqlite.RowWrite;
  */
 public final class ReverseDirectoryTable {
     /** Marks the index as incomplete; {@code %s} is the schema. */
-    public static final String NEEDS_FILL =
-            "REPLACE INTO %s.fill SELECT 'held', x'' WHERE EXISTS (SELECT 1 FROM main.metachunk)";
+    public static final String NEEDS_FILL = "REPLACE INTO %s.fill SELECT 'held', x'' WHERE EXISTS (SELECT 1 FROM"
+            + " main.metachunk)";
     /** One command indexes this many metachunks, which blocks writers for a few milliseconds. */
     private static final int BACKFILL_BATCH_SIZE = 250;
     /** A key has two UUIDs and six one-byte numbers, followed by the policy's name. */
     private static final int KEY_BYTES = 38;
     private static final HexFormat HEX = HexFormat.of();
-    private static final RowWrite INSERT = RowWrite.into("INSERT OR IGNORE", "held", 3);
+    private static final RowWrite INSERT = RowWrite.insertInto("INSERT OR IGNORE", "held", 3);
     private static final RowWrite DELETE = RowWrite.delete("held", "holding owner idx");
 
     private ReverseDirectoryTable() {}
@@ -56,17 +56,18 @@ public final class ReverseDirectoryTable {
 
         private record Entry(MetachunkTable.MetachunkRow row, Holding share) {}
 
-        private void note(Transaction tx, MetachunkTable.MetachunkRow row, Holding share, boolean adds) {
+        private void bufferChange(Transaction tx, MetachunkTable.MetachunkRow row, Holding share, boolean adds) {
             if (adds != adding) {
                 flush(tx);
                 adding = adds;
             }
-            byHolding.computeIfAbsent(ByteBuffer.wrap(key(share)), _ -> new ArrayList<>()).add(new Entry(row, share));
+            byHolding.computeIfAbsent(ByteBuffer.wrap(encodeHoldingKey(share)), _ -> new ArrayList<>())
+                    .add(new Entry(row, share));
         }
 
         public void flush(Transaction tx) {
             byHolding.values().forEach(entries -> {
-                long id = findOrCreate(tx, key(entries.getFirst().share));
+                long id = findOrCreate(tx, encodeHoldingKey(entries.getFirst().share));
                 Set<Position> present = new HashSet<>(tx.file().allIn(
                         "SELECT owner, idx FROM held WHERE holding=? AND owner IN",
                         row -> new Position(HEX.formatHex(row.bytes(1)), row.integer(2)),
@@ -87,12 +88,12 @@ public final class ReverseDirectoryTable {
     }
 
     static void add(Transaction tx, MetachunkTable.MetachunkRow row) {
-        for (Holding share : shares(tx, row)) {
+        for (Holding share : holdingsOf(tx, row)) {
             Pending pending = tx.header().pendingHoldings;
             if (pending != null) {
-                pending.note(tx, row, share, /* adds= */ true);
+                pending.bufferChange(tx, row, share, /* adds= */ true);
             } else {
-                long id = findOrCreate(tx, key(share));
+                long id = findOrCreate(tx, encodeHoldingKey(share));
                 adjustTotals(tx, id, List.of(share),
                         tx.file().update("INSERT OR IGNORE INTO held VALUES (?,?,?)", id, row.owner(), row.index()));
             }
@@ -100,12 +101,12 @@ public final class ReverseDirectoryTable {
     }
 
     static void remove(Transaction tx, MetachunkTable.MetachunkRow row) {
-        for (Holding share : shares(tx, row)) {
+        for (Holding share : holdingsOf(tx, row)) {
             Pending pending = tx.header().pendingHoldings;
             if (pending != null) {
-                pending.note(tx, row, share, /* adds= */ false);
+                pending.bufferChange(tx, row, share, /* adds= */ false);
             } else {
-                find(tx, key(share)).ifPresent(id -> {
+                find(tx, encodeHoldingKey(share)).ifPresent(id -> {
                     adjustTotals(tx, id, List.of(share), -tx.file().update(
                             "DELETE FROM held WHERE holding=? AND owner=? AND idx=?", id, row.owner(), row.index()));
                     dropIfEmpty(tx, id);
@@ -125,7 +126,7 @@ public final class ReverseDirectoryTable {
         tx.file().update("DELETE FROM holding WHERE id=?1 AND NOT EXISTS (SELECT 1 FROM held WHERE holding=?1)", id);
     }
 
-    private static List<Holding> shares(Transaction tx, MetachunkTable.MetachunkRow row) {
+    private static List<Holding> holdingsOf(Transaction tx, MetachunkTable.MetachunkRow row) {
         return row.local() == null || !tx.header().level.isAtLeast(FormatLevel.V24)
                 ? List.of()
                 : Holding.of(row.replicas(), row.length(),
@@ -133,7 +134,7 @@ public final class ReverseDirectoryTable {
     }
 
     private static Optional<Long> find(Transaction tx, byte[] key) {
-        return tx.file().one("SELECT id FROM holding WHERE key=?", row -> row.number(1), key);
+        return tx.file().queryFirst("SELECT id FROM holding WHERE key=?", row -> row.number(1), key);
     }
 
     private static void adjustTotals(Transaction tx, long id, List<Holding> shares, long times) {
@@ -150,7 +151,7 @@ public final class ReverseDirectoryTable {
                 WHERE id=?""", times * shares.size(), times * bytes, times * metachunks, times * objectBytes, id);
     }
 
-    private static byte[] key(Holding holding) {
+    private static byte[] encodeHoldingKey(Holding holding) {
         Holding.Shape shape = holding.shape();
         byte[] policy = shape.policy().map(StoragePolicyName::value).orElse("").getBytes(StandardCharsets.UTF_8);
         ByteBuffer key = ByteBuffer.allocate(KEY_BYTES + policy.length);
@@ -180,7 +181,7 @@ public final class ReverseDirectoryTable {
             return Optional.empty();
         }
         try {
-            return Optional.of(file.all("SELECT * FROM holding", ReverseDirectoryTable::read));
+            return Optional.of(file.queryAll("SELECT * FROM holding", ReverseDirectoryTable::read));
         } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
             return Optional.empty();
         }
@@ -196,12 +197,13 @@ public final class ReverseDirectoryTable {
     /**
      * Merges the metachunks of several holdings, in order and each once. A short page is not the last; an empty one is.
      */
-    public static List<Copies> page(Database file, List<Holding> holdings, String owner, int index, int limit) {
+    public static List<Copies> listMetachunksAfter(Database file, List<Holding> holdings, String owner, int index,
+            int limit) {
         int each = Math.max(16, limit / Math.max(1, holdings.size()));
         NavigableSet<Position> found = new TreeSet<>();
         NavigableSet<Position> cutOff = new TreeSet<>();
         for (Holding holding : holdings) {
-            List<Position> some = file.all(
+            List<Position> some = file.queryAll(
                     "SELECT owner, idx FROM held WHERE holding=? AND (owner, idx)>(?,?) ORDER BY owner, idx LIMIT ?",
                     row -> new Position(HEX.formatHex(row.bytes(1)), row.integer(2)), holding.id(), HEX.parseHex(owner),
                     index, each);
@@ -216,7 +218,7 @@ public final class ReverseDirectoryTable {
 
     /** Returns the index and owner of the last indexed metachunk, or empty if the backfill is complete. */
     private static Optional<ByteBuffer> fillPosition(Database file) {
-        return file.one("SELECT position FROM fill WHERE name='held'",
+        return file.queryFirst("SELECT position FROM fill WHERE name='held'",
                 row -> ByteBuffer.wrap(Objects.requireNonNullElse(row.bytesOrNull(1), new byte[0])));
     }
 

@@ -71,35 +71,35 @@ public final class VerificationTable {
                 Instant.ofEpochMilli(row.number(FIRST_COLUMN + 3)));
         Grade grade = GRADES.get(row.integer(FIRST_COLUMN + 4));
         Instant at = Instant.ofEpochMilli(row.number(FIRST_COLUMN + 5));
-        Optional<Doubt> doubt = doubt(row.numberOrNull(FIRST_COLUMN + 6), row.numberOrNull(FIRST_COLUMN + 7));
+        Optional<Doubt> doubt = decodeDoubt(row.numberOrNull(FIRST_COLUMN + 6), row.numberOrNull(FIRST_COLUMN + 7));
         row.verifyChecksum("proof", FIRST_COLUMN + 8);
         return new Held(pack.id(), pack.object(), pack.versions(), pack.filled() - pack.live().bytes(), first,
                 new Proof(grade, at, doubt));
     }
 
-    private static Optional<Doubt> doubt(@Nullable Long cause, @Nullable Long since) {
+    private static Optional<Doubt> decodeDoubt(@Nullable Long cause, @Nullable Long since) {
         return cause == null || since == null
                 ? Optional.empty()
                 : Optional.of(new Doubt(CAUSES.get(cause.intValue()), Instant.ofEpochMilli(since)));
     }
 
     public static List<Held> listAfter(Database file, long id, int limit) {
-        return file.all(SELECT + "WHERE p.id>? ORDER BY p.id LIMIT ?", VerificationTable::read, id, limit);
+        return file.queryAll(SELECT + "WHERE p.id>? ORDER BY p.id LIMIT ?", VerificationTable::read, id, limit);
     }
 
     public static List<Held> listSuspect(Database file, long id, int limit) {
-        return file.all(SELECT + "WHERE f.doubt IS NOT NULL AND f.pack>? ORDER BY f.pack LIMIT ?",
+        return file.queryAll(SELECT + "WHERE f.doubt IS NOT NULL AND f.pack>? ORDER BY f.pack LIMIT ?",
                 VerificationTable::read, id,
                 limit);
     }
 
     public static Optional<Held> find(Database file, long id) {
-        return file.one(SELECT + "WHERE p.id=?", VerificationTable::read, id);
+        return file.queryFirst(SELECT + "WHERE p.id=?", VerificationTable::read, id);
     }
 
     /** Finds the single remote object that holds a version. */
     public static Optional<Held> findByVersion(Database file, byte[] version) {
-        return file.one(SELECT + "WHERE p.id=(SELECT pack FROM metachunk WHERE owner=? AND idx=0)",
+        return file.queryFirst(SELECT + "WHERE p.id=(SELECT pack FROM metachunk WHERE owner=? AND idx=0)",
                 VerificationTable::read,
                 version);
     }
@@ -120,7 +120,7 @@ public final class VerificationTable {
             return new Unreadable(List.of(), Optional.empty());
         }
         // The key at which this read ends; none on the last page.
-        Optional<byte[]> end = file.one("""
+        Optional<byte[]> end = file.queryFirst("""
                 SELECT key FROM version WHERE key>?1 UNION ALL SELECT key FROM former WHERE key>?1
                 ORDER BY key LIMIT 1 OFFSET ?2""", row -> row.bytes(1), after, VERSIONS_PER_READ - 1);
         List<Version> found = new ArrayList<>(listSuspect(file, VersionTable.COLUMNS + ", m.pack FROM version v",
@@ -133,23 +133,23 @@ public final class VerificationTable {
             return new InPack(version, row.number(12));
         }, after, end));
         found.sort(Comparator.comparing(Version::key));
-        return new Unreadable(found, end.map(Ids::key));
+        return new Unreadable(found, end.map(Ids::toObjectKey));
     }
 
     private static List<Version> listSuspect(Database file, String versions, Row.Reader<InPack> reader, byte[] after,
             Optional<byte[]> end) {
-        return file.all("SELECT " + versions + " CROSS JOIN metachunk m ON m.owner=v.version AND m.idx=0"
+        return file.queryAll("SELECT " + versions + " CROSS JOIN metachunk m ON m.owner=v.version AND m.idx=0"
                 + " CROSS JOIN proof f ON f.pack=m.pack WHERE v.key>?1 AND (?2 IS NULL OR v.key<=?2)"
                 + " AND f.doubt IS NOT NULL ORDER BY v.key", reader, after, end.orElse(null)).stream()
                 // A protection copy has no open intent. The caller checks whether the local data is intact.
                 .filter(each -> each.version.value().placement() == VersionRow.Placement.REMOTE
                         || !IntentTable.hasOpen(file, each.version.version()))
-                .map(each -> version(file, each)).toList();
+                .map(each -> toDoubtfulVersion(file, each)).toList();
     }
 
     private record InPack(VersionRow version, long pack) {}
 
-    private static Version version(Database file, InPack each) {
+    private static Version toDoubtfulVersion(Database file, InPack each) {
         Held held = find(file, each.pack).orElseThrow();
         return new Version(each.version.key(), each.version.version(), each.version.size(), held.object().target(),
                 held.proof().doubt().orElseThrow());

@@ -30,7 +30,7 @@ public final class Cohorts {
     private static final String SELECT = "SELECT id, course, intents, bytes, crc FROM cohort ";
 
     private final Database file;
-    private final Map<Long, Cohort> loaded = new HashMap<>();
+    private final Map<Long, Cohort> loadedCohorts = new HashMap<>();
     private final NavigableMap<Long, Cohort> changed = new TreeMap<>();
     private @Nullable Cohort lastJoined;
 
@@ -39,13 +39,13 @@ public final class Cohorts {
     }
 
     public static List<Cohort> listAfter(Database file, long number, int limit) {
-        return file.all(SELECT + "WHERE id>? ORDER BY id LIMIT ?", Cohorts::read, number, limit);
+        return file.queryAll(SELECT + "WHERE id>? ORDER BY id LIMIT ?", Cohorts::read, number, limit);
     }
 
     /** Returns cohorts of open intents, or all cohorts in a file that is not at level 26 yet. */
     public static List<Cohort> listOpen(Database file, long after, int limit) {
         return file.hasTable("open_cohort")
-                ? file.all(
+                ? file.queryAll(
                         SELECT + "WHERE id IN (SELECT id FROM open_cohort WHERE id>? ORDER BY id LIMIT ?) ORDER BY id",
                         Cohorts::read, after, limit)
                 : listAfter(file, after, limit);
@@ -62,24 +62,25 @@ public final class Cohorts {
     }
 
     Cohort get(long number) {
-        return loaded.computeIfAbsent(number, _ -> file.one(SELECT + "WHERE id=?", Cohorts::read, number).orElseThrow(
-                () -> new DamagedRowException(file.file() + " is damaged: cohort " + number + " is missing")));
+        return loadedCohorts.computeIfAbsent(number,
+                _ -> file.queryFirst(SELECT + "WHERE id=?", Cohorts::read, number).orElseThrow(
+                        () -> new DamagedRowException(file.file() + " is damaged: cohort " + number + " is missing")));
     }
 
     /** Adds an intent to the newest cohort if it matches, or else to a new one. Returns the cohort's number. */
     long addIntent(Intent intent) {
         Course course = Course.of(intent);
         if (lastJoined == null || !lastJoined.course().equals(course)) {
-            lastJoined = file.one(SELECT + "WHERE id=(SELECT max(id) FROM cohort) AND course=?", Cohorts::read,
+            lastJoined = file.queryFirst(SELECT + "WHERE id=(SELECT max(id) FROM cohort) AND course=?", Cohorts::read,
                     IntentCodec.encode(course)).orElseGet(() -> new Cohort(nextNumber(), course, 0, 0));
-            loaded.putIfAbsent(lastJoined.number(), lastJoined);
+            loadedCohorts.putIfAbsent(lastJoined.number(), lastJoined);
         }
         adjustCounts(lastJoined.number(), 1, intent);
         return lastJoined.number();
     }
 
     private long nextNumber() {
-        long stored = file.one("SELECT coalesce(max(id), 0) FROM cohort", row -> row.number(1)).orElseThrow();
+        long stored = file.queryFirst("SELECT coalesce(max(id), 0) FROM cohort", row -> row.number(1)).orElseThrow();
         return Math.max(stored, changed.isEmpty() ? 0 : changed.lastKey()) + 1;
     }
 

@@ -53,7 +53,7 @@ public final class IntentCodec {
 
     public static Generation decodeGeneration(VersionId version, byte[] body) {
         int key = Long.BYTES + DIGEST_BYTES;
-        return new Generation(Ids.key(Arrays.copyOfRange(body, key, body.length)), version,
+        return new Generation(Ids.toObjectKey(Arrays.copyOfRange(body, key, body.length)), version,
                 ByteBuffer.wrap(body).getLong(), HEX.formatHex(body, Long.BYTES, key));
     }
 
@@ -99,8 +99,7 @@ public final class IntentCodec {
     }
 
     private static void writeMovement(DataOutputStream out, Movement movement) throws IOException {
-        if (movement instanceof Movement.Tier(String target, String fingerprint, String storageClass, Duration kept,
-                Optional<String> from)) {
+        if (movement instanceof Movement.Tier(var target, var fingerprint, var storageClass, var kept, var from)) {
             out.writeByte(TIER);
             out.writeUTF(target);
             out.writeUTF(fingerprint);
@@ -123,8 +122,7 @@ public final class IntentCodec {
     private static void writeState(DataOutputStream out, TransitionState state) throws IOException {
         switch (state) {
             case TransitionState.Planned _ -> out.writeByte(PLANNED);
-            case TransitionState.Committed(RemoteObject remote, Evidence evidence, Instant releaseDue,
-                    var former) when former
+            case TransitionState.Committed(var remote, var evidence, var releaseDue, var former) when former
                     .isEmpty() -> {
                 out.writeByte(COMMITTED);
                 writeRemote(out, remote);
@@ -136,10 +134,12 @@ public final class IntentCodec {
                 writeRemote(out, remote);
                 writeEvidence(out, evidence);
             }
-            case TransitionState.Committed _,TransitionState.Uploading _,TransitionState.Uploaded _,
-                    TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _,
-                    TransitionState.Recalled _,TransitionState.Abandoned _ ->
+            // spotless:off
+            case TransitionState.Committed _, TransitionState.Uploading _, TransitionState.Uploaded _,
+                    TransitionState.Verified _, TransitionState.Fetching _, TransitionState.Fetched _,
+                    TransitionState.Recalled _, TransitionState.Abandoned _ ->
                 writeCbor(out, Cbor.encode(state, TransitionState.class));
+            // spotless:on
         }
     }
 

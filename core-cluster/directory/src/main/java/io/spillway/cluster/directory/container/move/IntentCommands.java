@@ -70,7 +70,7 @@ public final class IntentCommands {
 
     private IntentCommands() {}
 
-    public static Outcome plan(Transaction tx, PlanIntents command) {
+    public static Outcome planIntents(Transaction tx, PlanIntents command) {
         List<IntentId> planned = new ArrayList<>();
         List<Generation> wanted = command.plans().stream().map(Plan::generation).toList();
         var rows = BatchRows.ofVersions(tx, wanted);
@@ -101,7 +101,7 @@ public final class IntentCommands {
      * Points versions at their shared pack, skipping those overwritten or no longer planned. A pack may be committed by
      * several commands, and its entries count as dead until theirs is applied.
      */
-    public static Outcome commit(Transaction tx, CommitPack command) {
+    public static Outcome commitPack(Transaction tx, CommitPack command) {
         PackCommit pack = PackCommit.begin(tx, command.expected(), command.remote()).orElse(null);
         if (pack == null) {
             return new Outcome.Taken(List.of(), tx.instant());
@@ -150,10 +150,10 @@ public final class IntentCommands {
             for (InPack each : command.versions()) {
                 Optional<VersionRow> version = VersionTable.findRowAnywhere(tx.file(), each.key(), each.version())
                         .filter(found -> found.value().placement() != Placement.LOCAL);
-                long there = version.isPresent() ? MetachunkTable.pack(tx.file(), version.get().rawId()) : 0;
+                long there = version.isPresent() ? MetachunkTable.packIdOf(tx.file(), version.get().rawId()) : 0;
                 // Another rewrite, or a recall and a move, may have been quicker.
                 if (version.isPresent() && formers.contains(PackTable.get(tx.file(), there).object().key())) {
-                    leaving.merge(there, MetachunkTable.share(tx.file(), version.get().rawId()), Share::plus);
+                    leaving.merge(there, MetachunkTable.packShareOf(tx.file(), version.get().rawId()), Share::plus);
                     MetachunkTable.setRemote(tx, version.get().rawId(), pack, List.of(each.place()));
                     if (version.get().value().placement() == Placement.REMOTE) {
                         VersionTable.setPlacement(tx, version.get(), Placement.REMOTE, command.remote().target(),
@@ -195,7 +195,7 @@ public final class IntentCommands {
                 VersionTable.findRowAnywhere(tx.file(), each.key(), each.version())
                         .filter(found -> found.value().placement() == Placement.REMOTE
                                 || found.value().placement() == Placement.BOTH)
-                        .filter(found -> MetachunkTable.pack(tx.file(), found.rawId()) == command.pack())
+                        .filter(found -> MetachunkTable.packIdOf(tx.file(), found.rawId()) == command.pack())
                         .ifPresent(version -> {
                             boolean only = version.value().placement() == Placement.REMOTE;
                             VersionTable.setPlacement(tx, version, version.value().placement(),
@@ -216,7 +216,7 @@ public final class IntentCommands {
     }
 
     /** Releases the local data, or the previous location, of versions whose pack has just been verified again. */
-    public static Outcome release(Transaction tx, ReleaseIntents command) {
+    public static Outcome releaseIntents(Transaction tx, ReleaseIntents command) {
         List<IntentId> taken = new ArrayList<>();
         Map<Long, Long> left = new TreeMap<>();
         var released = new GarbageTable.ChunkBatch();
@@ -329,7 +329,8 @@ public final class IntentCommands {
 
     /** Abandons the open move of a version whose local data is lost. */
     public static void abandonMove(Transaction tx, VersionId version) {
-        IntentTable.latest(tx.file(), version).filter(latest -> latest.state() instanceof TransitionState.Open)
+        IntentTable.findLatestForVersion(tx.file(), version)
+                .filter(latest -> latest.state() instanceof TransitionState.Open)
                 .ifPresent(open -> {
                     Relocation.discardAttempt(tx, open);
                     IntentTable.store(tx, withState(open, new Abandoned("its local bytes were lost with the node")));
@@ -339,16 +340,16 @@ public final class IntentCommands {
     /** Abandons all open intents, and reverts committed moves. */
     public static void abandonAll(Transaction tx, String reason, Graces graces) {
         forEachOpen(tx, intent -> {
-            Advance _ = advance(tx, intent, new Abandoned(reason), graces);
+            Advance _ = advanceIntent(tx, intent, new Abandoned(reason), graces);
         });
     }
 
-    public static Outcome advance(Transaction tx, AdvanceIntent command) {
+    public static Outcome advanceIntent(Transaction tx, AdvanceIntent command) {
         return new Outcome.Advanced(
-                advance(tx, command.intent(), command.next(), command.graces()));
+                advanceIntent(tx, command.intent(), command.next(), command.graces()));
     }
 
-    private static Advance advance(Transaction tx, Intent expectedIntent, TransitionState next, Graces graces) {
+    private static Advance advanceIntent(Transaction tx, Intent expectedIntent, TransitionState next, Graces graces) {
         Optional<Intent> stored = IntentTable.find(tx.file(), expectedIntent.id());
         if (stored.isEmpty()) {
             return new Advance.Superseded("the object version is gone, and its intent with it");
@@ -367,7 +368,7 @@ public final class IntentCommands {
         Advance advance = apply(withOriginOf(tx, expectedIntent), expectedIntent, version, next, graces);
         if (advance instanceof Advance.Advanced && version.isPresent()
                 && !version.get().key().equals(expectedIntent.generation().key())) {
-            IntentTable.rekey(tx, version.get());
+            IntentTable.updateObjectKey(tx, version.get());
             return new Advance.Advanced(IntentTable.find(tx.file(), expectedIntent.id()).orElseThrow());
         }
         return advance;

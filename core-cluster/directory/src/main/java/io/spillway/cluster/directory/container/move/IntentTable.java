@@ -44,7 +44,7 @@ public final class IntentTable {
             SELECT id, version, open, planned, change_sequence, cohort, body, crc FROM intent
             """;
     private static final String COLUMNS = "id version open planned change_sequence cohort body crc";
-    private static final RowWrite INSERT = RowWrite.into("INSERT", "intent", 8);
+    private static final RowWrite INSERT = RowWrite.insertInto("INSERT", "intent", 8);
     private static final RowWrite COMMIT = RowWrite.update("intent", COLUMNS, "id", "change_sequence cohort crc");
     private static final RowWrite UPDATE = RowWrite.update("intent", COLUMNS, "id", "open cohort crc");
     private static final RowWrite DELETE = RowWrite.delete("intent", "id");
@@ -71,8 +71,8 @@ public final class IntentTable {
             byte[] body = row.bytes(7);
             row.verifyChecksum("intent", 8);
             Course course = cohorts.get(cohort).course();
-            return new IntentRow(new Intent(new IntentId(Ids.hex(id)), course.container(),
-                    IntentCodec.decodeGeneration(Ids.version(version), body), course.cause(), course.movement(),
+            return new IntentRow(new Intent(new IntentId(Ids.toHex(id)), course.container(),
+                    IntentCodec.decodeGeneration(Ids.toVersionId(version), body), course.cause(), course.movement(),
                     Instant.ofEpochMilli(planned), course.state()), change, cohort);
         }
 
@@ -89,7 +89,7 @@ public final class IntentTable {
         private final Transaction tx;
         private final Cohorts cohorts;
         /** The intents that have ended, and whose predecessors are yet to be deleted. */
-        private final Map<VersionId, Intent> ended = new LinkedHashMap<>();
+        private final Map<VersionId, Intent> endedIntents = new LinkedHashMap<>();
 
         public Writer(Transaction tx) {
             this.tx = tx;
@@ -97,11 +97,11 @@ public final class IntentTable {
         }
 
         public Optional<IntentRow> load(IntentId id) {
-            return rows(tx.file(), cohorts, "WHERE id=?", Ids.raw(id)).stream().findFirst();
+            return selectRows(tx.file(), cohorts, "WHERE id=?", Ids.toBytes(id)).stream().findFirst();
         }
 
         public List<IntentRow> load(List<IntentId> ids) {
-            return rowsIn(tx.file(), cohorts, "WHERE id IN", ids.stream().map(Ids::raw).toList());
+            return rowsIn(tx.file(), cohorts, "WHERE id IN", ids.stream().map(Ids::toBytes).toList());
         }
 
         Optional<IntentRow> findOpen(byte[] version) {
@@ -109,7 +109,7 @@ public final class IntentTable {
         }
 
         private List<IntentRow> of(byte[] version) {
-            return rows(tx.file(), cohorts, "WHERE version=?", version);
+            return selectRows(tx.file(), cohorts, "WHERE version=?", version);
         }
 
         public void insert(Intent intent) {
@@ -124,7 +124,7 @@ public final class IntentTable {
                 delete(former);
                 return;
             }
-            uncount(former);
+            subtractFromCounts(former);
             // It stays open, so its index need not be written.
             write(COMMIT, committed, change);
         }
@@ -136,7 +136,7 @@ public final class IntentTable {
                 if (intent.state() instanceof TransitionState.Abandoned) {
                     VersionTable.touch(tx, intent.generation());
                 }
-                ended.put(intent.generation().version(), intent);
+                endedIntents.put(intent.generation().version(), intent);
                 if (!tx.file().isInBatch()) {
                     deletePredecessors();
                 }
@@ -146,40 +146,42 @@ public final class IntentTable {
         private void deletePredecessors() {
             // Most versions have only the row that has just ended, which the index shows without reading it.
             List<byte[]> others = new ArrayList<>(tx.file().allIn("SELECT id FROM intent WHERE version IN",
-                    row -> row.bytes(1), ended.keySet().stream().map(Ids::raw).toList()));
-            Set<String> own = ended.values().stream().map(intent -> intent.id().value()).collect(Collectors.toSet());
-            others.removeIf(id -> own.contains(Ids.hex(id)));
+                    row -> row.bytes(1), endedIntents.keySet().stream().map(Ids::toBytes).toList()));
+            Set<String> own = endedIntents.values().stream().map(intent -> intent.id().value())
+                    .collect(Collectors.toSet());
+            others.removeIf(id -> own.contains(Ids.toHex(id)));
             List<IntentRow> older = rowsIn(tx.file(), cohorts, "WHERE open=0 AND id IN", others);
             older.sort(Comparator.comparing(stored -> stored.intent.planned()));
             for (IntentRow over : older) {
-                Intent successor = ended.get(over.intent.generation().version());
+                Intent successor = endedIntents.get(over.intent.generation().version());
                 // An abandoned intent does not replace the row that explains the version's location.
                 if (successor != null && (!(successor.state() instanceof TransitionState.Abandoned)
                         || over.intent.state() instanceof TransitionState.Abandoned)) {
                     delete(over);
                 }
             }
-            ended.clear();
+            endedIntents.clear();
         }
 
         private void update(IntentRow former, Intent intent) {
-            uncount(former);
+            subtractFromCounts(former);
             write(UPDATE, intent, former.change);
         }
 
         private void delete(IntentRow stored) {
-            uncount(stored);
-            tx.file().write(DELETE, Ids.raw(stored.intent.id()));
+            subtractFromCounts(stored);
+            tx.file().write(DELETE, Ids.toBytes(stored.intent.id()));
         }
 
-        private void uncount(IntentRow stored) {
+        private void subtractFromCounts(IntentRow stored) {
             cohorts.removeIntent(stored.cohort, stored.intent);
             tx.header().openIntents -= stored.isOpen() ? 1 : 0;
         }
 
         private void write(RowWrite statement, Intent intent, long change) {
             int open = intent.state() instanceof TransitionState.Open ? 1 : 0;
-            tx.file().writeChecked(statement, Ids.raw(intent.id()), Ids.raw(intent.generation().version()), open,
+            tx.file().writeChecked(statement, Ids.toBytes(intent.id()), Ids.toBytes(intent.generation().version()),
+                    open,
                     intent.planned().toEpochMilli(), change, cohorts.addIntent(intent),
                     IntentCodec.encode(intent.generation()));
             tx.header().openIntents += open;
@@ -206,15 +208,16 @@ public final class IntentTable {
 
         @Override
         public void close() {
-            if (!ended.isEmpty()) {
+            if (!endedIntents.isEmpty()) {
                 deletePredecessors();
             }
             cohorts.store(tx.header().level);
         }
     }
 
-    private static List<IntentRow> rows(Database file, Cohorts cohorts, String condition, @Nullable Object... values) {
-        return file.all(SELECT + condition, row -> IntentRow.read(row, cohorts), values);
+    private static List<IntentRow> selectRows(Database file, Cohorts cohorts, String condition,
+            @Nullable Object... values) {
+        return file.queryAll(SELECT + condition, row -> IntentRow.read(row, cohorts), values);
     }
 
     private static List<IntentRow> rowsIn(Database file, Cohorts cohorts, String condition, List<byte[]> keys) {
@@ -224,42 +227,44 @@ public final class IntentTable {
     /** Returns those of the versions that have no open intent. */
     static Set<VersionId> withoutOpen(Database file, List<VersionId> versions) {
         Set<VersionId> free = new HashSet<>(versions);
-        file.allIn("SELECT version FROM intent WHERE open=1 AND version IN", row -> Ids.version(row.bytes(1)),
-                versions.stream().map(Ids::raw).toList()).forEach(free::remove);
+        file.allIn("SELECT version FROM intent WHERE open=1 AND version IN", row -> Ids.toVersionId(row.bytes(1)),
+                versions.stream().map(Ids::toBytes).toList()).forEach(free::remove);
         return free;
     }
 
-    private static List<Intent> intents(Database file, String condition, @Nullable Object... values) {
-        return rows(file, new Cohorts(file), condition, values).stream().map(IntentRow::intent).toList();
+    private static List<Intent> selectIntents(Database file, String condition, @Nullable Object... values) {
+        return selectRows(file, new Cohorts(file), condition, values).stream().map(IntentRow::intent).toList();
     }
 
     public static Optional<Intent> find(Database file, IntentId id) {
-        return intents(file, "WHERE id=?", Ids.raw(id)).stream().findFirst();
+        return selectIntents(file, "WHERE id=?", Ids.toBytes(id)).stream().findFirst();
     }
 
-    public static Optional<Intent> latest(Database file, VersionId version) {
-        return intents(file, "WHERE version=? ORDER BY open DESC, planned DESC, id DESC LIMIT 1", Ids.raw(version))
+    public static Optional<Intent> findLatestForVersion(Database file, VersionId version) {
+        return selectIntents(file, "WHERE version=? ORDER BY open DESC, planned DESC, id DESC LIMIT 1",
+                Ids.toBytes(version))
                 .stream().findFirst();
     }
 
     public static boolean hasOpen(Database file, VersionId version) {
-        return file.one("SELECT 1 FROM intent WHERE version=? AND open=1", row -> true, Ids.raw(version))
+        return file.queryFirst("SELECT 1 FROM intent WHERE version=? AND open=1", row -> true, Ids.toBytes(version))
                 .orElse(false);
     }
 
     public static List<Intent> listAfter(Database file, @Nullable IntentId after, int limit) {
-        return intents(file, "WHERE id>? ORDER BY id LIMIT ?", after == null ? new byte[0] : Ids.raw(after), limit);
+        return selectIntents(file, "WHERE id>? ORDER BY id LIMIT ?", after == null ? new byte[0] : Ids.toBytes(after),
+                limit);
     }
 
     public static List<Intent> listOpen(Database file, @Nullable IntentId after, int limit) {
-        return intents(file, "WHERE open=1 AND id>? ORDER BY id LIMIT ?",
-                after == null ? new byte[0] : Ids.raw(after), limit);
+        return selectIntents(file, "WHERE open=1 AND id>? ORDER BY id LIMIT ?",
+                after == null ? new byte[0] : Ids.toBytes(after), limit);
     }
 
     /** Examines a page of open intents, and decodes only those that do not wait for a later release. */
     public static DueIntents listDue(Database file, @Nullable IntentId after, int limit, Instant releasedBy) {
-        var page = file.all("SELECT id, cohort FROM intent WHERE open=1 AND id>? ORDER BY id LIMIT ?",
-                row -> Map.entry(row.bytes(1), row.number(2)), after == null ? new byte[0] : Ids.raw(after), limit);
+        var page = file.queryAll("SELECT id, cohort FROM intent WHERE open=1 AND id>? ORDER BY id LIMIT ?",
+                row -> Map.entry(row.bytes(1), row.number(2)), after == null ? new byte[0] : Ids.toBytes(after), limit);
         Cohorts cohorts = new Cohorts(file);
         List<byte[]> due = new ArrayList<>();
         Set<Instant> later = new HashSet<>();
@@ -273,13 +278,13 @@ public final class IntentTable {
         }
         return new DueIntents(rowsIn(file, cohorts, "WHERE id IN", due).stream().map(IntentRow::intent)
                 .sorted(Comparator.comparing(intent -> intent.id().value())).toList(),
-                page.size() < limit ? Optional.empty() : Optional.of(new IntentId(Ids.hex(page.getLast().getKey()))),
+                page.size() < limit ? Optional.empty() : Optional.of(new IntentId(Ids.toHex(page.getLast().getKey()))),
                 later.stream().min(Comparator.naturalOrder()));
     }
 
     /** Adds up the inline bytes that have no pack yet, among the open intents that were planned last. */
     public static long unpackedInlineBytes(Database file) {
-        return file.one("""
+        return file.queryFirst("""
                 SELECT coalesce(sum(m.length), 0) FROM metachunk m WHERE m.body IS NOT NULL AND m.pack IS NULL
                   AND m.owner IN (SELECT version FROM intent WHERE open=1 ORDER BY id DESC LIMIT 4096)""",
                 row -> row.number(1)).orElseThrow();
@@ -288,7 +293,8 @@ public final class IntentTable {
     /** Returns whether an open recall writes its chunks under this ID. Only rows that contain the ID are decoded. */
     public static boolean isRecalledBy(Transaction tx, WriteId write) {
         return tx.header().openIntents > 0
-                && intents(tx.file(), "WHERE open=1 AND instr((SELECT course FROM cohort c WHERE c.id=cohort), ?)>0",
+                && selectIntents(tx.file(),
+                        "WHERE open=1 AND instr((SELECT course FROM cohort c WHERE c.id=cohort), ?)>0",
                         write.value().getBytes(StandardCharsets.UTF_8)).stream().map(Intent::state)
                         .anyMatch(state -> (state instanceof TransitionState.Fetching(var _, String id)
                                 && id.equals(write.value()))
@@ -300,12 +306,12 @@ public final class IntentTable {
      * Gives the intents of a renamed version its key. A transfer in flight keeps the old one until it ends: the key is
      * part of the pack that it sends, and a resumed upload must send the same bytes.
      */
-    public static void rekey(Transaction tx, VersionRow version) {
-        for (IntentRow stored : rows(tx.file(), new Cohorts(tx.file()), "WHERE version=?", version.rawId())) {
+    public static void updateObjectKey(Transaction tx, VersionRow version) {
+        for (IntentRow stored : selectRows(tx.file(), new Cohorts(tx.file()), "WHERE version=?", version.rawId())) {
             Intent intent = stored.intent;
             if (!stored.isOpen() || intent.state() instanceof TransitionState.Planned
                     || intent.state() instanceof TransitionState.Committed) {
-                tx.file().updateChecked("UPDATE intent SET body=?7, crc=?8 WHERE id=?1", Ids.raw(intent.id()),
+                tx.file().updateChecked("UPDATE intent SET body=?7, crc=?8 WHERE id=?1", Ids.toBytes(intent.id()),
                         version.rawId(),
                         stored.isOpen() ? 1 : 0, intent.planned().toEpochMilli(), stored.change, stored.cohort,
                         IntentCodec.encode(
@@ -331,7 +337,7 @@ public final class IntentTable {
 
     /** Returns the highest commit position of these intents. Deleted versions need no backup, and are ignored. */
     public static long lastCommit(Database file, List<IntentId> intents) {
-        return rowsIn(file, new Cohorts(file), "WHERE id IN", intents.stream().map(Ids::raw).toList()).stream()
+        return rowsIn(file, new Cohorts(file), "WHERE id IN", intents.stream().map(Ids::toBytes).toList()).stream()
                 .mapToLong(IntentRow::change).max().orElse(0);
     }
 

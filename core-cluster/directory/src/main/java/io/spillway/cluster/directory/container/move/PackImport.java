@@ -50,7 +50,7 @@ public final class PackImport {
             for (ObjectCommand.PackedObject object : command.objects()) {
                 outcomes.add(existing.contains(object.head().key())
                         ? new Outcome.Refused(new Refusal.ConditionFailed())
-                        : insertObject(tx.importing(object.modified()), command, pack, object, intents));
+                        : insertObject(tx.withImportTime(object.modified()), command, pack, object, intents));
             }
         }
         pack.store(receipt.evidence(), receipt.entryCount(), command.filled(), receipt.compactionDue());
@@ -63,13 +63,13 @@ public final class PackImport {
         DirectPack.Receipt receipt = command.pack();
         var movement = new Movement.Tier(receipt.remote().target(), receipt.remote().fingerprint(),
                 receipt.storageClass(), Duration.ZERO);
-        byte[] id = Ids.raw(object.version());
+        byte[] id = Ids.toBytes(object.version());
         byte[] blocks = object.blocks().bytes();
         new MetachunkTable.MetachunkRow(id, 0, 0, object.head().storedSize(), new byte[0], null,
                 new MetachunkTable.PackLocation(pack.id(), object.entry()), blocks, null, null).insert(tx);
         pack.addVersion(object.entry());
         NoncurrentTable.supersede(tx, object.head().key(), Optional.empty(), command.graces());
-        VersionRow row = VersionTable.insert(tx, id, object.head(), ObjectCommands.digest(List.of(blocks)), 1,
+        VersionRow row = VersionTable.insert(tx, id, object.head(), ObjectCommands.digestOfBlocks(List.of(blocks)), 1,
                 object.lastRead(), Optional.of(movement));
         var intent = new Intent(new IntentId(object.version().value()), command.container(),
                 new Generation(object.head().key(), object.version(), row.size(), row.digest()), receipt.cause(),

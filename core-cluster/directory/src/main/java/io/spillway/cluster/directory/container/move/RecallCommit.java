@@ -113,7 +113,7 @@ public final class RecallCommit {
         if (row.local() != null) {
             replaced.add(tx, row.replicas(), row.write(), row.length());
         }
-        byte[] write = Ids.raw(recalled.write());
+        byte[] write = Ids.toBytes(recalled.write());
         var near = (Location.Near) recalled.metachunk().location();
         MetachunkTable.setRecalledLocation(tx, row, near, write, keepsCopy);
         if (near instanceof Location.Local) {

@@ -57,7 +57,7 @@ public final class Relocation {
         long pack = PackTable.nextId(tx.file());
         PackTable.insert(tx, pack, committed.remote(), committed.evidence(), Share.of(entries),
                 PackEntry.bytes(entries), Optional.empty());
-        return commitToTarget(tx, version, MetachunkTable.rows(tx.file(), version.rawId()), pack, entries, tier);
+        return commitToTarget(tx, version, MetachunkTable.rowsOfOwner(tx.file(), version.rawId()), pack, entries, tier);
     }
 
     /**
@@ -84,7 +84,7 @@ public final class Relocation {
     }
 
     private static Former leaveTarget(Transaction tx, VersionRow version) {
-        long pack = MetachunkTable.pack(tx.file(), version.rawId());
+        long pack = MetachunkTable.packIdOf(tx.file(), version.rawId());
         String storageClass = version.value().storageClass();
         List<PackEntry> places = packEntries(tx, version);
         return new Former(pack, PackTable.retireShare(tx, pack, Share.of(places)), storageClass == null
@@ -122,7 +122,8 @@ public final class Relocation {
 
     private static void releaseLocal(Transaction tx, VersionRow version, String target, String storageClass) {
         var released = new GarbageTable.ChunkBatch();
-        releaseLocal(tx, version, MetachunkTable.rows(tx.file(), version.rawId()), target, storageClass, released);
+        releaseLocal(tx, version, MetachunkTable.rowsOfOwner(tx.file(), version.rawId()), target, storageClass,
+                released);
         released.flush(tx);
     }
 
@@ -138,7 +139,7 @@ public final class Relocation {
     /** Returns the chunk replicas that a recall has written for each metachunk. */
     static List<List<ChunkReplica>> recalledChunks(Transaction tx, Fetched fetched) {
         return fetched.replicas().isEmpty()
-                ? MetachunkTable.of(tx.file(), Ids.raw(new WriteId(fetched.writeId()))).stream()
+                ? MetachunkTable.of(tx.file(), Ids.toBytes(new WriteId(fetched.writeId()))).stream()
                         .map(Metachunk::location)
                         .map(location -> ((Location.Local) location).replicas()).toList()
                 : List.of(fetched.replicas());
@@ -154,14 +155,14 @@ public final class Relocation {
         boolean keepsCopy = keepsCopy(tx, version);
         if (keepsCopy) {
             var replaced = new GarbageTable.ChunkBatch();
-            MetachunkTable.releaseLocal(tx, MetachunkTable.rows(tx.file(), id), replaced);
+            MetachunkTable.releaseLocal(tx, MetachunkTable.rowsOfOwner(tx.file(), id), replaced);
             replaced.flush(tx);
         } else {
             Optional<WayBack> wayBack = VersionTable.findVersionAnywhere(tx.file(), version.key(), version.version())
                     .map(found -> previousLocation(tx, version, found.storageClass()));
             GarbageTable.noteShare(tx, id, wayBack, tx.timeAfter(graces.remote()));
         }
-        byte[] write = Ids.raw(writeId);
+        byte[] write = Ids.toBytes(writeId);
         MetachunkTable.delete(tx, write);
         for (int index = 0; index < chunks.size(); index++) {
             MetachunkTable.setLocal(tx, id, index, chunks.get(index), write, keepsCopy);
@@ -242,10 +243,12 @@ public final class Relocation {
             case TransitionState.Fetching fetching -> abortWrite(tx, fetching.writeId(), List.of());
             case Fetched fetched -> abortWrite(tx, fetched.writeId(), fetched.replicas());
             // Deleting a version deletes its committed intent and records its remote object as garbage.
-            case TransitionState.Planned _,Committed _,TransitionState.Released _,TransitionState.Recalled _,
+            // spotless:off
+            case TransitionState.Planned _, Committed _, TransitionState.Released _, TransitionState.Recalled _,
                     TransitionState.Abandoned _ -> {
                 // These states leave no garbage.
             }
+            // spotless:on
         }
     }
 
@@ -261,8 +264,8 @@ public final class Relocation {
         WriteId write = new WriteId(writeId);
         WriteTable.abandon(tx, write);
         if (!named.isEmpty()) {
-            GarbageTable.noteChunks(tx, named, Ids.raw(write));
-            WriteTable.addReferences(tx, Ids.raw(write), 1);
+            GarbageTable.noteChunks(tx, named, Ids.toBytes(write));
+            WriteTable.addReferences(tx, Ids.toBytes(write), 1);
         }
     }
 }

@@ -16,7 +16,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 
 /**
  * Keeps the {@link TierTotals} of a bucket, so that reports read no row for each pack. In a file from before level 26,
- * the sums cover only the cohorts and packs whose ids {@link #fill} has passed.
+ * the sums cover only the cohorts and packs whose ids {@link #backfill} has passed.
  */
 public final class TotalTables {
     public static final List<String> SCHEMA = List.of("""
@@ -40,16 +40,17 @@ public final class TotalTables {
         if (needsFill(file)) {
             return Optional.empty();
         }
-        List<Moves> moves = file.all("SELECT id, intents, bytes FROM move_total LIMIT ?",
+        List<Moves> moves = file.queryAll("SELECT id, intents, bytes FROM move_total LIMIT ?",
                 row -> new Moves(Cbor.decode(row.bytes(1), TierTotals.Group.class), row.number(2), row.number(3)),
                 MAX_GROUPS + 1);
-        List<Packs> packs = file.all("SELECT target, versions, live, dead FROM pack_total WHERE versions>0 OR dead>0",
+        List<Packs> packs = file.queryAll(
+                "SELECT target, versions, live, dead FROM pack_total WHERE versions>0 OR dead>0",
                 row -> new Packs(row.text(1), row.number(2), row.number(3), row.number(4)));
         return moves.size() > MAX_GROUPS ? Optional.empty() : Optional.of(new TierTotals(moves, packs));
     }
 
     public static boolean needsFill(Database file) {
-        return !file.hasTable("move_total") || position(file).isPresent();
+        return !file.hasTable("move_total") || backfillPosition(file).isPresent();
     }
 
     /** Adds the change of a cohort, whose counts are negative if it has shrunk. */
@@ -76,9 +77,9 @@ public final class TotalTables {
     }
 
     /** Adds the next page of older cohorts and packs. */
-    public static Outcome fill(Transaction tx) {
+    public static Outcome backfill(Transaction tx) {
         Database file = tx.file();
-        position(file).ifPresent(after -> {
+        backfillPosition(file).ifPresent(after -> {
             List<Cohort> cohorts = Cohorts.listAfter(file, after, PAGE);
             List<PackTable.PackRow> packs = PackTable.listAfter(file, after, PAGE);
             long end = Math.min(cohorts.size() < PAGE ? Long.MAX_VALUE : cohorts.getLast().number(),
@@ -95,8 +96,8 @@ public final class TotalTables {
         return new Outcome.Done();
     }
 
-    private static Optional<Long> position(Database file) {
-        return file.one("SELECT position FROM fill WHERE name='totals'",
+    private static Optional<Long> backfillPosition(Database file) {
+        return file.queryFirst("SELECT position FROM fill WHERE name='totals'",
                 row -> ByteBuffer.wrap(row.bytes(1)).getLong());
     }
 

@@ -33,7 +33,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
 
     private final Instant now;
     private final boolean fileTimes;
-    private final List<Object> values = new ArrayList<>();
+    private final List<Object> boundValues = new ArrayList<>();
 
     private CandidateCondition(Instant now, boolean fileTimes) {
         this.fileTimes = fileTimes;
@@ -50,14 +50,14 @@ final class CandidateCondition implements PredicateVisitor<String> {
     static Text of(Predicate candidates, Instant now, boolean fileTimes) {
         var condition = new CandidateCondition(now, fileTimes);
         String sql = candidates.accept(condition);
-        return condition.values.size() <= MAX_BIND_VALUES
-                ? new Text(sql, List.copyOf(condition.values))
+        return condition.boundValues.size() <= MAX_BIND_VALUES
+                ? new Text(sql, List.copyOf(condition.boundValues))
                 : new Text(ALWAYS, List.of());
     }
 
     /** Returns the instant minus the duration, rounded down to milliseconds. */
     static long millisBefore(Instant instant, Duration before) {
-        return floor(nanos(instant).subtract(nanos(before)));
+        return floorToMillis(toNanos(instant).subtract(toNanos(before)));
     }
 
     @Override
@@ -80,20 +80,21 @@ final class CandidateCondition implements PredicateVisitor<String> {
                 .flatMap(range -> Stream.of(range.low(), range.high())).toList();
         Predicate others = Predicate
                 .or(node.parts().stream().filter(part -> !(part instanceof Predicate.KeyStartsWith)).toList());
-        return "(" + search(bounds, 0, bounds.size()) + " OR " + others.accept(this) + ")";
+        return "(" + binarySearchSql(bounds, 0, bounds.size()) + " OR " + others.accept(this) + ")";
     }
 
     /**
      * Builds a binary search, since a rule on folders names hundreds of prefixes. A key is in a range if an odd number
      * of bounds are at or below it.
      */
-    private String search(List<byte[]> bounds, int from, int to) {
+    private String binarySearchSql(List<byte[]> bounds, int from, int to) {
         if (from == to) {
             return from % 2 == 1 ? ALWAYS : NEVER;
         }
         int middle = (from + to) / 2;
-        values.add(bounds.get(middle));
-        return "iif(v.key<?," + search(bounds, from, middle) + "," + search(bounds, middle + 1, to) + ")";
+        boundValues.add(bounds.get(middle));
+        return "iif(v.key<?," + binarySearchSql(bounds, from, middle) + "," + binarySearchSql(bounds, middle + 1, to)
+                + ")";
     }
 
     /** Joins the parts as a balanced tree, because a flat list could exceed SQLite's expression depth limit. */
@@ -108,7 +109,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
 
     @Override
     public String size(Predicate.SizeIs node) {
-        return comparison("v.size", node.relation(), node.bytes());
+        return comparisonSql("v.size", node.relation(), node.bytes());
     }
 
     @Override
@@ -123,47 +124,47 @@ final class CandidateCondition implements PredicateVisitor<String> {
             case NONCURRENT_AGE -> throw unsupportedPredicate(node);
         };
         // now - start > duration where start < now - duration.
-        return timeComparison(start, node.relation().mirrored(), nanos(now).subtract(nanos(node.duration())));
+        return timeComparison(start, node.relation().mirrored(), toNanos(now).subtract(toNanos(node.duration())));
     }
 
     @Override
     public String created(Predicate.CreatedIs node) {
-        return timeComparison("v.created", node.relation(), nanos(node.instant()));
+        return timeComparison("v.created", node.relation(), toNanos(node.instant()));
     }
 
-    private static BigInteger nanos(Instant instant) {
+    private static BigInteger toNanos(Instant instant) {
         return BigInteger.valueOf(instant.getEpochSecond()).multiply(NANOS_PER_SECOND)
                 .add(BigInteger.valueOf(instant.getNano()));
     }
 
-    private static BigInteger nanos(Duration duration) {
+    private static BigInteger toNanos(Duration duration) {
         return BigInteger.valueOf(duration.getSeconds()).multiply(NANOS_PER_SECOND)
                 .add(BigInteger.valueOf(duration.getNano()));
     }
 
     private String timeComparison(String column, Relation relation, BigInteger bound) {
-        long below = floor(bound);
+        long below = floorToMillis(bound);
         boolean between = !BigInteger.valueOf(below).multiply(NANOS_PER_MILLI).equals(bound);
         if (!between) {
-            return comparison(column, relation, below);
+            return comparisonSql(column, relation, below);
         }
         return switch (relation) {
-            case LESS, LESS_OR_EQUAL -> comparison(column, Relation.LESS_OR_EQUAL, below);
-            case GREATER, GREATER_OR_EQUAL -> comparison(column, Relation.GREATER, below);
+            case LESS, LESS_OR_EQUAL -> comparisonSql(column, Relation.LESS_OR_EQUAL, below);
+            case GREATER, GREATER_OR_EQUAL -> comparisonSql(column, Relation.GREATER, below);
             case EQUAL -> NEVER;
             case NOT_EQUAL -> ALWAYS;
         };
     }
 
     /** Rounds nanoseconds down to milliseconds, clamped to the range of a long. */
-    private static long floor(BigInteger bound) {
+    private static long floorToMillis(BigInteger bound) {
         BigInteger[] parts = bound.divideAndRemainder(NANOS_PER_MILLI);
         BigInteger floor = parts[1].signum() < 0 ? parts[0].subtract(BigInteger.ONE) : parts[0];
         return floor.min(BigInteger.valueOf(Long.MAX_VALUE)).max(BigInteger.valueOf(Long.MIN_VALUE)).longValueExact();
     }
 
-    private String comparison(String column, Relation relation, long value) {
-        values.add(value);
+    private String comparisonSql(String column, Relation relation, long value) {
+        boundValues.add(value);
         return column + switch (relation) {
             case LESS -> "<?";
             case LESS_OR_EQUAL -> "<=?";
@@ -176,14 +177,14 @@ final class CandidateCondition implements PredicateVisitor<String> {
 
     @Override
     public String mtime(Predicate.MtimeIs node) {
-        return fileTimes ? timeComparison(FileTimeTable.TIME, node.relation(), nanos(node.instant())) : ALWAYS;
+        return fileTimes ? timeComparison(FileTimeTable.TIME, node.relation(), toNanos(node.instant())) : ALWAYS;
     }
 
     @Override
     public String keyPrefix(Predicate.KeyStartsWith node) {
         KeyRange range = KeyRange.of(node).getFirst();
-        values.add(range.low());
-        values.add(range.high());
+        boundValues.add(range.low());
+        boundValues.add(range.high());
         return "(v.key>=? AND v.key<?)";
     }
 
@@ -232,10 +233,10 @@ final class CandidateCondition implements PredicateVisitor<String> {
         long since = millisBefore(now, node.period());
 
         // The last read is less than a step behind the latest counted one, which spares most rows the lookup.
-        String lately = comparison("coalesce(v.last_read, 0)", Relation.GREATER,
+        String lately = comparisonSql("coalesce(v.last_read, 0)", Relation.GREATER,
                 since - VersionTable.LAST_READ_GRANULARITY.toMillis());
-        String last = node.count() == 1 ? comparison("v.last_read", Relation.GREATER, since) + " OR " : "";
-        values.add(ReadTable.encodeTime(Math.max(0, since)));
+        String last = node.count() == 1 ? comparisonSql("v.last_read", Relation.GREATER, since) + " OR " : "";
+        boundValues.add(ReadTable.encodeTime(Math.max(0, since)));
         return "(" + lately + " AND (" + last + ReadTable.isAfter(node.count()) + "))";
     }
 

@@ -47,7 +47,7 @@ public final class CandidatePage {
     private CandidatePage() {}
 
     /** May include an object whose metadata merely quotes the header of a manifest. */
-    public static List<Candidate> manifests(Database file, String prefix, Optional<ObjectKey> after,
+    public static List<Candidate> listManifests(Database file, String prefix, Optional<ObjectKey> after,
             Optional<Instant> since) {
         byte[] low = Ids.utf8(prefix);
         List<Object> values = new ArrayList<>(List.of(after.map(key -> Ids.successor(key.utf8())).orElse(low),
@@ -61,7 +61,7 @@ public final class CandidatePage {
     }
 
     public static List<Candidate> listAfter(Database file, byte[] after, int limit) {
-        return file.all(ReadTable.missingTablePrefix(file) + QUERY + "WHERE v.key>? ORDER BY v.key LIMIT ?",
+        return file.queryAll(ReadTable.missingTablePrefix(file) + QUERY + "WHERE v.key>? ORDER BY v.key LIMIT ?",
                 row -> read(file, row), after, limit);
     }
 
@@ -69,7 +69,8 @@ public final class CandidatePage {
      * Returns the versions in the range that match the condition. The unary plus stops SQLite from choosing an index by
      * the condition.
      */
-    static List<Candidate> matching(Database file, KeyRange range, String condition, List<Object> values, int limit) {
+    static List<Candidate> listMatching(Database file, KeyRange range, String condition, List<Object> values,
+            int limit) {
         List<Object> bound = new ArrayList<>(List.of(range.low(), range.high()));
         bound.addAll(values);
         bound.add(limit);
@@ -86,12 +87,13 @@ public final class CandidatePage {
                 values);
     }
 
-    public static Optional<Candidate> current(Database file, ObjectKey key) {
-        return file.one(ReadTable.missingTablePrefix(file) + QUERY + "WHERE v.key=? ORDER BY v.version DESC LIMIT 1",
+    public static Optional<Candidate> findCurrent(Database file, ObjectKey key) {
+        return file.queryFirst(
+                ReadTable.missingTablePrefix(file) + QUERY + "WHERE v.key=? ORDER BY v.version DESC LIMIT 1",
                 row -> read(file, row), key.utf8());
     }
 
-    public static List<Optional<Candidate>> current(Database file, List<ObjectKey> keys) {
+    public static List<Optional<Candidate>> findCurrent(Database file, List<ObjectKey> keys) {
         Map<ObjectKey, Candidate> found = new HashMap<>();
         file.allIn(ReadTable.missingTablePrefix(file) + QUERY + "WHERE v.key IN", row -> read(file, row),
                 keys.stream().map(ObjectKey::utf8).toList())
@@ -102,39 +104,40 @@ public final class CandidatePage {
     /** Finds a current, noncurrent or expired version. */
     public static Optional<Candidate> findVersion(Database file, ObjectKey key, VersionId version) {
         return VersionTable.findRowAnywhere(file, key, version).filter(found -> !found.isMarker())
-                .map(found -> candidate(file, found, IntentTable.hasOpen(file, found.version())));
+                .map(found -> toCandidate(file, found, IntentTable.hasOpen(file, found.version())));
     }
 
     /** Lists noncurrent and expired versions after an ID. Delete markers are skipped because they have no data. */
     public static List<Candidate> listNoncurrent(Database file, byte[] after, int limit) {
-        List<Candidate> found = new ArrayList<>(file.all(FORMER + "WHERE v.version>? AND v.size>0 ORDER BY v.version"
-                + " LIMIT ?", row -> readFormer(file, row), after, limit));
-        ExpiredTable.listAfter(file, after, limit).forEach(version -> found.add(candidate(file, version,
+        List<Candidate> found = new ArrayList<>(
+                file.queryAll(FORMER + "WHERE v.version>? AND v.size>0 ORDER BY v.version"
+                        + " LIMIT ?", row -> readFormer(file, row), after, limit));
+        ExpiredTable.listAfter(file, after, limit).forEach(version -> found.add(toCandidate(file, version,
                 IntentTable.hasOpen(file, version.version()))));
         found.sort(Comparator.comparing(version -> version.generation().version().value()));
         return found.subList(0, Math.min(limit, found.size()));
     }
 
     private static Candidate readFormer(Database file, Row row) throws SQLException {
-        return candidate(file, NoncurrentTable.read(row), row.bytesOrNull(12) != null);
+        return toCandidate(file, NoncurrentTable.read(row), row.bytesOrNull(12) != null);
     }
 
     private static Candidate read(Database file, Row row) throws SQLException {
         VersionRow version = VersionRow.read(row);
-        return candidate(version, row.bytesOrNull(10) != null,
-                VersionTable.extras(version, row, 11).attributes(),
+        return toCandidate(version, row.bytesOrNull(10) != null,
+                VersionTable.readExtras(version, row, 11).attributes(),
                 row.number(12) == 0 ? Optional.empty() : ReadTable.find(file, version));
     }
 
-    public static Candidate candidate(Database file, VersionRow version, boolean hasOpenIntent) {
-        return candidate(version, hasOpenIntent,
+    public static Candidate toCandidate(Database file, VersionRow version, boolean hasOpenIntent) {
+        return toCandidate(version, hasOpenIntent,
                 version.value().attributes() == 0
                         ? ObjectAttributes.NONE
                         : VersionTable.loadVersion(file, version).head().attributes(),
                 ReadTable.find(file, version));
     }
 
-    private static Candidate candidate(VersionRow version, boolean hasOpenIntent,
+    private static Candidate toCandidate(VersionRow version, boolean hasOpenIntent,
             ObjectAttributes attributes, Optional<List<Instant>> reads) {
         return new Candidate(new Generation(version.key(), version.version(), version.size(), version.digest()),
                 Instant.ofEpochMilli(version.created()),

@@ -47,16 +47,16 @@ public final class CandidateWalk implements RemoteCalls.Cursor {
     }
 
     /** Scans one step, and returns between zero and {@code limit} candidates. */
-    public List<Candidate> step(Database file, int limit) {
+    public List<Candidate> nextPage(Database file, int limit) {
         KeyRange range = left.removeFirst();
-        if (key(file, range, 0).isEmpty()) {
+        if (keyAtOffset(file, range, 0).isEmpty()) {
             // Skip an empty range: a policy may name hundreds of prefixes, and the long statement below is prepared
             // each time.
             return List.of();
         }
-        Optional<byte[]> end = key(file, range, ROWS_PER_STEP - 1);
+        Optional<byte[]> end = keyAtOffset(file, range, ROWS_PER_STEP - 1);
         KeyRange step = end.map(range::upTo).orElse(range);
-        List<Candidate> found = CandidatePage.matching(file, step, condition.sql(), condition.values(), limit);
+        List<Candidate> found = CandidatePage.listMatching(file, step, condition.sql(), condition.values(), limit);
         Optional<byte[]> reached = found.size() == limit
                 ? Optional.of(found.getLast().generation().key().utf8())
                 : end;
@@ -64,8 +64,8 @@ public final class CandidateWalk implements RemoteCalls.Cursor {
         return found;
     }
 
-    private static Optional<byte[]> key(Database file, KeyRange range, int skipped) {
-        return file.one("SELECT key FROM version WHERE key>=? AND key<? ORDER BY key LIMIT 1 OFFSET ?",
+    private static Optional<byte[]> keyAtOffset(Database file, KeyRange range, int skipped) {
+        return file.queryFirst("SELECT key FROM version WHERE key>=? AND key<? ORDER BY key LIMIT 1 OFFSET ?",
                 row -> row.bytes(1), range.low(), range.high(), skipped);
     }
 }

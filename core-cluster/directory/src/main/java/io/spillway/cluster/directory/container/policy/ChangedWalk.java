@@ -178,7 +178,7 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
     }
 
     /** Scans up to {@code limit} index entries, and returns the versions that may match. */
-    public List<Candidate> step(Database file, int limit) {
+    public List<Candidate> nextPage(Database file, int limit) {
         // Skip empty spans: most are empty, and the long statement below is prepared each time.
         while (!left.isEmpty() && remainderAfter(file, left.getFirst(), 0).isEmpty()) {
             left.removeFirst();
@@ -201,7 +201,7 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
     /** Returns the rest of a span after {@code skipped + 1} entries, or empty if it has fewer. */
     private static Optional<Stretch> remainderAfter(Database file, Stretch stretch, int skipped) {
         Time time = stretch.time;
-        return file.one("SELECT " + time.order() + " " + time.from() + time.whereAfter() + time.column()
+        return file.queryFirst("SELECT " + time.order() + " " + time.from() + time.whereAfter() + time.column()
                 + "<=? ORDER BY "
                 + time.order() + " LIMIT 1 OFFSET ?",
                 row -> new Stretch(stretch.time, new Span(row.number(1), stretch.span.to), row.bytes(2), stretch.found),

@@ -52,8 +52,8 @@ import io.spillway.cluster.directory.sqlite.Row;
  * and moves are unaffected. For an object hidden by a delete marker, the row represents the marker.
  */
 public final class ExpiredTable {
-    private static final String COLUMNS =
-            "v.key, v.version, v.size, v.created, v.last_read, v.stays, v.touched, v.value,"
+    private static final String COLUMNS = "v.key, v.version, v.size, v.created, v.last_read, v.stays,"
+            + " v.touched, v.value,"
             + " v.batch, v.marked, v.crc";
     private static final String SELECT_ROW = "SELECT " + COLUMNS + " FROM expired v ";
     /** The check that a version is still old enough to expire counts at most this many newer versions. */
@@ -73,20 +73,21 @@ public final class ExpiredTable {
 
     /** A version that was set aside. */
     public static Optional<VersionRow> find(Database file, ObjectKey key, VersionId version) {
-        return file.one(SELECT_ROW + "WHERE v.version=? AND v.key=? AND v.marked<>1", ExpiredTable::read,
-                Ids.raw(version),
+        return file.queryFirst(SELECT_ROW + "WHERE v.version=? AND v.key=? AND v.marked<>1", ExpiredTable::read,
+                Ids.toBytes(version),
                 key.utf8());
     }
 
-    public static Optional<ObjectVersion> exact(Database file, ObjectKey key, VersionId version) {
-        return file.one("SELECT " + COLUMNS + ", a.value FROM expired v LEFT JOIN attributes a ON a.version=v.version"
-                + " WHERE v.version=? AND v.key=? AND v.marked<>1",
+    public static Optional<ObjectVersion> findVersionById(Database file, ObjectKey key, VersionId version) {
+        return file.queryFirst(
+                "SELECT " + COLUMNS + ", a.value FROM expired v LEFT JOIN attributes a ON a.version=v.version"
+                        + " WHERE v.version=? AND v.key=? AND v.marked<>1",
                 row -> {
                     VersionRow narrow = read(row);
                     return narrow.isMarker()
                             ? Optional.<ObjectVersion>empty()
                             : Optional.of(VersionTable.loadVersion(narrow, row, 12));
-                }, Ids.raw(version), key.utf8()).flatMap(found -> found);
+                }, Ids.toBytes(version), key.utf8()).flatMap(found -> found);
     }
 
     public static List<Expired> list(Database file, String prefix, Optional<Position> after, int limit) {
@@ -103,7 +104,7 @@ public final class ExpiredTable {
             int limit) {
         byte[] low = Ids.utf8(prefix);
         byte[] high = Ids.prefixEnd(low).orElse(KeyRange.afterAllKeys());
-        return file.all("SELECT " + COLUMNS + ", e.time, e.until, e.policy, e.rule FROM expired v"
+        return file.queryAll("SELECT " + COLUMNS + ", e.time, e.until, e.policy, e.rule FROM expired v"
                 + " JOIN expiry e ON e.id=v.batch WHERE " + which + "v.key>=? AND v.key<? AND (v.key, v.version)>(?,?)"
                 // A marker alone hides nothing that could come back.
                 + " AND (v.marked<>1 OR EXISTS (SELECT 1 FROM former m JOIN former f ON f.key=m.key AND f.stamp<m.stamp"
@@ -116,7 +117,7 @@ public final class ExpiredTable {
                             Instant.ofEpochMilli(row.number(12)), Instant.ofEpochMilli(row.number(13)), row.text(14),
                             row.text(15));
                 }, low, high, after.map(last -> last.key().utf8()).orElse(low),
-                after.map(last -> Ids.raw(last.version())).orElse(new byte[0]), limit);
+                after.map(last -> Ids.toBytes(last.version())).orElse(new byte[0]), limit);
     }
 
     private static RowTable.Expired expiredTableOf(VersionRow version) {
@@ -145,10 +146,10 @@ public final class ExpiredTable {
         Transaction by = tx.withOrigin(new Origin("policy " + command.rule().policy(), Origin.Way.RULE));
         long batch = 0;
         int expired = 0;
-        while (expired < due.size() && brake.allows(due.get(expired))) {
+        while (expired < due.size() && brake.allowsExpiryOf(due.get(expired))) {
             batch = expired == 0 ? GarbageTable.noteExpired(tx, tx.timeAfter(command.kept())) : batch;
             expire(by, due.get(expired), markers.get(expired), batch, command);
-            brake.count(due.get(expired));
+            brake.countExpired(due.get(expired));
             expired++;
         }
         brake.store(batch, expired < due.size());
@@ -175,15 +176,16 @@ public final class ExpiredTable {
     /** Returns whether a version still has as many newer versions as at its evaluation, counting up to a thousand. */
     private static boolean hasEnoughNewerVersions(Database file, VersionRow version, long place, boolean current) {
         long newer = Math.min(place - 1, MAX_NEWER_VERSIONS_COUNTED) - (current ? 1 : 0);
-        return newer <= 0 || file.one("SELECT 1 FROM former WHERE key=? AND stamp>? LIMIT 1 OFFSET ?",
+        return newer <= 0 || file.queryFirst("SELECT 1 FROM former WHERE key=? AND stamp>? LIMIT 1 OFFSET ?",
                 row -> row.number(1), version.keyBytes(), version.value().stamp(), newer - 1).isPresent();
     }
 
     private static void expire(Transaction tx, VersionRow version, VersionId marker, long batch,
             ExpireVersions command) {
         // A planned move is abandoned to save a useless upload. A move in progress continues.
-        IntentTable.latest(tx.file(), version.version()).filter(intent -> intent.state() instanceof Planned
-                && !(intent.movement() instanceof Intent.Movement.Tier tier && tier.makesProtectionCopy()))
+        IntentTable.findLatestForVersion(tx.file(), version.version())
+                .filter(intent -> intent.state() instanceof Planned
+                        && !(intent.movement() instanceof Intent.Movement.Tier tier && tier.makesProtectionCopy()))
                 .ifPresent(intent -> IntentTable.store(tx,
                         IntentCommands.withState(intent, new Abandoned("the object expired by rule "
                                 + command.rule().rule() + " of policy " + command.rule().policy()))));
@@ -220,10 +222,10 @@ public final class ExpiredTable {
     public static Outcome deleteDivergent(Transaction tx, DropLeftBehind command) {
         int locked = 0;
         for (VersionId id : command.versions()) {
-            Optional<VersionRow> left = tx.file().one(
+            Optional<VersionRow> left = tx.file().queryFirst(
                     SELECT_ROW + "JOIN expiry e ON e.id=v.batch WHERE v.version=? AND e."
                             + ExpiryBatchTable.IS_DIVERGENT,
-                    ExpiredTable::read, Ids.raw(id));
+                    ExpiredTable::read, Ids.toBytes(id));
             if (left.isPresent() && !command.taken() && left.get().value().lock().isInForce(tx)) {
                 locked++;
                 continue;
@@ -232,7 +234,7 @@ public final class ExpiredTable {
                 long batch = expiredTableOf(version).batch();
                 VersionTable.remove(tx, version, command.graces());
                 ExpiryBatchTable.subtractVersion(tx, batch, /* current= */ false, version.size());
-                if (tx.file().one("SELECT 1 FROM expired WHERE batch=? LIMIT 1", row -> true, batch)
+                if (tx.file().queryFirst("SELECT 1 FROM expired WHERE batch=? LIMIT 1", row -> true, batch)
                         .isEmpty()) {
                     ExpiryBatchTable.deleteBatch(tx, batch);
                     GarbageTable.deleteNote(tx, batch);
@@ -245,15 +247,18 @@ public final class ExpiredTable {
     /** Permanently deletes expired versions. Delete markers stay, because they hide ordinary noncurrent versions. */
     public static Outcome drop(Transaction tx, DropExpired command) {
         for (VersionId id : command.versions()) {
-            tx.file().one(SELECT_ROW + "JOIN expiry e ON e.id=v.batch WHERE v.version=? AND v.marked<>1 AND NOT (e."
-                    + ExpiryBatchTable.IS_DIVERGENT + ")", ExpiredTable::read, Ids.raw(id))
+            tx.file()
+                    .queryFirst(
+                            SELECT_ROW + "JOIN expiry e ON e.id=v.batch WHERE v.version=? AND v.marked<>1 AND NOT (e."
+                                    + ExpiryBatchTable.IS_DIVERGENT + ")",
+                            ExpiredTable::read, Ids.toBytes(id))
                     .ifPresent(version -> VersionTable.remove(tx, version, command.graces()));
         }
         return new Outcome.Done();
     }
 
     public static Aside totals(Database file) {
-        return file.one("SELECT count(*), coalesce(sum(v.size),0) FROM expired v JOIN expiry e ON e.id=v.batch"
+        return file.queryFirst("SELECT count(*), coalesce(sum(v.size),0) FROM expired v JOIN expiry e ON e.id=v.batch"
                 + " WHERE v.marked<>1 AND NOT (e." + ExpiryBatchTable.IS_DIVERGENT + ")",
                 row -> new Aside(row.number(1), row.number(2))).orElseThrow();
     }
@@ -301,7 +306,7 @@ public final class ExpiredTable {
     public static Outcome restore(Transaction tx, BringBack command) {
         List<VersionRow> wanted = new ArrayList<>();
         for (VersionId version : command.versions()) {
-            tx.file().one(SELECT_ROW + "WHERE v.version=?", ExpiredTable::read, Ids.raw(version))
+            tx.file().queryFirst(SELECT_ROW + "WHERE v.version=?", ExpiredTable::read, Ids.toBytes(version))
                     .ifPresent(wanted::add);
         }
         wanted.sort(Comparator.comparing((VersionRow version) -> !expiredTableOf(version).representsMarker())
@@ -333,7 +338,7 @@ public final class ExpiredTable {
     private static boolean removeExpiryMarker(Transaction tx, VersionRow noted, BringBack command) {
         Optional<VersionRow> latest = VersionTable.findRow(tx.file(), noted.key(), null).isPresent()
                 ? Optional.empty()
-                : NoncurrentTable.latest(tx.file(), noted.key()).filter(found -> found.version()
+                : NoncurrentTable.findNewest(tx.file(), noted.key()).filter(found -> found.version()
                         .equals(noted.version()));
         latest.ifPresent(marker -> {
             marker.delete(tx);
@@ -362,18 +367,20 @@ public final class ExpiredTable {
     }
 
     public static List<VersionRow> ofBatch(Database file, long batch) {
-        return file.all(SELECT_ROW + "WHERE v.batch=?", ExpiredTable::read, batch);
+        return file.queryAll(SELECT_ROW + "WHERE v.batch=?", ExpiredTable::read, batch);
     }
 
     /** Lists expired versions with keys from {@code low}, inclusive, to {@code high}, exclusive. */
-    public static List<VersionRow> range(Database file, byte[] low, byte[] high) {
-        return file.all(SELECT_ROW + "WHERE v.key>=? AND v.key<? AND v.marked<>1", ExpiredTable::read, low, high);
+    public static List<VersionRow> listKeyRange(Database file, byte[] low, byte[] high) {
+        return file.queryAll(SELECT_ROW + "WHERE v.key>=? AND v.key<? AND v.marked<>1", ExpiredTable::read, low, high);
     }
 
     /** The versions of a key that rules have expired after a time. */
     public static List<VersionId> expiredAfter(Database file, byte[] key, long time) {
-        return file.all("SELECT v.version FROM expired v JOIN expiry e ON e.id=v.batch WHERE v.key=? AND v.marked<>1"
-                + " AND e.time>? AND NOT (e." + ExpiryBatchTable.IS_DIVERGENT + ")", row -> Ids.version(row.bytes(1)),
+        return file.queryAll(
+                "SELECT v.version FROM expired v JOIN expiry e ON e.id=v.batch WHERE v.key=? AND v.marked<>1"
+                        + " AND e.time>? AND NOT (e." + ExpiryBatchTable.IS_DIVERGENT + ")",
+                row -> Ids.toVersionId(row.bytes(1)),
                 key,
                 time);
     }
@@ -381,7 +388,7 @@ public final class ExpiredTable {
     /** Returns when a rule expired a version, if one did. */
     public static Optional<Long> timeOfExpiry(Database file, VersionRow version) {
         return version.table() instanceof RowTable.Expired(long batch, var _)
-                ? file.one("SELECT time FROM expiry WHERE id=?", row -> row.number(1), batch)
+                ? file.queryFirst("SELECT time FROM expiry WHERE id=?", row -> row.number(1), batch)
                 : Optional.empty();
     }
 
@@ -394,7 +401,7 @@ public final class ExpiredTable {
 
     /** Lists non-empty expired versions after an ID, in ID order. */
     public static List<VersionRow> listAfter(Database file, byte[] version, int limit) {
-        return file.all(SELECT_ROW + "WHERE v.version>? AND v.size>0 AND v.marked<>1 ORDER BY v.version LIMIT ?",
+        return file.queryAll(SELECT_ROW + "WHERE v.version>? AND v.size>0 AND v.marked<>1 ORDER BY v.version LIMIT ?",
                 ExpiredTable::read, version, limit);
     }
 }

@@ -35,7 +35,7 @@ public final class ExpiryBatchTable {
 
     /** Subtracts one version from its batch's counts. */
     static void subtractVersion(Transaction tx, long id, boolean current, long bytes) {
-        tx.file().one(SELECT_EXPIRY + "WHERE id=?", Batch::read, id)
+        tx.file().queryFirst(SELECT_EXPIRY + "WHERE id=?", Batch::read, id)
                 .ifPresent(batch -> new Batch(id, batch.time, batch.until, batch.policy, batch.rule,
                         batch.current - (current ? 1 : 0), batch.old - (current ? 0 : 1), batch.bytes - bytes)
                         .store(tx));
@@ -43,7 +43,7 @@ public final class ExpiryBatchTable {
 
     /** Marks all existing divergent versions as belonging to an earlier failover. */
     public static void markEarlierDivergence(Transaction tx) {
-        tx.file().all(SELECT_EXPIRY + "WHERE " + IS_DIVERGENT, Batch::read)
+        tx.file().queryAll(SELECT_EXPIRY + "WHERE " + IS_DIVERGENT, Batch::read)
                 .forEach(batch -> new Batch(batch.id, batch.time, batch.until, batch.policy,
                         Section.EARLIER_DIVERGENCE_RULE,
                         batch.current, batch.old, batch.bytes).store(tx));
@@ -68,16 +68,16 @@ public final class ExpiryBatchTable {
 
     /** Counts the divergent versions that failovers have set aside. */
     public static long countDivergent(Database file) {
-        return file.one("SELECT coalesce(sum(old),0) FROM expiry WHERE " + IS_DIVERGENT, row -> row.number(1))
+        return file.queryFirst("SELECT coalesce(sum(old),0) FROM expiry WHERE " + IS_DIVERGENT, row -> row.number(1))
                 .orElse(0L);
     }
 
     public static boolean isOfRule(Database file, long batch) {
-        return file.one("SELECT 1 FROM expiry WHERE id=?", _ -> true, batch).isPresent();
+        return file.queryFirst("SELECT 1 FROM expiry WHERE id=?", _ -> true, batch).isPresent();
     }
 
     static List<Long> batches(Database file) {
-        return file.all("SELECT id FROM expiry", row -> row.number(1));
+        return file.queryAll("SELECT id FROM expiry", row -> row.number(1));
     }
 
     public static void deleteBatch(Transaction tx, long id) {

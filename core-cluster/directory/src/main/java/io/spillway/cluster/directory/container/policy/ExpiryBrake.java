@@ -55,7 +55,7 @@ public final class ExpiryBrake {
         bytesLeft = whole / 100 * part + whole % 100 * part / 100 - lately.bytes;
     }
 
-    boolean allows(VersionRow version) {
+    boolean allowsExpiryOf(VersionRow version) {
         if (stored.filter(row -> row.lifted == null || row.lifted > tx.date().toEpochMilli()).isPresent()) {
             return stored.get().lifted != null;
         }
@@ -64,7 +64,7 @@ public final class ExpiryBrake {
                         && bytes + version.size() <= bytesLeft;
     }
 
-    void count(VersionRow version) {
+    void countExpired(VersionRow version) {
         current += version.isCurrent() ? 1 : 0;
         old += version.isCurrent() ? 0 : 1;
         bytes += version.size();
@@ -89,7 +89,7 @@ public final class ExpiryBrake {
      * them out.
      */
     private static Sums recentExpiries(Transaction tx, Duration kept) {
-        return tx.file().one("SELECT coalesce(sum(current),0), coalesce(sum(old),0), coalesce(sum(bytes),0)"
+        return tx.file().queryFirst("SELECT coalesce(sum(current),0), coalesce(sum(old),0), coalesce(sum(bytes),0)"
                 + " FROM expiry e JOIN garbage g ON g.id=e.id WHERE (e.time>? OR g.ends>?) AND NOT (e."
                 + ExpiryBatchTable.IS_DIVERGENT
                 + ")",
@@ -120,11 +120,12 @@ public final class ExpiryBrake {
     }
 
     private static Optional<BrakeRow> findBrake(Database file, String policy) {
-        return file.one(SELECT_BRAKE + "WHERE policy=?", BrakeRow::read, policy);
+        return file.queryFirst(SELECT_BRAKE + "WHERE policy=?", BrakeRow::read, policy);
     }
 
     public static List<Held> heldPolicies(Database file) {
-        return file.all(SELECT_BRAKE + "ORDER BY policy", BrakeRow::read).stream().filter(row -> row.lifted == null)
+        return file.queryAll(SELECT_BRAKE + "ORDER BY policy", BrakeRow::read).stream()
+                .filter(row -> row.lifted == null)
                 .map(
                         BrakeRow::heldPolicies)
                 .toList();

@@ -58,27 +58,28 @@ public final class FolderScan {
      *
      * @param from the key at which the first prefix starts or resumes
      */
-    public static Sums sum(Database file, List<String> prefixes, Folder.Query query, String from) {
-        String sql = sql(query.figures());
+    public static Sums sumFolders(Database file, List<String> prefixes, Folder.Query query, String from) {
+        String sql = buildSumQuery(query.figures());
         List<Sum> parts = new ArrayList<>();
         int finished = 0;
         for (long rows = 0; rows < ROWS_PER_STEP && finished < prefixes.size(); finished++) {
             String prefix = prefixes.get(finished);
             byte[] low = Ids.utf8(finished == 0 ? from : prefix);
             byte[] high = Ids.utf8(upperBound(prefix));
-            Row.Reader<Sum> reader = row -> new Sum(new Folder(prefix, row.numberOrNull(2), time(row, 3), time(row, 4)),
+            Row.Reader<Sum> reader = row -> new Sum(
+                    new Folder(prefix, row.numberOrNull(2), readInstant(row, 3), readInstant(row, 4)),
                     row.number(1));
             boolean begins = finished > 0 || from.equals(prefix);
-            Sum sum = file.one(sql, reader, low, high, SAMPLE_ROWS)
+            Sum sum = file.queryFirst(sql, reader, low, high, SAMPLE_ROWS)
                     .filter(sample -> sample.objects() < SAMPLE_ROWS || (begins && query.isAnsweredBy(sample.folder())))
-                    .or(() -> file.one(sql, reader, low, high, ROWS_PER_STEP)).orElseThrow();
+                    .or(() -> file.queryFirst(sql, reader, low, high, ROWS_PER_STEP)).orElseThrow();
             if (sum.objects() > 0) {
                 parts.add(sum);
             }
             Optional<String> rest = sum.objects() < ROWS_PER_STEP
                     ? Optional.empty()
-                    : file.one("SELECT key FROM version WHERE key>=? AND key<? ORDER BY key LIMIT 1 OFFSET ?",
-                            FolderScan::key, low, high, ROWS_PER_STEP);
+                    : file.queryFirst("SELECT key FROM version WHERE key>=? AND key<? ORDER BY key LIMIT 1 OFFSET ?",
+                            FolderScan::readKey, low, high, ROWS_PER_STEP);
             if (rest.isPresent()) {
                 return new Sums(parts, finished, rest);
             }
@@ -87,7 +88,7 @@ public final class FolderScan {
         return new Sums(parts, finished, Optional.empty());
     }
 
-    private static String sql(Set<Folder.Figure> figures) {
+    private static String buildSumQuery(Set<Folder.Figure> figures) {
         StringJoiner sums = new StringJoiner(", ");
         StringJoiner columns = new StringJoiner(", ").setEmptyValue("1");
         for (Folder.Figure figure : List.of(Folder.Figure.SIZE, Folder.Figure.WRITTEN, Folder.Figure.USED)) {
@@ -106,18 +107,19 @@ public final class FolderScan {
                 + " FROM version WHERE key>=? AND key<? ORDER BY key LIMIT ?)";
     }
 
-    private static @Nullable Instant time(Row row, int column) throws SQLException {
+    private static @Nullable Instant readInstant(Row row, int column) throws SQLException {
         Long millis = row.numberOrNull(column);
         return millis == null ? null : Instant.ofEpochMilli(millis);
     }
 
     /** Jumps from folder to folder by the index, and reads the keys between them in pages. */
-    public static Prefixes prefixes(Database file, int depth, String from) {
+    public static Prefixes listPrefixes(Database file, int depth, String from) {
         List<String> found = new ArrayList<>();
         String next = from;
         int page = 1;
         for (int read = 0; read < KEYS_PER_STEP;) {
-            List<String> keys = file.all("SELECT key FROM version WHERE key>=? ORDER BY key LIMIT ?", FolderScan::key,
+            List<String> keys = file.queryAll("SELECT key FROM version WHERE key>=? ORDER BY key LIMIT ?",
+                    FolderScan::readKey,
                     Ids.utf8(next), page);
             if (keys.isEmpty()) {
                 return new Prefixes(found, Optional.empty());
@@ -131,7 +133,7 @@ public final class FolderScan {
         return new Prefixes(found, Optional.of(next));
     }
 
-    private static String key(Row row) throws SQLException {
+    private static String readKey(Row row) throws SQLException {
         return new String(row.bytes(1), StandardCharsets.UTF_8);
     }
 }

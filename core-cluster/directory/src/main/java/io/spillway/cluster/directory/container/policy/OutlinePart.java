@@ -57,15 +57,15 @@ public final class OutlinePart implements RemoteCalls.Cursor {
      * row.
      */
     public static List<OutlinePart> of(Database file) {
-        if (file.one("SELECT 1 FROM version LIMIT 1 OFFSET ?", row -> row.number(1), PAGE_SIZE).isEmpty()) {
+        if (file.queryFirst("SELECT 1 FROM version LIMIT 1 OFFSET ?", row -> row.number(1), PAGE_SIZE).isEmpty()) {
             return List.of(new OutlinePart(BEFORE_ALL, AFTER_ALL_KEYS));
         }
-        long first = created(file, "ASC");
-        long span = created(file, "DESC") - first;
+        long first = firstCreationTime(file, "ASC");
+        long span = firstCreationTime(file, "DESC") - first;
         TreeSet<ObjectKey> ends = new TreeSet<>();
         LongStream.range(1, MAX_PARTS).map(part -> first + span / MAX_PARTS * part).forEach(
-                time -> file.one("SELECT key FROM version WHERE created>=? ORDER BY created LIMIT 1",
-                        row -> Ids.key(row.bytes(1)), time).ifPresent(ends::add));
+                time -> file.queryFirst("SELECT key FROM version WHERE created>=? ORDER BY created LIMIT 1",
+                        row -> Ids.toObjectKey(row.bytes(1)), time).ifPresent(ends::add));
         List<OutlinePart> parts = new ArrayList<>();
         byte[] after = BEFORE_ALL;
         for (ObjectKey end : ends) {
@@ -76,13 +76,14 @@ public final class OutlinePart implements RemoteCalls.Cursor {
         return parts;
     }
 
-    private static long created(Database file, String order) {
-        return file.one("SELECT created FROM version ORDER BY created " + order + " LIMIT 1", row -> row.number(1))
+    private static long firstCreationTime(Database file, String order) {
+        return file
+                .queryFirst("SELECT created FROM version ORDER BY created " + order + " LIMIT 1", row -> row.number(1))
                 .orElse(0L);
     }
 
-    public List<Outline> next(Database file) {
-        List<Outline> page = file.all(SELECT_PAGE, OutlinePart::read, after, last, PAGE_SIZE);
+    public List<Outline> nextPage(Database file) {
+        List<Outline> page = file.queryAll(SELECT_PAGE, OutlinePart::read, after, last, PAGE_SIZE);
         if (!page.isEmpty()) {
             after = page.getLast().key().getBytes(StandardCharsets.UTF_8);
         }
@@ -94,7 +95,7 @@ public final class OutlinePart implements RemoteCalls.Cursor {
         if (!page.isEmpty()) {
             after = page.getLast().keyBytes();
         }
-        return page.stream().map(row -> CandidatePage.candidate(file, row, false))
+        return page.stream().map(row -> CandidatePage.toCandidate(file, row, false))
                 .map(version -> new Outline(version.generation().key().value(), version.generation().length(),
                         version.created(), version.lastRead(), version.target(), version.local(), version.stays(),
                         version.tags(),
@@ -108,23 +109,25 @@ public final class OutlinePart implements RemoteCalls.Cursor {
         long created = row.number(3);
         // An untouched version has not been read, moved or recalled, and has no tags or lock.
         if (created >= 0) {
-            return new Outline(key, size, time(created), Optional.empty(), Optional.empty(), /* local= */ true,
+            return new Outline(key, size, toInstant(created), Optional.empty(), Optional.empty(), /* local= */ true,
                     Optional.empty(),
                     Tags.NONE, Instant.MIN, Map.of(), List.of());
         }
         byte[] value = row.bytes(6);
-        return new Outline(key, size, time(-1 - created), timeIfAny(row.number(4)), VersionRow.Value.target(value),
+        return new Outline(key, size, toInstant(-1 - created), timeIfAny(row.number(4)),
+                VersionRow.Value.decodeTarget(value),
                 VersionRow.Value.isLocal(value),
-                timeIfAny(row.number(5)), VersionRow.Value.tags(value), VersionRow.Value.lock(value).terms().until(),
+                timeIfAny(row.number(5)), VersionRow.Value.decodeTags(value),
+                VersionRow.Value.decodeLock(value).terms().until(),
                 Map.of(), List.of());
     }
 
     /** Treats 0, which no row has, as NULL. An explicit NULL check would cost as much as the read. */
     private static Optional<Instant> timeIfAny(long millis) {
-        return millis == 0 ? Optional.empty() : Optional.of(time(millis));
+        return millis == 0 ? Optional.empty() : Optional.of(toInstant(millis));
     }
 
-    private static Instant time(long millis) {
+    private static Instant toInstant(long millis) {
         return Instant.ofEpochMilli(millis);
     }
 }

@@ -32,10 +32,11 @@ public final class PlacedVersions implements RemoteCalls.Cursor {
         return over;
     }
 
-    public List<Placed> step(Database file, int limit) {
-        List<VersionRow> rows = new ArrayList<>(NoncurrentTable.older(file, key, stamp, limit));
+    public List<Placed> nextPage(Database file, int limit) {
+        List<VersionRow> rows = new ArrayList<>(NoncurrentTable.listOlderThan(file, key, stamp, limit));
         if (rows.size() < limit) {
-            rows.addAll(NoncurrentTable.range(file, Ids.successor(key), KeyRange.afterAllKeys(), limit - rows.size()));
+            rows.addAll(NoncurrentTable.listKeyRange(file, Ids.successor(key), KeyRange.afterAllKeys(),
+                    limit - rows.size()));
         }
         over = rows.size() < limit;
         List<Placed> placed = new ArrayList<>();
@@ -46,7 +47,7 @@ public final class PlacedVersions implements RemoteCalls.Cursor {
                     ? new Place(place.number() + 1, replacedAt(row, before.get()), row.isMarker())
                     : rankOf(file, row);
             if (place.number() > 1 || NoncurrentTable.findSoleMarker(file, row.key()).isPresent()) {
-                placed.add(new Placed(CandidatePage.candidate(file, row, IntentTable.hasOpen(file, row.version())),
+                placed.add(new Placed(CandidatePage.toCandidate(file, row, IntentTable.hasOpen(file, row.version())),
                         place));
             }
             before = Optional.of(row);
@@ -64,11 +65,11 @@ public final class PlacedVersions implements RemoteCalls.Cursor {
 
     private static Place rankOf(Database file, VersionRow row) {
         Optional<VersionRow> current = VersionTable.findRow(file, row.key(), null);
-        long newer = file.one("SELECT count(*) FROM former WHERE key=? AND stamp>?", found -> found.number(1),
+        long newer = file.queryFirst("SELECT count(*) FROM former WHERE key=? AND stamp>?", found -> found.number(1),
                 row.keyBytes(), row.value().stamp()).orElse(0L);
         Optional<VersionRow> successor = newer == 0
                 ? current
-                : file.one(
+                : file.queryFirst(
                         "SELECT " + NoncurrentTable.COLUMNS
                                 + " FROM former v WHERE v.key=? AND v.stamp>? ORDER BY v.stamp LIMIT 1",
                         NoncurrentTable::read, row.keyBytes(), row.value().stamp());

@@ -117,7 +117,7 @@ public final class ReadTable {
     }
 
     private static Optional<Reads> load(Database file, VersionRow version) {
-        return file.one("SELECT version, times, ranged, crc FROM heat WHERE version=?", row -> {
+        return file.queryFirst("SELECT version, times, ranged, crc FROM heat WHERE version=?", row -> {
             row.startChecksum();
             byte[] _ = row.bytes(1);
             LongBuffer times = ByteBuffer.wrap(row.bytes(2)).asLongBuffer();

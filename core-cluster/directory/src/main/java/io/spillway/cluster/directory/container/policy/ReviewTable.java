@@ -15,7 +15,7 @@ public final class ReviewTable {
     private ReviewTable() {}
 
     public static List<Review> all(Database file) {
-        return file.all("SELECT policy, number, instant, time, whole, crc FROM review", ReviewTable::read);
+        return file.queryAll("SELECT policy, number, instant, time, whole, crc FROM review", ReviewTable::read);
     }
 
     private static Review read(Row row) throws SQLException {

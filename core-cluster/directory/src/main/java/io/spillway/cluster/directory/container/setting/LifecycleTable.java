@@ -13,7 +13,7 @@ public final class LifecycleTable {
     private LifecycleTable() {}
 
     public static Optional<StoredLifecycle> find(Database file) {
-        return file.one("SELECT change, document, small, crc FROM lifecycle", row -> {
+        return file.queryFirst("SELECT change, document, small, crc FROM lifecycle", row -> {
             row.startChecksum();
             long change = row.number(1);
             var lifecycle = new StoredLifecycle(row.text(2), SmallObjects.valueOf(row.text(3)), change);
@@ -23,7 +23,7 @@ public final class LifecycleTable {
     }
 
     public static boolean isSet(Database file) {
-        return file.one("SELECT 1 FROM lifecycle", _ -> true).orElse(false);
+        return file.queryFirst("SELECT 1 FROM lifecycle", _ -> true).orElse(false);
     }
 
     public static Outcome store(Transaction tx, Optional<StoredLifecycle> lifecycle) {

@@ -16,7 +16,7 @@ public final class NotificationTable {
     private NotificationTable() {}
 
     public static List<NotificationRule> load(Database file) {
-        return file.all("SELECT number, value, crc FROM notification ORDER BY number", row -> {
+        return file.queryAll("SELECT number, value, crc FROM notification ORDER BY number", row -> {
             row.startChecksum();
             row.number(1);
             byte[] value = row.bytes(2);
@@ -26,10 +26,10 @@ public final class NotificationTable {
     }
 
     public static Outcome store(Transaction tx, List<NotificationRule> rules) {
-        Set<String> before = followers(load(tx.file()));
+        Set<String> before = followerNames(load(tx.file()));
         replace(tx, rules);
         tx.recordSettings();
-        Set<String> now = followers(rules);
+        Set<String> now = followerNames(rules);
         before.stream().filter(follower -> !now.contains(follower)).sorted()
                 .forEach(follower -> ChangeTable.removeFollower(tx, follower));
         now.stream().sorted().forEach(follower -> ChangeTable.addFollower(tx, follower));
@@ -43,7 +43,7 @@ public final class NotificationTable {
         }
     }
 
-    private static Set<String> followers(List<NotificationRule> rules) {
+    private static Set<String> followerNames(List<NotificationRule> rules) {
         return rules.stream().map(NotificationRule::followerName).collect(Collectors.toSet());
     }
 }

@@ -20,7 +20,7 @@ public final class SettingTable {
     public static Map<String, String> load(Database file) {
         Map<String, String> documents = new TreeMap<>();
         if (ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24)) {
-            file.all("SELECT kind, document, crc FROM setting", row -> {
+            file.queryAll("SELECT kind, document, crc FROM setting", row -> {
                 row.startChecksum();
                 Map.Entry<String, String> setting = Map.entry(row.text(1), row.text(2));
                 row.verifyChecksum("setting", 3);
@@ -34,8 +34,10 @@ public final class SettingTable {
         tx.header().newDocuments = true;
         tx.file().update("DELETE FROM setting WHERE kind=?", command.kind());
         command.document().ifPresent(document -> insert(tx, command.kind(), document));
-        int bytes = tx.file().one("SELECT coalesce(sum(octet_length(kind) + octet_length(document)), 0) FROM setting",
-                row -> row.integer(1)).orElse(0);
+        int bytes = tx.file()
+                .queryFirst("SELECT coalesce(sum(octet_length(kind) + octet_length(document)), 0) FROM setting",
+                        row -> row.integer(1))
+                .orElse(0);
         if (bytes > ContainerDocuments.MAX_TOTAL_BYTES) {
             return new Outcome.Refused(new Refusal.TooLarge(bytes, ContainerDocuments.MAX_TOTAL_BYTES));
         }

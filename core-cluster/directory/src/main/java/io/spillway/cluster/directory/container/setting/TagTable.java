@@ -14,7 +14,7 @@ public final class TagTable {
     private TagTable() {}
 
     public static Tags load(Database file) {
-        List<Map.Entry<String, String>> rows = file.all("SELECT key, value, crc FROM tag", row -> {
+        List<Map.Entry<String, String>> rows = file.queryAll("SELECT key, value, crc FROM tag", row -> {
             row.startChecksum();
             Map.Entry<String, String> tag = Map.entry(row.text(1), row.text(2));
             row.verifyChecksum("tag", 3);

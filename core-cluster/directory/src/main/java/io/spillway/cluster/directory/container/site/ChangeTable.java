@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * that a container without followers pays nothing for them.
  */
 public final class ChangeTable {
-    private static final RowWrite INSERT = RowWrite.into("INSERT", "change", 14);
+    private static final RowWrite INSERT = RowWrite.insertInto("INSERT", "change", 14);
     /** No client makes these changes, so a newer version that never came from a lost site is still awaited. */
     private static final Set<Change.Kind> MAINTENANCE_KINDS = Set.of(Change.Kind.TIERED, Change.Kind.RELEASED,
             Change.Kind.RECALLED, Change.Kind.RESTORING, Change.Kind.RESTORED, Change.Kind.STORED);
@@ -66,7 +66,7 @@ public final class ChangeTable {
             ReplicationProgressRow.clearLate(tx, row.key(), row.publicId());
         }
         insert(tx, kind, row == null ? NONE : row.keyBytes(), row == null ? NONE : row.rawId(),
-                row == null ? UNVERSIONED_SLOT : slot(tx.header().versioning, row), former.map(VersionRow::rawId)
+                row == null ? UNVERSIONED_SLOT : slotKindOf(tx.header().versioning, row), former.map(VersionRow::rawId)
                         .orElse(NONE),
                 row == null ? 0 : row.size(), row == null ? "" : row.value().etag());
     }
@@ -86,9 +86,9 @@ public final class ChangeTable {
      * @param unused a version ID that no version has
      */
     public static void logMissedDelete(Transaction tx, ObjectKey key, VersionId unused) {
-        if (tx.header().followers > 0 && follower(tx.file(), Section.SINCE_FAILOVER_FOLLOWER).isPresent()) {
+        if (tx.header().followers > 0 && findFollower(tx.file(), Section.SINCE_FAILOVER_FOLLOWER).isPresent()) {
             tx.header().lastChange++;
-            insert(tx, Change.Kind.MISSED, key.utf8(), Ids.raw(unused), UNVERSIONED_SLOT, NONE, 0, "");
+            insert(tx, Change.Kind.MISSED, key.utf8(), Ids.toBytes(unused), UNVERSIONED_SLOT, NONE, 0, "");
         }
     }
 
@@ -99,12 +99,12 @@ public final class ChangeTable {
         return new Outcome.Done();
     }
 
-    private static int slot(Versioning versioning, VersionRow row) {
+    private static int slotKindOf(Versioning versioning, VersionRow row) {
         return row.value().named() ? NAMED_SLOT : versioning == Versioning.OFF ? UNVERSIONED_SLOT : NULL_SLOT;
     }
 
     public static Feed<Change> read(Database file, String name, long after, int limit) {
-        Optional<Follower> follower = follower(file, name);
+        Optional<Follower> follower = findFollower(file, name);
         if (follower.isEmpty()) {
             return new Feed.Stranger<>();
         }
@@ -118,7 +118,7 @@ public final class ChangeTable {
     static List<Change> listAfter(Database file, long position, int limit) {
         Header header = Header.load(file);
         NavigableMap<Long, Epoch> epochs = EpochTable.epochs(file);
-        return file.all("""
+        return file.queryAll("""
                 SELECT position, time, kind, key, version, slot, former, size, etag, origin, way, request, address, crc
                 FROM change
                 WHERE position>? ORDER BY position LIMIT ?""", row -> read(row, header, epochs), position, limit);
@@ -139,7 +139,7 @@ public final class ChangeTable {
 
     /** Returns the time of a change, or 0 if it is no longer retained. */
     static long timeOf(Database file, long position) {
-        return file.one("SELECT time FROM change WHERE position=?", row -> row.number(1), position).orElse(0L);
+        return file.queryFirst("SELECT time FROM change WHERE position=?", row -> row.number(1), position).orElse(0L);
     }
 
     private static Change read(Row row, Header header, NavigableMap<Long, Epoch> epochs) throws SQLException {
@@ -153,38 +153,42 @@ public final class ChangeTable {
         byte[] former = row.bytes(7);
         long size = row.number(8);
         String etag = row.text(9);
-        Origin origin = new Origin(row.text(10), Origin.Way.valueOf(row.text(11)), request(row.text(12), row.text(13)));
+        Origin origin = new Origin(row.text(10), Origin.Way.valueOf(row.text(11)),
+                toOriginRequest(row.text(12), row.text(13)));
         row.verifyChecksum("change", 14);
         Epoch epoch = epochs.floorEntry(position).getValue();
         return new Change(new Stamp(epoch.number(), position), epoch.site(), Instant.ofEpochMilli(time),
                 Change.Kind.valueOf(kind), origin, header.account, header.name,
                 key.length == 0
                         ? Optional.empty()
-                        : Optional.of(new Slot(Ids.key(key), publicId(slot, version), Ids.version(version),
-                                former.length == 0 ? Optional.empty() : Optional.of(Ids.version(former)), size, etag)));
+                        : Optional.of(new Slot(Ids.toObjectKey(key), publicId(slot, version), Ids.toVersionId(version),
+                                former.length == 0 ? Optional.empty() : Optional.of(Ids.toVersionId(former)), size,
+                                etag)));
     }
 
-    private static Optional<Origin.Request> request(String id, String address) {
+    private static Optional<Origin.Request> toOriginRequest(String id, String address) {
         return id.isEmpty() ? Optional.empty() : Optional.of(new Origin.Request(id, address));
     }
 
     private static Optional<VersionId> publicId(int slot, byte[] version) {
         return slot == UNVERSIONED_SLOT
                 ? Optional.empty()
-                : Optional.of(slot == NULL_SLOT ? VersionId.NULL : Ids.version(version));
+                : Optional.of(slot == NULL_SLOT ? VersionId.NULL : Ids.toVersionId(version));
     }
 
     /** Lists a page of the container's versions after a mark. */
-    public static Page page(Database file, Optional<Mark> after, int limit) {
+    public static Page readListingPage(Database file, Optional<Mark> after, int limit) {
         Header header = Header.load(file);
         NavigableMap<Long, Epoch> epochs = EpochTable.epochs(file);
         List<VersionRow> rows = after.isEmpty()
-                ? Listings.slots(file, NONE, AFTER_ALL_KEYS, limit)
-                : Listings.slots(file, after.get().key().utf8(), after.get().position(), AFTER_ALL_KEYS, limit);
+                ? Listings.listVersionRows(file, NONE, AFTER_ALL_KEYS, limit)
+                : Listings.listVersionRows(file, after.get().key().utf8(), after.get().position(), AFTER_ALL_KEYS,
+                        limit);
         return new Page(header.lastChange,
                 rows.stream()
                         .map(row -> new Held(
-                                new Slot(row.key(), publicId(slot(header.versioning, row), row.rawId()), row.version(),
+                                new Slot(row.key(), publicId(slotKindOf(header.versioning, row), row.rawId()),
+                                        row.version(),
                                         Optional.empty(), row.size(), row.value().etag()),
                                 new Stamp(epochs.floorEntry(row.value().stamp()).getValue().number(),
                                         row.value().stamp()),
@@ -197,7 +201,7 @@ public final class ChangeTable {
 
     /** Registers a follower. A dropped follower starts again, and one with a frozen replica is ignored. */
     public static void addFollower(Transaction tx, String name) {
-        Optional<Follower> known = follower(tx.file(), name);
+        Optional<Follower> known = findFollower(tx.file(), name);
         if ((known.isEmpty() || known.get().dropped) && !hasFrozenReplica(tx.file(), name)) {
             store(tx, new Follower(name, tx.header().lastChange, false, known.isPresent() && known.get().points));
         }
@@ -209,19 +213,19 @@ public final class ChangeTable {
     }
 
     public static void acknowledge(Transaction tx, String name, long position) {
-        follower(tx.file(), name).filter(follower -> !follower.dropped && follower.position < position)
+        findFollower(tx.file(), name).filter(follower -> !follower.dropped && follower.position < position)
                 .ifPresent(follower -> store(tx,
                         new Follower(name, Math.min(position, tx.header().lastChange), false, follower.points)));
     }
 
     /** Marks a follower as referencing remote objects, which then stay until it has applied their deletion. */
     static void markReferencing(Transaction tx, String name) {
-        follower(tx.file(), name)
+        findFollower(tx.file(), name)
                 .ifPresent(known -> store(tx, new Follower(name, known.position, known.dropped, true)));
     }
 
     public static void acknowledgePeer(Transaction tx, CarryOut command) {
-        follower(tx.file(), command.follower()).filter(known -> !known.dropped).ifPresent(known -> {
+        findFollower(tx.file(), command.follower()).filter(known -> !known.dropped).ifPresent(known -> {
             long position = Math.max(known.position, Math.min(command.position(), tx.header().lastChange));
             if (position != known.position || command.points() != known.points) {
                 store(tx, new Follower(known.name, position, false, command.points()));
@@ -234,7 +238,7 @@ public final class ChangeTable {
 
     /** Drops a follower unless it has passed this position. */
     public static void dropFollower(Transaction tx, String name, long position) {
-        follower(tx.file(), name).filter(follower -> !follower.dropped && follower.position <= position)
+        findFollower(tx.file(), name).filter(follower -> !follower.dropped && follower.position <= position)
                 .ifPresent(slow -> store(tx, new Follower(name, slow.position, true, slow.points)));
     }
 
@@ -280,13 +284,15 @@ public final class ChangeTable {
     }
 
     public static boolean hasUnreadChanges(Database file, String name) {
-        return follower(file, name)
+        return findFollower(file, name)
                 .filter(follower -> follower.dropped || follower.position < Header.load(file).lastChange).isPresent();
     }
 
     /** Returns whether a follower's replica is frozen, so that no change, such as a delete, may reach it. */
     public static boolean hasFrozenReplica(Database file, String name) {
-        return file.one(SELECT_FOLLOWER + "WHERE name=? AND dropped=" + FROZEN, ChangeTable::read, FROZEN_PREFIX + name)
+        return file
+                .queryFirst(SELECT_FOLLOWER + "WHERE name=? AND dropped=" + FROZEN, ChangeTable::read,
+                        FROZEN_PREFIX + name)
                 .isPresent();
     }
 
@@ -304,12 +310,12 @@ public final class ChangeTable {
         file.update("DELETE FROM follower WHERE dropped=" + FROZEN);
     }
 
-    private static Optional<Follower> follower(Database file, String name) {
+    private static Optional<Follower> findFollower(Database file, String name) {
         return followers(file).stream().filter(follower -> follower.name.equals(name)).findFirst();
     }
 
     public static List<Follower> followers(Database file) {
-        return file.all(SELECT_FOLLOWER + "WHERE dropped<>" + FROZEN, ChangeTable::read);
+        return file.queryAll(SELECT_FOLLOWER + "WHERE dropped<>" + FROZEN, ChangeTable::read);
     }
 
     private static Follower read(Row row) throws SQLException {

@@ -56,7 +56,7 @@ public final class DivergentReplay {
     }
 
     private static Outcome replayDeleteMarker(Transaction tx, ApplyDivergent command) {
-        Optional<VersionRow> current = ObjectCommands.current(tx, command.change().key().orElseThrow());
+        Optional<VersionRow> current = ObjectCommands.findCurrentRow(tx, command.change().key().orElseThrow());
         if (current.isEmpty()) {
             return new Outcome.Done();
         }
@@ -82,7 +82,7 @@ public final class DivergentReplay {
         }
         VersionRow row = found.get();
         change.stays().ifPresent(until -> Exemptions.extend(tx, row, until));
-        VersionLock stronger = row.value().lock().strengthened(tx, head.lock());
+        VersionLock stronger = row.value().lock().withStricterTerms(tx, head.lock());
         if (!stronger.terms().equals(row.value().lock().terms())) {
             enableLocking(tx, ObjectLock.Settings.NO_DEFAULT_RETENTION);
             row.withValue(tx, row.value().withLock(stronger)).update(tx);

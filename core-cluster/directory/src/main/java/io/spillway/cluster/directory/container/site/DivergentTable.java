@@ -45,13 +45,13 @@ public final class DivergentTable {
 
     private DivergentTable() {}
 
-    static boolean exists(Database file) {
+    static boolean tableExists(Database file) {
         return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24);
     }
 
     /** Keeps the net effect of the changes after a position. New versions are set aside whole, so they need no row. */
     static void saveChanges(Transaction tx, long position, List<Change> changes) {
-        if (!exists(tx.file())) {
+        if (!tableExists(tx.file())) {
             return;
         }
         Set<VersionId> created = new HashSet<>();
@@ -80,9 +80,9 @@ public final class DivergentTable {
             saveExemptions(tx, position, changes);
             if (position == 0 && !latest.containsKey(new Subject(Kind.SETTINGS, VersionId.NULL))) {
                 // A bucket that was never replicated has no change log. Without objects, nothing else would list it.
-                Section.Settings settings = SectionBuilder.settings(tx.file(), tx.header());
+                Section.Settings settings = SectionBuilder.loadBucketSettings(tx.file(), tx.header());
                 if (!settings.equals(DivergentChange.UNCONFIGURED) || changes.isEmpty()
-                        && Listings.slots(tx.file(), new byte[0], KeyRange.afterAllKeys(), 1).isEmpty()) {
+                        && Listings.listVersionRows(tx.file(), new byte[0], KeyRange.afterAllKeys(), 1).isEmpty()) {
                     store(tx, DivergentChange.ofNewBucket(nextId(tx), tx.instant(), settings));
                 }
             }
@@ -99,7 +99,7 @@ public final class DivergentTable {
                             Long stays = row.exemptUntil();
                             if (stays != null && stays > tx.now() && row.value().stamp() <= position) {
                                 store(tx, DivergentChange.ofExemption(nextId(tx), position, change.time(),
-                                        row.version(), head(tx, row), Instant.ofEpochMilli(stays)));
+                                        row.version(), loadObjectHead(tx, row), Instant.ofEpochMilli(stays)));
                             }
                         });
             }
@@ -127,7 +127,7 @@ public final class DivergentTable {
     private static void saveChanges(Transaction tx, long position, Subject subject, Change change) {
         Kind kind = subject.kind();
         if (kind == Kind.SETTINGS) {
-            Section.Settings settings = SectionBuilder.settings(tx.file(), tx.header());
+            Section.Settings settings = SectionBuilder.loadBucketSettings(tx.file(), tx.header());
             store(tx, new DivergentChange(nextId(tx), kind, position, change.time(), Optional.empty(), VersionId.NULL,
                     Optional.empty(), Optional.of(settings), settings.locking().isPresent()));
             return;
@@ -142,7 +142,7 @@ public final class DivergentTable {
         };
         if (inEffect) {
             store(tx, new DivergentChange(nextId(tx), kind, position, change.time(), Optional.of(slot.key()),
-                    subject.version(), row.filter(found -> !found.isMarker()).map(found -> head(tx, found)),
+                    subject.version(), row.filter(found -> !found.isMarker()).map(found -> loadObjectHead(tx, found)),
                     Optional.empty(), kind == Kind.LOCK));
         }
     }
@@ -150,14 +150,14 @@ public final class DivergentTable {
     /** Keeps the lock of a version that was set aside, if the primary turns out to have it with another lock. */
     static void saveDivergentLock(Transaction tx, VersionRow row, ObjectLock atPrimary) {
         VersionLock lock = row.value().lock();
-        if (lock.isInForce(tx) && !lock.terms().equals(atPrimary) && exists(tx.file())) {
+        if (lock.isInForce(tx) && !lock.terms().equals(atPrimary) && tableExists(tx.file())) {
             store(tx, new DivergentChange(nextId(tx), Kind.LOCK, tx.header().lastChange, tx.instant(),
-                    Optional.of(row.key()), row.version(), Optional.of(head(tx, row)), Optional.empty(),
+                    Optional.of(row.key()), row.version(), Optional.of(loadObjectHead(tx, row)), Optional.empty(),
                     /* unmerged= */ true));
         }
     }
 
-    private static ObjectHead head(Transaction tx, VersionRow row) {
+    private static ObjectHead loadObjectHead(Transaction tx, VersionRow row) {
         return VersionTable.loadVersion(tx.file(), row).head();
     }
 
@@ -165,18 +165,19 @@ public final class DivergentTable {
      * Sets a version aside that the primary deleted before it learnt of its lock or exemption. Returns whether it did.
      */
     static boolean setAsideIfLocked(Transaction tx, VersionRow row) {
-        List<DivergentChange> locks = exists(tx.file())
-                ? tx.file().all(SELECT + "WHERE unmerged=? ORDER BY id", DivergentTable::read, row.rawId())
+        List<DivergentChange> locks = tableExists(tx.file())
+                ? tx.file().queryAll(SELECT + "WHERE unmerged=? ORDER BY id", DivergentTable::read, row.rawId())
                 : List.of();
         VersionLock lock = VersionLock.NONE;
         for (DivergentChange change : locks) {
-            lock = lock.strengthened(tx, change.head().orElseThrow().lock());
+            lock = lock.withStricterTerms(tx, change.head().orElseThrow().lock());
             delete(tx, change.id());
         }
         if (!lock.isInForce(tx) && locks.stream().allMatch(change -> change.stays().isEmpty())) {
             return false;
         }
-        VersionRow locked = row.withValue(tx, row.value().withLock(row.value().lock().strengthened(tx, lock.terms())));
+        VersionRow locked = row.withValue(tx,
+                row.value().withLock(row.value().lock().withStricterTerms(tx, lock.terms())));
         ExpiredTable.setAsideDivergent(tx, List.of(locked));
         return true;
     }
@@ -185,7 +186,7 @@ public final class DivergentTable {
         for (long id : command.ids()) {
             switch (command.scope()) {
                 case ALL -> delete(tx, id);
-                case LOCKS -> tx.file().one(SELECT + "WHERE id=?", DivergentTable::read, id)
+                case LOCKS -> tx.file().queryFirst(SELECT + "WHERE id=?", DivergentTable::read, id)
                         .ifPresent(change -> {
                             if (change.stays().isPresent()) {
                                 // A merged exemption needs no decision by an operator.
@@ -199,15 +200,15 @@ public final class DivergentTable {
         return new Outcome.Done();
     }
 
-    public static List<DivergentChange> page(Database file, long after, int limit) {
-        return exists(file)
-                ? file.all(SELECT + "WHERE id>? ORDER BY id LIMIT ?", DivergentTable::read, after, limit)
+    public static List<DivergentChange> listAfter(Database file, long after, int limit) {
+        return tableExists(file)
+                ? file.queryAll(SELECT + "WHERE id>? ORDER BY id LIMIT ?", DivergentTable::read, after, limit)
                 : List.of();
     }
 
     public static DivergentChange.Count count(Database file) {
-        return exists(file)
-                ? file.one("SELECT count(*), count(unmerged) FROM divergent",
+        return tableExists(file)
+                ? file.queryFirst("SELECT count(*), count(unmerged) FROM divergent",
                         row -> new DivergentChange.Count(row.number(1), row.number(2))).orElseThrow()
                 : DivergentChange.Count.NONE;
     }
@@ -215,12 +216,13 @@ public final class DivergentTable {
     /** Ids start at the time in microseconds, so that a delayed request cannot settle a change of a later failover. */
     private static long nextId(Transaction tx) {
         return Math.max(tx.now() * 1000,
-                tx.file().one("SELECT coalesce(max(id), 0) + 1 FROM divergent", row -> row.number(1)).orElseThrow());
+                tx.file().queryFirst("SELECT coalesce(max(id), 0) + 1 FROM divergent", row -> row.number(1))
+                        .orElseThrow());
     }
 
     private static void store(Transaction tx, DivergentChange change) {
         tx.file().updateChecked("REPLACE INTO divergent VALUES (?,?,?,?)", change.id(),
-                change.unmerged() ? Ids.raw(change.version()) : null, Cbor.encode(change));
+                change.unmerged() ? Ids.toBytes(change.version()) : null, Cbor.encode(change));
     }
 
     private static void delete(Transaction tx, long id) {

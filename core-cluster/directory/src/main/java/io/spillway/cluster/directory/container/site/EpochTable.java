@@ -48,7 +48,7 @@ public final class EpochTable {
     }
 
     static List<Epoch> allEpochs(Database file) {
-        return file.all("SELECT number, site, first, crc FROM epoch ORDER BY number", row -> {
+        return file.queryAll("SELECT number, site, first, crc FROM epoch ORDER BY number", row -> {
             row.startChecksum();
             Epoch epoch = new Epoch(row.number(1), new ClusterId(UUID.fromString(row.text(2))), row.number(3));
             row.verifyChecksum("epoch", 4);

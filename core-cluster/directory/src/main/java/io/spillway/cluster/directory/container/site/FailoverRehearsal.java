@@ -51,7 +51,7 @@ public final class FailoverRehearsal {
                             WriteCondition.IF_ABSENT, graces)));
             header.store(file);
             file.update("COMMIT");
-            if (VersionTable.current(file, key).filter(found -> found.version().equals(version)).isEmpty()) {
+            if (VersionTable.findCurrent(file, key).filter(found -> found.version().equals(version)).isEmpty()) {
                 throw new DamagedFileException("a test write to a snapshot of its metadata could not be read back");
             }
         }

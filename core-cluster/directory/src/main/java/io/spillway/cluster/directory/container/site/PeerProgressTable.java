@@ -43,7 +43,7 @@ public final class PeerProgressTable {
             return Long.MAX_VALUE;
         }
         long carried = file
-                .one("SELECT slot, position, ends, crc FROM carried WHERE ends<=? ORDER BY ends DESC LIMIT 1",
+                .queryFirst("SELECT slot, position, ends, crc FROM carried WHERE ends<=? ORDER BY ends DESC LIMIT 1",
                         row -> {
                             row.startChecksum();
                             row.number(1);

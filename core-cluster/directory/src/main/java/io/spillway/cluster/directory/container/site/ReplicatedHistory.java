@@ -81,7 +81,7 @@ public final class ReplicatedHistory {
         private boolean hasNext() {
             if (ahead.isEmpty()) {
                 cursor = cursor < 0 ? HistoryLog.lastUpToChange(file, from, protection.since()) : cursor;
-                ahead.addAll(HistoryLog.page(file, cursor, PAGE_SIZE));
+                ahead.addAll(HistoryLog.listAfter(file, cursor, PAGE_SIZE));
                 cursor = ahead.isEmpty() ? cursor : ahead.getLast().seq();
             }
             return !ahead.isEmpty();
@@ -96,7 +96,7 @@ public final class ReplicatedHistory {
                     : HistoryActivity.busiestMinutes(file, events.getFirst().time(), events.getLast().time(),
                             MAX_ACTIVITY_ROWS);
             return Optional.of(new SectionHistory(keep, complete, to == header.lastChange, HistoryLog.lastTime(file),
-                    List.copyOf(events), activity, HistoryClock.faults(file), HistoryActivity.waves(file),
+                    List.copyOf(events), activity, HistoryClock.faults(file), HistoryActivity.loadChangeWaves(file),
                     PURGE.find(file, 0).filter(purge -> purge.position > from && purge.position <= to)
                             .map(Purge::before)));
         }
@@ -114,7 +114,7 @@ public final class ReplicatedHistory {
      * @return whether replaced versions must be moved into the history
      */
     static boolean applySection(Transaction tx, Section section, boolean isFullListing) {
-        if (!HistoryNotes.exist(tx)) {
+        if (!HistoryNotes.tableExists(tx)) {
             return false;
         }
         if (section.history().isEmpty()) {
@@ -125,7 +125,7 @@ public final class ReplicatedHistory {
             return false;
         }
         SectionHistory sent = section.history().get();
-        ProtectionRow.of(tx).inherit(sent.keep()).store(tx);
+        ProtectionRow.of(tx).withInheritedRetention(sent.keep()).store(tx);
         HistoryClock.applyReplicated(tx, sent.clockFaults());
         if (isFullListing || !sent.complete()
                 || REPLICA.find(tx.file(), 0).filter(replica -> replica.position == section.from()).isEmpty()) {
@@ -142,7 +142,7 @@ public final class ReplicatedHistory {
     }
 
     static void demote(Transaction tx) {
-        if (HistoryNotes.exist(tx) && ProtectionRow.of(tx).historyLengthAt(tx.safeTime()) > 0) {
+        if (HistoryNotes.tableExists(tx) && ProtectionRow.of(tx).historyLengthAt(tx.safeTime()) > 0) {
             REPLICA.put(tx, 0, new Replica(tx.header().lastChange, true));
         } else {
             ProtectionRow.restartHistory(tx);
@@ -152,7 +152,7 @@ public final class ReplicatedHistory {
 
     /** Forgets the events of divergent changes, whose positions will be given again. The history then starts again. */
     static void rewind(Transaction tx, long position) {
-        if (HistoryNotes.exist(tx) && position < tx.header().lastChange) {
+        if (HistoryNotes.tableExists(tx) && position < tx.header().lastChange) {
             HistoryLog.removeAfter(tx, HistoryLog.lastUpToChange(tx.file(), position, 0));
             REPLICA.removeFrom(tx, 0);
             PURGE.removeFrom(tx, 0);
@@ -164,7 +164,7 @@ public final class ReplicatedHistory {
         if (!REPLICA.find(tx.file(), 0).equals(Optional.of(new Replica(tx.header().lastChange, true)))) {
             ProtectionRow.restartHistory(tx);
         }
-        if (HistoryNotes.exist(tx) && ProtectionRow.of(tx).exists()) {
+        if (HistoryNotes.tableExists(tx) && ProtectionRow.of(tx).exists()) {
             REPLICA.removeFrom(tx, 0);
             ProtectionRow.of(tx).inheritedUntil(tx.timeAfter(History.SHORTENING_DELAY)).store(tx);
         }

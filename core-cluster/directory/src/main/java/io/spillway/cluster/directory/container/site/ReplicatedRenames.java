@@ -36,7 +36,7 @@ final class ReplicatedRenames {
                     .ifPresent(row -> {
                         row.delete(tx);
                         changed.accept(row.key());
-                        moved.add(new Moved(row.renamed(tx, wanted.key(), wanted.stamp()), wanted.origin()));
+                        moved.add(new Moved(row.withKeyAndStamp(tx, wanted.key(), wanted.stamp()), wanted.origin()));
                     });
         }
         for (Moved each : moved) {

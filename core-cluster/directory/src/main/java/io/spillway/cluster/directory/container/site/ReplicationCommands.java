@@ -78,16 +78,17 @@ public final class ReplicationCommands {
 
     private final Transaction tx;
     private final Graces graces;
-    private final Map<VersionId, Arrived> arrived;
-    private final Set<ObjectKey> changed = new LinkedHashSet<>();
+    private final Map<VersionId, Arrived> arrivedVersions;
+    private final Set<ObjectKey> changedKeys = new LinkedHashSet<>();
     private ReplicationProgressRow stream;
     /** Present while applying a section whose replaced versions go into the history. */
     private Optional<SectionHistory> history = Optional.empty();
 
-    private ReplicationCommands(Transaction tx, List<Arrived> arrived, Graces graces, ReplicationProgressRow stream) {
+    private ReplicationCommands(Transaction tx, List<Arrived> arrivedVersions, Graces graces,
+            ReplicationProgressRow stream) {
         this.tx = tx;
         this.graces = graces;
-        this.arrived = arrived.stream().collect(Collectors.toMap(Arrived::version, each -> each));
+        this.arrivedVersions = arrivedVersions.stream().collect(Collectors.toMap(Arrived::version, each -> each));
         this.stream = stream;
     }
 
@@ -147,7 +148,7 @@ public final class ReplicationCommands {
         boolean lists = !stream.initialSyncDone() || section.stretch().filter(stretch -> stretch.after().isEmpty())
                 .isPresent();
         history = ReplicatedHistory.applySection(tx, section, lists) ? section.history() : Optional.empty();
-        ReplicatedRenames.apply(tx, section, this::evict, changed::add);
+        ReplicatedRenames.apply(tx, section, this::removeOrSetAside, changedKeys::add);
         section.renamed().orElse(List.of()).forEach(renamed -> noteStamp(renamed.stamp()));
         resolveCurrent();
         section.items().forEach(this::applyReplicated);
@@ -193,11 +194,11 @@ public final class ReplicationCommands {
             case Item.Gone _ -> remove(held);
             case Item.Marker marker -> {
                 if (held.filter(row -> row.version().equals(marker.version())).isEmpty() && remove(held)) {
-                    if (!HistoryNotes.exist(tx)
+                    if (!HistoryNotes.tableExists(tx)
                             || ExpiredTable.restoreAsNoncurrent(tx, marker.key(), marker.version()).isEmpty()) {
                         NoncurrentTable.insertMarker(tx, marker);
                     }
-                    changed.add(marker.key());
+                    changedKeys.add(marker.key());
                 }
                 yield true;
             }
@@ -243,7 +244,7 @@ public final class ReplicationCommands {
                 VersionRow plaintext = replaced.get();
                 HistoryLog.replaceVersion(tx, HistoryLog.keysOf(tx, plaintext), plaintext, version.version());
                 VersionTable.remove(tx, plaintext, graces);
-                changed.add(plaintext.key());
+                changedKeys.add(plaintext.key());
             } else {
                 boolean _ = remove(replaced);
             }
@@ -262,7 +263,7 @@ public final class ReplicationCommands {
             VersionTable.storeReplicated(tx, version, RowTable.CURRENT);
         } else {
             VersionTable.storeReplicated(tx, version, same);
-            changed.add(version.key());
+            changedKeys.add(version.key());
         }
         Exemptions.applyReplicated(tx, version);
         version.origin()
@@ -275,15 +276,17 @@ public final class ReplicationCommands {
         return Envelope.isIn(next.head().attributes()) && row.modified().equals(next.modified())
                 && row.value().etag().equals(next.head().etag())
                 && !Envelope.isIn(VersionTable.loadVersion(tx.file(), row).head().attributes())
-                && HistoryLog.after(tx.file(), row.keyBytes(), row.modified().toEpochMilli()).stream().noneMatch(
-                        event -> event.kind() == HistoryLog.Kind.REMOVED && Arrays.equals(event.version(), row.rawId())
-                                && event.change() == next.stamp());
+                && HistoryLog.eventsOfKeyAfter(tx.file(), row.keyBytes(), row.modified().toEpochMilli()).stream()
+                        .noneMatch(
+                                event -> event.kind() == HistoryLog.Kind.REMOVED
+                                        && Arrays.equals(event.version(), row.rawId())
+                                        && event.change() == next.stamp());
     }
 
     /** Returns whether the version is its key's newest, as most are. If so, the current version is made noncurrent. */
     private boolean supersedeIfLatest(Item.Version version) {
         Optional<VersionRow> current = VersionTable.findRow(tx.file(), version.key(), null);
-        boolean latest = Stream.concat(current.stream(), NoncurrentTable.latest(tx.file(), version.key()).stream())
+        boolean latest = Stream.concat(current.stream(), NoncurrentTable.findNewest(tx.file(), version.key()).stream())
                 .allMatch(row -> row.value().stamp() < version.stamp());
         if (latest) {
             current.ifPresent(row -> NoncurrentTable.toggleCurrent(tx, row));
@@ -295,17 +298,18 @@ public final class ReplicationCommands {
     private boolean hasSameLocation(Item.Version version, VersionRow row) {
         boolean remote = row.value().placement() == Placement.REMOTE;
         return version.metachunks() == 0 || version.pointer()
-                .map(pointer -> remote && PackTable.get(tx.file(), MetachunkTable.pack(tx.file(), row.rawId())).object()
-                        .equals(pointer.object()))
+                .map(pointer -> remote
+                        && PackTable.get(tx.file(), MetachunkTable.packIdOf(tx.file(), row.rawId())).object()
+                                .equals(pointer.object()))
                 // A version in this site's own target stays there, unless the peer has sent its data.
-                .orElse(!remote || version.body().isEmpty() && !arrived.containsKey(version.version()));
+                .orElse(!remote || version.body().isEmpty() && !arrivedVersions.containsKey(version.version()));
     }
 
     /** Replaces a version's data location, and records the old data as garbage. */
     private VersionRow replaceBytes(Item.Version version, VersionRow row) {
         if (row.value().placement() != Placement.LOCAL) {
             // After a recall at the other site, a restore without the volumes can still read the pack.
-            Optional<GarbageNote.WayBack> wayBack = version.pointer().isEmpty() && HistoryNotes.exist(tx)
+            Optional<GarbageNote.WayBack> wayBack = version.pointer().isEmpty() && HistoryNotes.tableExists(tx)
                     ? Optional.of(Relocation.previousLocation(tx, row, VersionTable.loadVersion(tx.file(),
                             row).storageClass()))
                     : Optional.empty();
@@ -331,21 +335,21 @@ public final class ReplicationCommands {
         if (isSelfContained(version)) {
             return Optional.empty();
         }
-        Arrived bytes = arrived.get(version.version());
+        Arrived bytes = arrivedVersions.get(version.version());
         if (bytes == null) {
             return Optional.of("its bytes have not come");
         }
-        byte[] from = Ids.raw(bytes.write());
+        byte[] from = Ids.toBytes(bytes.write());
         bytes.unstaged().forEach(metachunk -> MetachunkTable.insert(tx, from, from, metachunk));
-        Extent extent = MetachunkTable.extent(tx.file(), from);
+        Extent extent = MetachunkTable.extentOf(tx.file(), from);
         if (WriteTable.refuseCommit(WriteTable.state(tx.file(), bytes.write())).isPresent()
                 || !extent.isComplete(version.head().storedSize())
                 || extent.inFiles() != (version.pointer().isPresent() ? 0 : extent.count())
                 // Positions sent before the version moved belong to another remote object.
                 || version.pointer().filter(pointer -> !MetachunkTable.beginsWith(tx.file(), from, pointer.first()))
                         .isPresent()
-                || !Arrays.equals(ObjectCommands.digest(MetachunkTable.blocks(tx.file(), from)),
-                        Ids.digest(version.digest()))) {
+                || !Arrays.equals(ObjectCommands.digestOfBlocks(MetachunkTable.blockChecksumsOf(tx.file(), from)),
+                        Ids.parseHexDigest(version.digest()))) {
             // The orphan sweep deletes their chunk files.
             MetachunkTable.delete(tx, from);
             return Optional.of("other bytes have come than the other site has");
@@ -355,21 +359,21 @@ public final class ReplicationCommands {
 
     /** Attaches a version's data, which is inline, was received beforehand, or is in a target. */
     private void attachData(Item.Version version) {
-        byte[] id = Ids.raw(version.version());
+        byte[] id = Ids.toBytes(version.version());
         if (isSelfContained(version)) {
             version.body().or(() -> version.pointer().map(Pointer::first))
                     .ifPresent(metachunk -> MetachunkTable.insert(tx, id, id, metachunk));
         } else {
-            byte[] from = Ids.raw(Objects.requireNonNull(arrived.get(version.version())).write());
-            int inFiles = MetachunkTable.extent(tx.file(), from).inFiles();
+            byte[] from = Ids.toBytes(Objects.requireNonNull(arrivedVersions.get(version.version())).write());
+            int inFiles = MetachunkTable.extentOf(tx.file(), from).inFiles();
             if (!Arrays.equals(from, id)) {
-                MetachunkTable.reassign(tx, from, id, 0, 0);
+                MetachunkTable.changeOwner(tx, from, id, 0, 0);
             }
             WriteTable.commit(tx, from, inFiles);
         }
         version.pointer().ifPresent(pointer -> {
             MetachunkTable.assignPack(tx, id, PackTable.addReference(tx, pointer.object(), pointer.evidence(),
-                    MetachunkTable.share(tx.file(), id)));
+                    MetachunkTable.packShareOf(tx.file(), id)));
             pointer.move().ifPresent(move -> IntentTable.insertReplicated(tx,
                     IntentCommands.withState(move, new Released(pointer.object(), pointer.evidence()))));
         });
@@ -377,13 +381,13 @@ public final class ReplicationCommands {
 
     private Optional<VersionRow> unlessRescued(Optional<VersionRow> held) {
         if (held.isPresent() && DivergentTable.setAsideIfLocked(tx, held.get())) {
-            changed.add(held.get().key());
+            changedKeys.add(held.get().key());
             return Optional.empty();
         }
         return held;
     }
 
-    private void evict(VersionRow row) {
+    private void removeOrSetAside(VersionRow row) {
         if (!remove(Optional.of(row))) {
             ExpiredTable.setAsideDivergent(tx, List.of(row));
         }
@@ -398,13 +402,13 @@ public final class ReplicationCommands {
         held.ifPresent(row -> {
             if (history.isPresent()) {
                 HistoryBatches.setAsideReplica(tx, row, history.get());
-            } else if (HistoryNotes.exist(tx)) {
+            } else if (HistoryNotes.tableExists(tx)) {
                 // A late version that arrives after the promotion overwrites this one, as a client would.
                 HistoryBatches.retireOverwritten(tx, row, graces);
             } else {
                 VersionTable.remove(tx, row, graces);
             }
-            changed.add(row.key());
+            changedKeys.add(row.key());
         });
         return true;
     }
@@ -427,7 +431,7 @@ public final class ReplicationCommands {
         Set<SlotKey> listed = new HashSet<>();
         section.items().forEach(item -> listed.add(new SlotKey(item.key(), item.slot())));
         Optional<Mark> after = stretch.after();
-        List<VersionRow> page = slots(tx, after);
+        List<VersionRow> page = listVersionsAfter(tx, after);
         while (!page.isEmpty()) {
             for (VersionRow row : page) {
                 if (stretch.last().filter(last -> isAfter(row, last)).isPresent()) {
@@ -437,17 +441,18 @@ public final class ReplicationCommands {
                     boolean _ = remove(Optional.of(row));
                 }
             }
-            after = Optional.of(SectionBuilder.mark(page.getLast()));
-            page = slots(tx, after);
+            after = Optional.of(SectionBuilder.listingPositionOf(page.getLast()));
+            page = listVersionsAfter(tx, after);
         }
     }
 
     private record SlotKey(ObjectKey key, VersionId slot) {}
 
-    private static List<VersionRow> slots(Transaction tx, Optional<Mark> after) {
+    private static List<VersionRow> listVersionsAfter(Transaction tx, Optional<Mark> after) {
         return after.isEmpty()
-                ? Listings.slots(tx.file(), new byte[0], KeyRange.afterAllKeys(), PAGE_SIZE)
-                : Listings.slots(tx.file(), after.get().key().utf8(), after.get().position(), KeyRange.afterAllKeys(),
+                ? Listings.listVersionRows(tx.file(), new byte[0], KeyRange.afterAllKeys(), PAGE_SIZE)
+                : Listings.listVersionRows(tx.file(), after.get().key().utf8(), after.get().position(),
+                        KeyRange.afterAllKeys(),
                         PAGE_SIZE);
     }
 
@@ -457,13 +462,13 @@ public final class ReplicationCommands {
     }
 
     private void resolveCurrent() {
-        changed.forEach(key -> resolveCurrent(tx, key));
-        changed.clear();
+        changedKeys.forEach(key -> resolveCurrent(tx, key));
+        changedKeys.clear();
     }
 
     /** Makes a key's newest version current, unless it is a delete marker. */
     public static void resolveCurrent(Transaction tx, ObjectKey key) {
-        Optional<VersionRow> latest = NoncurrentTable.latest(tx.file(), key);
+        Optional<VersionRow> latest = NoncurrentTable.findNewest(tx.file(), key);
         Optional<VersionRow> current = VersionTable.findRow(tx.file(), key, null);
         if (latest.isEmpty() || current.filter(row -> row.value().stamp() > latest.get().value().stamp()).isPresent()) {
             return;
@@ -551,10 +556,10 @@ public final class ReplicationCommands {
 
     private static Set<SlotKey> allSlots(Transaction tx) {
         Set<SlotKey> places = new LinkedHashSet<>();
-        List<VersionRow> page = slots(tx, Optional.empty());
+        List<VersionRow> page = listVersionsAfter(tx, Optional.empty());
         while (!page.isEmpty()) {
             page.forEach(row -> places.add(new SlotKey(row.key(), row.publicId())));
-            page = slots(tx, Optional.of(SectionBuilder.mark(page.getLast())));
+            page = listVersionsAfter(tx, Optional.of(SectionBuilder.listingPositionOf(page.getLast())));
         }
         return places;
     }

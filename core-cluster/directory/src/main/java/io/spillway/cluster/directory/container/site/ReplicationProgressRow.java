@@ -30,7 +30,7 @@ public record ReplicationProgressRow(long highestStamp, boolean initialSyncDone,
     private static final String SELECT_LATE = "SELECT key, slot, reason, since, crc FROM late ";
 
     static ReplicationProgressRow load(Database file) {
-        return file.one("SELECT highest, whole, key, stamp, late, complete, crc FROM stream", row -> {
+        return file.queryFirst("SELECT highest, whole, key, stamp, late, complete, crc FROM stream", row -> {
             row.startChecksum();
             long highestStamp = row.number(1);
             boolean initialSyncDone = row.number(2) == 1;
@@ -38,7 +38,7 @@ public record ReplicationProgressRow(long highestStamp, boolean initialSyncDone,
             long stamp = row.number(4);
             ReplicationProgressRow stream = new ReplicationProgressRow(highestStamp, initialSyncDone, key == null
                     ? null
-                    : new Mark(Ids.key(key), stamp),
+                    : new Mark(Ids.toObjectKey(key), stamp),
                     row.number(5), row.number(6));
             row.verifyChecksum("stream", 7);
             return stream;
@@ -57,34 +57,34 @@ public record ReplicationProgressRow(long highestStamp, boolean initialSyncDone,
     }
 
     static void markLate(Transaction tx, ObjectKey key, VersionId slot, String reason) {
-        long since = tx.file().one(SELECT_LATE + "WHERE key=? AND slot=?", row -> row.number(4), key.utf8(),
-                Ids.raw(slot))
+        long since = tx.file().queryFirst(SELECT_LATE + "WHERE key=? AND slot=?", row -> row.number(4), key.utf8(),
+                Ids.toBytes(slot))
                 .orElse(tx.now());
-        tx.file().updateChecked("REPLACE INTO late VALUES (?,?,?,?,?)", key.utf8(), Ids.raw(slot), reason, since);
+        tx.file().updateChecked("REPLACE INTO late VALUES (?,?,?,?,?)", key.utf8(), Ids.toBytes(slot), reason, since);
     }
 
     static void clearLate(Transaction tx, ObjectKey key, VersionId slot) {
-        tx.file().update("DELETE FROM late WHERE key=? AND slot=?", key.utf8(), Ids.raw(slot));
+        tx.file().update("DELETE FROM late WHERE key=? AND slot=?", key.utf8(), Ids.toBytes(slot));
     }
 
     static boolean isLate(Database file, ObjectKey key, VersionId slot) {
-        return file.one("SELECT 1 FROM late WHERE key=? AND slot=?", _ -> true, key.utf8(), Ids.raw(slot))
+        return file.queryFirst("SELECT 1 FROM late WHERE key=? AND slot=?", _ -> true, key.utf8(), Ids.toBytes(slot))
                 .orElse(false);
     }
 
     static long countLate(Database file) {
-        return file.one("SELECT count(*) FROM late", row -> row.number(1)).orElse(0L);
+        return file.queryFirst("SELECT count(*) FROM late", row -> row.number(1)).orElse(0L);
     }
 
     /** Lists the slots that await data, in key order, after the given one. */
     public static List<LateSlot> listLate(Database file, Optional<LateSlot> after, int limit) {
-        return file.all(SELECT_LATE + "WHERE (key, slot)>(?,?) ORDER BY key, slot LIMIT ?", row -> {
+        return file.queryAll(SELECT_LATE + "WHERE (key, slot)>(?,?) ORDER BY key, slot LIMIT ?", row -> {
             row.startChecksum();
-            LateSlot slot = new LateSlot(Ids.key(row.bytes(1)), Ids.version(row.bytes(2)), row.text(3),
+            LateSlot slot = new LateSlot(Ids.toObjectKey(row.bytes(1)), Ids.toVersionId(row.bytes(2)), row.text(3),
                     Instant.ofEpochMilli(row.number(4)));
             row.verifyChecksum("late", 5);
             return slot;
         }, after.map(last -> last.key().utf8()).orElse(new byte[0]),
-                after.map(last -> Ids.raw(last.slot())).orElse(new byte[0]), limit);
+                after.map(last -> Ids.toBytes(last.slot())).orElse(new byte[0]), limit);
     }
 }

@@ -101,7 +101,7 @@ public final class SectionBuilder {
     }
 
     /** Returns the next section, or empty if the follower is up to date or unknown. */
-    public static Optional<Section> next(Database file, Ask request) {
+    public static Optional<Section> buildNext(Database file, Ask request) {
         // A log entry holds half as much again as the follower asks for. A long last item or the settings can exceed
         // that.
         for (int maxBytes = request.most();; maxBytes /= 2) {
@@ -109,7 +109,7 @@ public final class SectionBuilder {
                     new Ask(request.follower(), request.there(), request.again(), request.unsendable(),
                             request.readable(), maxBytes,
                             request.data(), request.mayOmit()))
-                    .next();
+                    .buildNext();
             // A limit of 1 leaves one item, and 0 only the settings.
             int least = next.filter(section -> section.settings().isPresent() && !section.items().isEmpty()).isPresent()
                     ? 0
@@ -132,7 +132,7 @@ public final class SectionBuilder {
                 .map(Item.Version.class::cast);
     }
 
-    private Optional<Section> next() {
+    private Optional<Section> buildNext() {
         Optional<ChangeTable.Follower> follower = ChangeTable.followers(file).stream()
                 .filter(each -> each.name().equals(request.follower())).findFirst();
         if (follower.isEmpty()) {
@@ -149,7 +149,7 @@ public final class SectionBuilder {
             List<Epoch> epochs = EpochTable.allEpochs(file);
             if (Section.lastCommonPosition(request.there().epochs(), epochs) < from
                     || from == header.lastChange && !request.there().epochs().equals(epochs)) {
-                return Optional.of(section(from, Optional.empty(), Optional.empty()));
+                return Optional.of(assembleSection(from, Optional.empty(), Optional.empty()));
             }
             if (from > header.lastChange) {
                 return Optional.empty();
@@ -159,7 +159,7 @@ public final class SectionBuilder {
         boolean needsInitialSync = !request.there().whole() && request.there().seeded().isEmpty();
         if (gap || needsInitialSync) {
             return Optional
-                    .of(section(header.lastChange, Optional.of(settings(file, header)),
+                    .of(assembleSection(header.lastChange, Optional.of(loadBucketSettings(file, header)),
                             Optional.of(addRange(Optional.empty()))));
         }
         List<Change> changes = ChangeTable.listAfter(file, from, MAX_ROWS);
@@ -186,7 +186,8 @@ public final class SectionBuilder {
                 : Optional.of(addRange(request.there().seeded()));
         return to == from && items.isEmpty() && stretch.isEmpty() && !isFull()
                 ? Optional.empty()
-                : Optional.of(section(to, settings ? Optional.of(settings(file, header)) : Optional.empty(), stretch));
+                : Optional.of(assembleSection(to,
+                        settings ? Optional.of(loadBucketSettings(file, header)) : Optional.empty(), stretch));
     }
 
     /**
@@ -197,21 +198,21 @@ public final class SectionBuilder {
     private void addChangedSlot(Change.Kind kind, ObjectKey key, VersionId slot) {
         Optional<Mark> listed = request.there().seeded();
         if (request.mayOmit().isPresent() && kind == Change.Kind.PUT && bytes > request.most() / REPEATED_SHARE
-                && listed.filter(mark -> compare(key, mark.key()) > 0).isPresent()) {
+                && listed.filter(mark -> compareKeys(key, mark.key()) > 0).isPresent()) {
             omitsAfter = listed;
         } else {
             addSlot(key, slot);
         }
     }
 
-    private Section section(long to, Optional<Settings> settings, Optional<Stretch> stretch) {
+    private Section assembleSection(long to, Optional<Settings> settings, Optional<Stretch> stretch) {
         // Nothing has happened between the last change and now.
         Instant complete = Instant.ofEpochMilli(to == header.lastChange ? header.time : ChangeTable.timeOf(file, to));
         List<Epoch> epochs = EpochTable.allEpochs(file);
         // A former primary may have changed its settings alone.
-        boolean rejoins = !request.there().epochs().equals(epochs) && DivergentTable.exists(file);
+        boolean rejoins = !request.there().epochs().equals(epochs) && DivergentTable.tableExists(file);
         return new Section(epochs, request.there().position(), to, complete, stretch,
-                rejoins ? Optional.of(settings(file, header)) : settings, items,
+                rejoins ? Optional.of(loadBucketSettings(file, header)) : settings, items,
                 renamed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(renamed.values())), omitsAfter,
                 history.upTo(to));
     }
@@ -224,14 +225,14 @@ public final class SectionBuilder {
         Stretch stretch = new Stretch(after, addRows(after));
         if (late) {
             ReplicationProgressRow.listLate(file, Optional.empty(), Integer.MAX_VALUE).stream()
-                    .filter(slot -> after.map(mark -> compare(slot.key(), mark.key()) >= 0).orElse(true)
-                            && stretch.last().map(mark -> compare(slot.key(), mark.key()) <= 0).orElse(true))
+                    .filter(slot -> after.map(mark -> compareKeys(slot.key(), mark.key()) >= 0).orElse(true)
+                            && stretch.last().map(mark -> compareKeys(slot.key(), mark.key()) <= 0).orElse(true))
                     .forEach(slot -> addSlot(slot.key(), slot.slot()));
         }
         return stretch;
     }
 
-    private static int compare(ObjectKey one, ObjectKey other) {
+    private static int compareKeys(ObjectKey one, ObjectKey other) {
         return Arrays.compareUnsigned(one.utf8(), other.utf8());
     }
 
@@ -239,22 +240,23 @@ public final class SectionBuilder {
     @SuppressWarnings("ReferenceEquality") // tests the position in the list
     private Optional<Mark> addRows(Optional<Mark> after) {
         List<VersionRow> rows = after.isEmpty()
-                ? Listings.slots(file, new byte[0], KeyRange.afterAllKeys(), MAX_ROWS)
-                : Listings.slots(file, after.get().key().utf8(), after.get().position(), KeyRange.afterAllKeys(),
+                ? Listings.listVersionRows(file, new byte[0], KeyRange.afterAllKeys(), MAX_ROWS)
+                : Listings.listVersionRows(file, after.get().key().utf8(), after.get().position(),
+                        KeyRange.afterAllKeys(),
                         MAX_ROWS);
-        if (isFull() && !rows.isEmpty() && compare(START.key(), rows.getFirst().key()) < 0) {
+        if (isFull() && !rows.isEmpty() && compareKeys(START.key(), rows.getFirst().key()) < 0) {
             return Optional.of(START);
         }
         for (VersionRow row : rows) {
             addSlot(row.key(), row.publicId(), Optional.of(row));
             if (isFull() && row != rows.getLast()) {
-                return Optional.of(mark(row));
+                return Optional.of(listingPositionOf(row));
             }
         }
-        return rows.size() < MAX_ROWS ? Optional.empty() : Optional.of(mark(rows.getLast()));
+        return rows.size() < MAX_ROWS ? Optional.empty() : Optional.of(listingPositionOf(rows.getLast()));
     }
 
-    static Mark mark(VersionRow row) {
+    static Mark listingPositionOf(VersionRow row) {
         return new Mark(row.key(), row.value().stamp());
     }
 
@@ -328,31 +330,32 @@ public final class SectionBuilder {
         if (reason != null) {
             return new Item.Late(row.key(), row.publicId(), reason);
         }
-        Optional<Metachunk> body = body(row);
+        Optional<Metachunk> body = inlineBodyOf(row);
         if (body.filter(small -> !hasValidChecksum(small)).isPresent()) {
             return new Item.Late(row.key(), row.publicId(), Section.DAMAGED_REASON);
         }
         ObjectVersion version = VersionTable.loadVersion(file, row);
         return new Item.Version(version.head(), row.version(), row.value().named(), row.value().stamp(),
                 Instant.ofEpochMilli(row.created()), row.modified(), row.digest(), row.value().metachunks(), body,
-                pointer(row),
+                remotePointerOf(row),
                 hasRenames ? Renames.find(file, row.version()).map(Renames.Keys::origin) : Optional.empty(),
                 Optional.ofNullable(row.exemptUntil()).map(Instant::ofEpochMilli),
                 Optional.ofNullable(row.lastRead()).map(Instant::ofEpochMilli), ReadTable.find(file, row));
     }
 
     /** Returns the location of a remote-only version, if the follower can read its target. */
-    private Optional<Pointer> pointer(VersionRow row) {
+    private Optional<Pointer> remotePointerOf(VersionRow row) {
         if (!sendsPointers || row.value().placement() != Placement.REMOTE
                 || !request.readable().containsKey(String.valueOf(row.value().target()))) {
             return Optional.empty();
         }
-        return VerificationTable.find(file, MetachunkTable.pack(file, row.rawId()))
+        return VerificationTable.find(file, MetachunkTable.packIdOf(file, row.rawId()))
                 .filter(held -> held.object().fingerprint().equals(request.readable().get(held.object().target())))
                 .map(held -> new Pointer(held.object(),
                         row.value().storageClass() == null ? "" : row.value().storageClass(), held.first(),
                         MetachunkTable.listFromOffset(file, row.rawId(), 0, 1).getFirst(),
-                        IntentTable.latest(file, row.version()).filter(move -> move.movement() instanceof Movement.Tier)
+                        IntentTable.findLatestForVersion(file, row.version())
+                                .filter(move -> move.movement() instanceof Movement.Tier)
                                 .map(move -> IntentCommands.withState(move, new Planned()))));
     }
 
@@ -363,7 +366,7 @@ public final class SectionBuilder {
     }
 
     /** The bytes of a small object, if they are in the file. */
-    private Optional<Metachunk> body(VersionRow row) {
+    private Optional<Metachunk> inlineBodyOf(VersionRow row) {
         if (row.value().metachunks() != 1) {
             return Optional.empty();
         }
@@ -376,7 +379,7 @@ public final class SectionBuilder {
                 : Optional.empty();
     }
 
-    static Settings settings(Database file, Header header) {
+    static Settings loadBucketSettings(Database file, Header header) {
         return new Settings(header.versioning, Optional.ofNullable(header.locking), TagTable.load(file),
                 LifecycleTable.find(file), NotificationTable.load(file), Optional.ofNullable(header.maxObjects),
                 Optional.ofNullable(header.maxBytes),

@@ -40,18 +40,20 @@ public final class SlotDigest {
     /** Digests up to {@code limit} slots after a mark. */
     public static Check of(Database file, Optional<Mark> after, int limit) {
         SlotDigest digest = new SlotDigest();
-        List<VersionRow> rows = slots(file, after, limit);
+        List<VersionRow> rows = listVersionsAfter(file, after, limit);
         rows.forEach(row -> digest.add(file, row));
-        return digest.check(file,
+        return digest.toCheckResult(file,
                 new Stretch(after,
-                        rows.size() < limit ? Optional.empty() : Optional.of(SectionBuilder.mark(rows.getLast()))));
+                        rows.size() < limit
+                                ? Optional.empty()
+                                : Optional.of(SectionBuilder.listingPositionOf(rows.getLast()))));
     }
 
     /** Digests all slots in a key range. */
     public static Check of(Database file, Stretch stretch) {
         SlotDigest digest = new SlotDigest();
         Optional<Mark> after = stretch.after();
-        List<VersionRow> page = slots(file, after, PAGE_SIZE);
+        List<VersionRow> page = listVersionsAfter(file, after, PAGE_SIZE);
         boolean inside = true;
         while (inside && !page.isEmpty()) {
             for (VersionRow row : page) {
@@ -60,35 +62,38 @@ public final class SlotDigest {
                     digest.add(file, row);
                 }
             }
-            after = Optional.of(SectionBuilder.mark(page.getLast()));
-            page = slots(file, after, PAGE_SIZE);
+            after = Optional.of(SectionBuilder.listingPositionOf(page.getLast()));
+            page = listVersionsAfter(file, after, PAGE_SIZE);
         }
-        return digest.check(file, stretch);
+        return digest.toCheckResult(file, stretch);
     }
 
-    private static List<VersionRow> slots(Database file, Optional<Mark> after, int limit) {
+    private static List<VersionRow> listVersionsAfter(Database file, Optional<Mark> after, int limit) {
         return after.isEmpty()
-                ? Listings.slots(file, new byte[0], KeyRange.afterAllKeys(), limit)
-                : Listings.slots(file, after.get().key().utf8(), after.get().position(), KeyRange.afterAllKeys(),
+                ? Listings.listVersionRows(file, new byte[0], KeyRange.afterAllKeys(), limit)
+                : Listings.listVersionRows(file, after.get().key().utf8(), after.get().position(),
+                        KeyRange.afterAllKeys(),
                         limit);
     }
 
-    private Check check(Database file, Stretch stretch) {
+    private Check toCheckResult(Database file, Stretch stretch) {
         Header header = Header.load(file);
-        return new Check(header.lastChange, stretch, slots, bytes, remote, Ids.hex(sha256.digest()),
-                stretch.after().isEmpty() ? Optional.of(SectionBuilder.settings(file, header)) : Optional.empty(),
+        return new Check(header.lastChange, stretch, slots, bytes, remote, Ids.toHex(sha256.digest()),
+                stretch.after().isEmpty()
+                        ? Optional.of(SectionBuilder.loadBucketSettings(file, header))
+                        : Optional.empty(),
                 Optional.of(exemptions), Optional.of(reads));
     }
 
     /** Two sites may have stored the same attributes at different format levels, and so in different encodings. */
     private static int checksumAttributes(Database file, VersionRow version) {
         int stored = version.value().attributes();
-        return stored == 0 ? 0 : file.one("SELECT value FROM attributes WHERE version=?", row -> {
+        return stored == 0 ? 0 : file.queryFirst("SELECT value FROM attributes WHERE version=?", row -> {
             row.startChecksum();
             byte[] value = row.bytes(1);
             row.verifyExpectedChecksum("attributes", stored);
             return value;
-        }, version.rawId()).map(value -> file.checksumOf(ExtrasCodec.canonical(value))).orElse(0);
+        }, version.rawId()).map(value -> file.checksumOf(ExtrasCodec.toCanonicalEncoding(value))).orElse(0);
     }
 
     private void add(Database file, VersionRow row) {

@@ -43,7 +43,7 @@ public final class BatchRows {
         List<Generation> wanted = found.stream().map(stored -> stored.intent().generation()).toList();
         BatchRows rows = ofVersions(tx, wanted);
         found.forEach(stored -> rows.intents.put(stored.intent().id(), stored));
-        MetachunkTable.firstRows(tx.file(), wanted.stream().map(version -> Ids.raw(version.version())).toList())
+        MetachunkTable.firstRows(tx.file(), wanted.stream().map(version -> Ids.toBytes(version.version())).toList())
                 .forEach(row -> rows.metachunks.put(ByteBuffer.wrap(row.owner()), row));
         return rows;
     }
@@ -69,6 +69,6 @@ public final class BatchRows {
         MetachunkTable.MetachunkRow first = metachunks.remove(ByteBuffer.wrap(version.rawId()));
         return first != null && version.value().metachunks() == 1
                 ? List.of(first)
-                : MetachunkTable.rows(tx.file(), version.rawId());
+                : MetachunkTable.rowsOfOwner(tx.file(), version.rawId());
     }
 }

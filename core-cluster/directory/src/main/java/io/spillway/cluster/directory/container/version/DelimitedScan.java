@@ -40,7 +40,7 @@ final class DelimitedScan<T> {
     private final List<String> prefixes = new ArrayList<>();
     private @Nullable T lastRow;
     private @Nullable String lastPrefix;
-    private boolean more;
+    private boolean hasMore;
 
     DelimitedScan(Source<T> source, Function<T, byte[]> key, String prefix, String delimiter) {
         this.source = source;
@@ -58,7 +58,7 @@ final class DelimitedScan<T> {
     }
 
     boolean isTruncated() {
-        return more;
+        return hasMore;
     }
 
     /** The page's last entry, if it is a row. */
@@ -89,7 +89,7 @@ final class DelimitedScan<T> {
             byte @Nullable [] jump = null;
             for (T row : batch) {
                 if (rows.size() + prefixes.size() >= limit) {
-                    more = true;
+                    hasMore = true;
                     return;
                 }
                 Optional<byte[]> folded = commonPrefixOf(key.apply(row));

@@ -53,7 +53,7 @@ public final class ExtrasCodec {
     }
 
     /** Returns the CBOR form of stored attributes, which is the same at every format level. */
-    public static byte[] canonical(byte[] stored) {
+    public static byte[] toCanonicalEncoding(byte[] stored) {
         return stored[0] == COMPACT ? Cbor.encode(decode(stored)) : stored;
     }
 

@@ -26,7 +26,7 @@ public final class FileTimeTable {
     public static final String TIME = "coalesce((SELECT time FROM file_time WHERE version=v.version), v.created)";
     /** One command indexes this many versions, which blocks writers for a few milliseconds. */
     private static final int BACKFILL_BATCH_SIZE = 500;
-    private static final RowWrite REPLACE = RowWrite.into("REPLACE", "file_time", 3);
+    private static final RowWrite REPLACE = RowWrite.insertInto("REPLACE", "file_time", 3);
 
     private FileTimeTable() {}
 
@@ -36,7 +36,7 @@ public final class FileTimeTable {
 
     /** Returns the last indexed key, or empty if the backfill is complete. */
     private static Optional<byte[]> backfillPosition(Database file) {
-        return file.one("SELECT position FROM fill WHERE name='file_time'",
+        return file.queryFirst("SELECT position FROM fill WHERE name='file_time'",
                 row -> Objects.requireNonNullElse(row.bytesOrNull(1), new byte[0]));
     }
 
@@ -52,7 +52,7 @@ public final class FileTimeTable {
     /** Indexes a version that has become current, from its stored metadata. */
     static void insert(Transaction tx, VersionRow version) {
         if (version.value().attributes() != 0 && tx.header().level.isAtLeast(FormatLevel.V24)) {
-            insert(tx, version, VersionTable.metadata(tx.file(), version));
+            insert(tx, version, VersionTable.loadUserMetadata(tx.file(), version));
         }
     }
 

@@ -33,7 +33,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 public final class Listings {
     private Listings() {}
 
-    public static VersionPage versions(Database file, ListRequest request) {
+    public static VersionPage listVersionPage(Database file, ListRequest request) {
         DelimitedScan<ObjectVersion> scan = new DelimitedScan<>(new Versions(file), version -> version.key().utf8(),
                 request.prefix(), request.delimiter());
         byte[] after = Ids.utf8(request.after());
@@ -43,7 +43,7 @@ public final class Listings {
         return new VersionPage(scan.rows(), scan.prefixes(), scan.isTruncated() ? last : Optional.empty());
     }
 
-    public static FileOperations.DetailedListing details(Database file, ListRequest request) {
+    public static FileOperations.DetailedListing listWithDetails(Database file, ListRequest request) {
         Detailed objects = new Detailed(file, Header.load(file).name);
         DelimitedScan<Details> scan = new DelimitedScan<>(objects, row -> row.stat().ref().key().utf8(),
                 request.prefix(),
@@ -74,7 +74,7 @@ public final class Listings {
                 ? VersionCursor.resolve(file, request)
                 : OptionalLong.empty();
         scan.collectPage((source, high, limit) -> marked.isPresent()
-                ? new AllVersions(file).resume(after, marked.getAsLong(), high, limit)
+                ? new AllVersions(file).resumeListing(after, marked.getAsLong(), high, limit)
                 : source.from(low, high, limit), request.limit());
         List<VersionListing.Entry> entries = new ArrayList<>();
         // The marker's key has shown its latest version on an earlier page, unless all of those have been deleted.
@@ -82,7 +82,7 @@ public final class Listings {
                 .anyMatch(latest -> latest.value().stamp() >= marked.getAsLong());
         byte[] passed = shown ? after : new byte[0];
         for (VersionRow row : scan.rows()) {
-            entries.add(entry(file, container, row, !Arrays.equals(row.keyBytes(), passed)));
+            entries.add(toListingEntry(file, container, row, !Arrays.equals(row.keyBytes(), passed)));
             passed = row.keyBytes();
         }
         if (!scan.isTruncated()) {
@@ -94,24 +94,25 @@ public final class Listings {
                 last.map(row -> VersionCursor.position(file, row)).orElseGet(OptionalLong::empty));
     }
 
-    private static VersionListing.Entry entry(Database file, ContainerName container, VersionRow row, boolean latest) {
+    private static VersionListing.Entry toListingEntry(Database file, ContainerName container, VersionRow row,
+            boolean latest) {
         return row.isMarker()
                 ? new VersionListing.Marker(row.marker(), latest)
                 : new VersionListing.Version(row.publicId(),
-                        VersionTable.summary(file, row).stat(container), latest);
+                        VersionTable.loadForListing(file, row).stat(container), latest);
     }
 
     /** Lists the versions and delete markers in a key range, by key and then newest first. */
-    public static List<VersionRow> slots(Database file, byte[] low, byte[] high, int limit) {
+    public static List<VersionRow> listVersionRows(Database file, byte[] low, byte[] high, int limit) {
         return new AllVersions(file).from(low, high, limit);
     }
 
     /** Lists the versions and delete markers that follow the given key and stamp. */
-    public static List<VersionRow> slots(Database file, byte[] key, long stamp, byte[] high, int limit) {
+    public static List<VersionRow> listVersionRows(Database file, byte[] key, long stamp, byte[] high, int limit) {
         return new AllVersions(file).listAfter(key, stamp, high, limit);
     }
 
-    public static UploadListing uploads(Database file, UploadListRequest request) {
+    public static UploadListing listUploads(Database file, UploadListRequest request) {
         Uploads uploads = new Uploads(file);
         DelimitedScan<UploadEntry> scan = new DelimitedScan<>(uploads, upload -> upload.head().key().utf8(),
                 request.prefix(), request.delimiter());
@@ -148,7 +149,7 @@ public final class Listings {
     private record Detailed(Database file, ContainerName container) implements DelimitedScan.Source<Details> {
         @Override
         public List<Details> from(byte[] low, byte[] high, int limit) {
-            return VersionTable.details(file, container, low, high, limit);
+            return VersionTable.listDetails(file, container, low, high, limit);
         }
 
         @Override
@@ -160,7 +161,7 @@ public final class Listings {
     private record Versions(Database file) implements DelimitedScan.Source<ObjectVersion> {
         @Override
         public List<ObjectVersion> from(byte[] low, byte[] high, int limit) {
-            return VersionTable.range(file, low, high, limit);
+            return VersionTable.listKeyRange(file, low, high, limit);
         }
 
         @Override
@@ -174,7 +175,7 @@ public final class Listings {
         @Override
         public List<VersionRow> from(byte[] low, byte[] high, int limit) {
             Deque<VersionRow> current = new ArrayDeque<>(VersionTable.listRows(file, low, high, limit));
-            Deque<VersionRow> former = new ArrayDeque<>(NoncurrentTable.range(file, low, high, limit));
+            Deque<VersionRow> former = new ArrayDeque<>(NoncurrentTable.listKeyRange(file, low, high, limit));
             List<VersionRow> merged = new ArrayList<>();
             while (merged.size() < limit && !(current.isEmpty() && former.isEmpty())) {
                 boolean next = former.isEmpty() || (!current.isEmpty()
@@ -193,7 +194,7 @@ public final class Listings {
          * Resumes after a version of an earlier page. If that version and all newer ones were deleted, an older one is
          * now current.
          */
-        private List<VersionRow> resume(byte[] key, long stamp, byte[] high, int limit) {
+        private List<VersionRow> resumeListing(byte[] key, long stamp, byte[] high, int limit) {
             List<VersionRow> found = new ArrayList<>(VersionTable.listRows(file, key, Ids.successor(key), 1));
             found.removeIf(current -> current.value().stamp() >= stamp);
             found.addAll(listAfter(key, stamp, high, limit - found.size()));
@@ -201,7 +202,7 @@ public final class Listings {
         }
 
         private List<VersionRow> listAfter(byte[] key, long stamp, byte[] high, int limit) {
-            List<VersionRow> found = new ArrayList<>(NoncurrentTable.older(file, key, stamp, limit));
+            List<VersionRow> found = new ArrayList<>(NoncurrentTable.listOlderThan(file, key, stamp, limit));
             if (found.size() < limit) {
                 found.addAll(from(Ids.successor(key), high, limit - found.size()));
             }
@@ -213,7 +214,7 @@ public final class Listings {
     private record Uploads(Database file) implements DelimitedScan.Source<UploadEntry> {
         @Override
         public List<UploadEntry> from(byte[] low, byte[] high, int limit) {
-            return file.all("SELECT " + UploadTable.COLUMNS + " INDEXED BY upload_open"
+            return file.queryAll("SELECT " + UploadTable.COLUMNS + " INDEXED BY upload_open"
                     + " WHERE completed IS NULL AND key>=? AND key<? ORDER BY key, id LIMIT ?", UploadTable::read, low,
                     high, limit);
         }
@@ -224,9 +225,9 @@ public final class Listings {
         }
 
         private List<UploadEntry> listAfter(byte[] key, UploadId id, byte[] high, int limit) {
-            return file.all("SELECT " + UploadTable.COLUMNS + " INDEXED BY upload_open"
+            return file.queryAll("SELECT " + UploadTable.COLUMNS + " INDEXED BY upload_open"
                     + " WHERE completed IS NULL AND (key, id)>(?,?) AND key<? ORDER BY key, id LIMIT ?",
-                    UploadTable::read, key, Ids.raw(id), high, limit);
+                    UploadTable::read, key, Ids.toBytes(id), high, limit);
         }
     }
 }

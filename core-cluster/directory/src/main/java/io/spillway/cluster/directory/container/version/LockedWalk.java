@@ -48,18 +48,20 @@ public final class LockedWalk implements RemoteCalls.Cursor {
         return over;
     }
 
-    public Optional<ObjectKey> step(Database file) {
+    public Optional<ObjectKey> findLockedInNextPage(Database file) {
         Transaction tx = readTransaction(file);
         return nextPage(file).stream().filter(row -> row.value().lock().isInForce(tx)).map(VersionRow::key).findFirst();
     }
 
     /** The remote objects of the next versions that are under compliance retention, each with the latest end. */
-    public Map<RemoteObject, Instant> retained(Database file) {
+    public Map<RemoteObject, Instant> retainedPacksInNextPage(Database file) {
         Transaction tx = readTransaction(file);
         Map<RemoteObject, Instant> retained = new HashMap<>();
         for (VersionRow row : nextPage(file)) {
-            retention(tx, row).ifPresent(until -> VerificationTable.findByVersion(file, row.rawId()).ifPresent(
-                    held -> retained.merge(held.object(), until, BinaryOperator.maxBy(Comparator.naturalOrder()))));
+            complianceRetentionEnd(tx, row)
+                    .ifPresent(until -> VerificationTable.findByVersion(file, row.rawId()).ifPresent(
+                            held -> retained.merge(held.object(), until,
+                                    BinaryOperator.maxBy(Comparator.naturalOrder()))));
         }
         return retained;
     }
@@ -68,10 +70,10 @@ public final class LockedWalk implements RemoteCalls.Cursor {
     public Optional<Instant> retainedUntil(Database file, List<Generation> versions) {
         Transaction tx = readTransaction(file);
         return versions.stream().flatMap(one -> IntentCommands.findGeneration(tx, one).stream())
-                .flatMap(row -> retention(tx, row).stream()).max(Comparator.naturalOrder());
+                .flatMap(row -> complianceRetentionEnd(tx, row).stream()).max(Comparator.naturalOrder());
     }
 
-    private static Optional<Instant> retention(Transaction tx, VersionRow row) {
+    private static Optional<Instant> complianceRetentionEnd(Transaction tx, VersionRow row) {
         VersionLock lock = row.value().lock();
         return lock.terms().retention().filter(_ -> lock.hasComplianceRetention(tx)).map(ObjectLock.Retention::until);
     }

@@ -26,8 +26,8 @@ import io.spillway.cluster.directory.sqlite.Row;
  * alone, so these cost them nothing. Where a marker is the latest of its key, the key has no current version.
  */
 public final class NoncurrentTable {
-    public static final String COLUMNS =
-            "v.key, v.version, v.size, v.created, v.last_read, v.stays, v.touched, v.value,"
+    public static final String COLUMNS = "v.key, v.version, v.size, v.created, v.last_read, v.stays,"
+            + " v.touched, v.value,"
             + " v.stamp, v.named, v.crc";
     private static final String SELECT_ROW = "SELECT " + COLUMNS + " FROM former v ";
     private static final String SELECT_WITH_ATTRIBUTES = "SELECT " + COLUMNS
@@ -53,7 +53,7 @@ public final class NoncurrentTable {
         return find(file, SELECT_ROW, NoncurrentTable::read, key, version);
     }
 
-    static Optional<ObjectVersion> exact(Database file, ObjectKey key, VersionId version) {
+    static Optional<ObjectVersion> findVersionById(Database file, ObjectKey key, VersionId version) {
         return find(file, SELECT_WITH_ATTRIBUTES, row -> {
             VersionRow narrow = read(row);
             return narrow.isMarker()
@@ -65,38 +65,39 @@ public final class NoncurrentTable {
     private static <T> Optional<T> find(Database file, String select, Row.Reader<T> reader, ObjectKey key,
             VersionId version) {
         return version.equals(VersionId.NULL)
-                ? file.one(select + "WHERE v.key=? AND v.named=0", reader, key.utf8())
-                : file.one(select + "WHERE v.version=? AND v.key=?", reader, Ids.raw(version), key.utf8());
+                ? file.queryFirst(select + "WHERE v.key=? AND v.named=0", reader, key.utf8())
+                : file.queryFirst(select + "WHERE v.version=? AND v.key=?", reader, Ids.toBytes(version), key.utf8());
     }
 
     /** Returns a key's newest noncurrent version or delete marker. */
-    public static Optional<VersionRow> latest(Database file, ObjectKey key) {
-        return older(file, key.utf8(), Long.MAX_VALUE, 1).stream().findFirst();
+    public static Optional<VersionRow> findNewest(Database file, ObjectKey key) {
+        return listOlderThan(file, key.utf8(), Long.MAX_VALUE, 1).stream().findFirst();
     }
 
     /** The delete marker of a key that has nothing else. */
     public static Optional<VersionRow> findSoleMarker(Database file, ObjectKey key) {
-        List<VersionRow> latest = older(file, key.utf8(), Long.MAX_VALUE, 2);
+        List<VersionRow> latest = listOlderThan(file, key.utf8(), Long.MAX_VALUE, 2);
         return latest.size() == 1 ? Optional.of(latest.getFirst()).filter(VersionRow::isMarker) : Optional.empty();
     }
 
     /** Lists a key's rows with a lower stamp, newest first. */
-    public static List<VersionRow> older(Database file, byte[] key, long stamp, int limit) {
-        return file.all(SELECT_ROW + "WHERE v.key=? AND v.stamp<? ORDER BY v.stamp DESC LIMIT ?", NoncurrentTable::read,
+    public static List<VersionRow> listOlderThan(Database file, byte[] key, long stamp, int limit) {
+        return file.queryAll(SELECT_ROW + "WHERE v.key=? AND v.stamp<? ORDER BY v.stamp DESC LIMIT ?",
+                NoncurrentTable::read,
                 key,
                 stamp, limit);
     }
 
     /** Lists rows with keys from {@code low}, inclusive, to {@code high}, exclusive, by key and then newest first. */
-    public static List<VersionRow> range(Database file, byte[] low, byte[] high, int limit) {
-        return file.all(SELECT_ROW + "WHERE v.key>=? AND v.key<? ORDER BY v.key, v.stamp DESC LIMIT ?",
+    public static List<VersionRow> listKeyRange(Database file, byte[] low, byte[] high, int limit) {
+        return file.queryAll(SELECT_ROW + "WHERE v.key>=? AND v.key<? ORDER BY v.key, v.stamp DESC LIMIT ?",
                 NoncurrentTable::read,
                 low, high, limit);
     }
 
     /** Lists rows after an ID, in ID order, which is roughly chronological. */
     public static List<VersionRow> listAfter(Database file, byte[] version, int limit) {
-        return file.all(SELECT_ROW + "INDEXED BY former_version WHERE v.version>? ORDER BY v.version LIMIT ?",
+        return file.queryAll(SELECT_ROW + "INDEXED BY former_version WHERE v.version>? ORDER BY v.version LIMIT ?",
                 NoncurrentTable::read, version, limit);
     }
 
@@ -129,9 +130,9 @@ public final class NoncurrentTable {
 
     /** Makes a key's newest remaining version current, unless it is a delete marker. */
     public static void promoteLatest(Transaction tx, ObjectKey key) {
-        latest(tx.file(), key).filter(latest -> !latest.isMarker())
+        findNewest(tx.file(), key).filter(latest -> !latest.isMarker())
                 // Mark the version as touched, so that policies evaluate it again.
-                .ifPresent(latest -> toggleCurrent(tx, latest.touched(tx)));
+                .ifPresent(latest -> toggleCurrent(tx, latest.withTouchTime(tx)));
     }
 
     /** Makes a current version noncurrent, or a noncurrent version current. */
@@ -150,7 +151,7 @@ public final class NoncurrentTable {
     /** Stores a delete marker as another site has it. */
     public static VersionRow insertMarker(Transaction tx, Item.Marker marker) {
         long time = marker.modified().toEpochMilli();
-        VersionRow row = new VersionRow(marker.key().utf8(), Ids.raw(marker.version()), 0, time, null, null, null,
+        VersionRow row = new VersionRow(marker.key().utf8(), Ids.toBytes(marker.version()), 0, time, null, null, null,
                 new Value("", marker.by(), NO_DIGEST, 0, marker.stamp(), marker.named(), time, 0, Placement.MARKER,
                         null, null,
                         VersionLock.NONE, Tags.NONE),

@@ -50,7 +50,7 @@ public final class ObjectCommands {
         }
         Optional<VersionRow> current = command.condition() instanceof WriteCondition.Always
                 ? VersionTable.findRow(tx.file(), command.head().key(), null)
-                : current(tx, command.head().key());
+                : findCurrentRow(tx, command.head().key());
         return commit(tx, command, state, current, Optional.empty());
     }
 
@@ -59,21 +59,21 @@ public final class ObjectCommands {
         if (!isConditionMet(command.condition(), current)) {
             return new Outcome.Refused(conditionRefusal(current));
         }
-        Optional<Refusal> unlockable = VersionLock.refusal(tx, command.head().lock());
+        Optional<Refusal> unlockable = VersionLock.findRefusal(tx, command.head().lock());
         if (unlockable.isPresent()) {
             return new Outcome.Refused(unlockable.get());
         }
-        byte[] write = Ids.raw(command.write());
-        byte[] version = Ids.raw(command.version());
+        byte[] write = Ids.toBytes(command.write());
+        byte[] version = Ids.toBytes(command.version());
         // Only a write that was begun can have staged metachunks; the others are spared the queries.
         boolean staged = state == WriteState.OPEN;
         if (staged && !command.version().value().equals(command.write().value())) {
-            MetachunkTable.reassign(tx, write, version, 0, 0);
+            MetachunkTable.changeOwner(tx, write, version, 0, 0);
         }
         for (Metachunk metachunk : command.metachunks()) {
             MetachunkTable.insert(tx, version, write, metachunk);
         }
-        Extent extent = staged ? MetachunkTable.extent(tx.file(), version) : Extent.of(command.metachunks());
+        Extent extent = staged ? MetachunkTable.extentOf(tx.file(), version) : Extent.of(command.metachunks());
         if (!extent.isComplete(command.head().storedSize())) {
             return new Outcome.Refused(new Refusal.WriteMismatch("the metachunks hold " + extent.bytes()
                     + " bytes of an object of " + command.head().storedSize()));
@@ -84,7 +84,7 @@ public final class ObjectCommands {
             WriteTable.commitNew(tx, write, extent.inFiles());
         }
         List<byte[]> blocks = staged
-                ? MetachunkTable.blocks(tx.file(), version)
+                ? MetachunkTable.blockChecksumsOf(tx.file(), version)
                 : command.metachunks().stream().map(each -> each.blocks().bytes()).toList();
         putCurrent(tx, version, command.head(), blocks, current, command.graces(), lastRead);
         return new Outcome.Written(command.version(), tx.date(), tx.publicId(command.version()));
@@ -104,19 +104,19 @@ public final class ObjectCommands {
     private static void putCurrent(Transaction tx, byte[] version, ObjectHead head, List<byte[]> blocks,
             Optional<VersionRow> former, Graces graces, Optional<Instant> lastRead) {
         NoncurrentTable.supersede(tx, head.key(), former, graces);
-        tx.recordChange(Change.Kind.PUT, VersionTable.insert(tx, version, head, digest(blocks), blocks.size(),
+        tx.recordChange(Change.Kind.PUT, VersionTable.insert(tx, version, head, digestOfBlocks(blocks), blocks.size(),
                 lastRead),
                 former);
     }
 
-    public static byte[] digest(List<byte[]> blocks) {
+    public static byte[] digestOfBlocks(List<byte[]> blocks) {
         MessageDigest all = Digests.sha256();
         blocks.forEach(all::update);
         return all.digest();
     }
 
     public static Outcome delete(Transaction tx, DeleteObject command) {
-        Optional<VersionRow> current = current(tx, command.key());
+        Optional<VersionRow> current = findCurrentRow(tx, command.key());
         Optional<VersionRow> target = command.version().isEmpty()
                 ? current
                 : VersionTable.findRow(tx.file(), command.key(), command.version().get());
@@ -129,12 +129,12 @@ public final class ObjectCommands {
             tx.recordChange(Change.Kind.MARKER, marker, current);
             return new Outcome.Marked(marker.publicId());
         }
-        Optional<Refusal> locked = target.flatMap(found -> found.value().lock().refusal(tx, command.bypass()));
+        Optional<Refusal> locked = target.flatMap(found -> found.value().lock().findRefusal(tx, command.bypass()));
         if (locked.isPresent()) {
             return new Outcome.Refused(locked.get());
         }
         target.ifPresent(found -> {
-            HistoryBatches.retire(tx, found, command.graces());
+            HistoryBatches.moveToHistoryOrRemove(tx, found, command.graces());
             if (found.isCurrent() || current.isEmpty()) {
                 NoncurrentTable.promoteLatest(tx, found.key());
             }
@@ -149,18 +149,19 @@ public final class ObjectCommands {
     public static Outcome encrypt(Transaction tx, ObjectCommand.EncryptObject command) {
         ObjectHead head = command.commit().head();
         ObjectHead plain = head.withKeyAndAttributes(head.key(), Envelope.replace(head.attributes(), Optional.empty()));
-        Optional<VersionRow> found = current(tx, head.key()).filter(row -> row.version().equals(command.expected())
-                && !row.value().named() && (row.value().placement() == VersionRow.Placement.LOCAL
-                        || hasProtectionCopy(tx, row))
-                && VersionTable.loadVersion(tx.file(), row).head().equals(plain));
+        Optional<VersionRow> found = findCurrentRow(tx, head.key())
+                .filter(row -> row.version().equals(command.expected())
+                        && !row.value().named() && (row.value().placement() == VersionRow.Placement.LOCAL
+                                || hasProtectionCopy(tx, row))
+                        && VersionTable.loadVersion(tx.file(), row).head().equals(plain));
         if (found.isEmpty() || tx.header().versioning == Versioning.ENABLED) {
             return new Outcome.Refused(new Refusal.ConditionFailed());
         }
         VersionRow old = found.get();
-        Outcome outcome = HistoryLog.rewrite(tx, old, command.commit().version(),
-                () -> commit(tx.importing(old.modified()), command.commit()));
+        Outcome outcome = HistoryLog.rewriteVersion(tx, old, command.commit().version(),
+                () -> commit(tx.withImportTime(old.modified()), command.commit()));
         if (outcome instanceof Outcome.Written) {
-            VersionRow made = current(tx, head.key()).orElseThrow();
+            VersionRow made = findCurrentRow(tx, head.key()).orElseThrow();
             Long lastRead = old.lastRead() == null ? null : Math.max(old.lastRead(), made.created());
             new VersionRow(made.keyBytes(), made.rawId(), made.size(), made.created(), lastRead, old.exemptUntil(),
                     tx.now(),
@@ -175,9 +176,9 @@ public final class ObjectCommands {
     }
 
     public static Outcome importObject(Transaction tx, ObjectCommand.ImportObject command) {
-        Outcome outcome = commit(tx.importing(command.modified()), command.commit());
+        Outcome outcome = commit(tx.withImportTime(command.modified()), command.commit());
         if (outcome instanceof Outcome.Written && command.lastRead().isPresent()) {
-            VersionRow made = current(tx, command.commit().head().key()).orElseThrow();
+            VersionRow made = findCurrentRow(tx, command.commit().head().key()).orElseThrow();
             made.withLastRead(tx, Math.max(command.lastRead().get().toEpochMilli(), made.created())).update(tx);
         }
         return outcome;
@@ -196,7 +197,7 @@ public final class ObjectCommands {
             CommitObject commit = object.commit();
             WriteState state = writes.getOrDefault(commit.write(), WriteState.UNKNOWN);
             if (state == WriteState.UNKNOWN && Extent.of(commit.metachunks()).isComplete(commit.head().storedSize())) {
-                outcomes.add(commit(tx.importing(object.modified()), commit, state,
+                outcomes.add(commit(tx.withImportTime(object.modified()), commit, state,
                         Optional.ofNullable(current.get(commit.head().key())), object.lastRead()));
             } else {
                 outcomes.add(new Outcome.Refused(WriteTable.refuseCommit(state)
@@ -211,13 +212,13 @@ public final class ObjectCommands {
             return new Outcome.Refused(new Refusal.WrongVersioning(
                     "bucket " + tx.header().name + " takes delete markers only with versioning enabled"));
         }
-        return delete(tx.importing(command.modified()), new DeleteObject(command.container(), command.key(),
+        return delete(tx.withImportTime(command.modified()), new DeleteObject(command.container(), command.key(),
                 Optional.empty(), command.condition(), command.marker(), command.graces()));
     }
 
     /** Replaces attributes in place. The version keeps its ID, because its data and locations are unchanged. */
     public static Outcome replaceAttributes(Transaction tx, ReplaceAttributes command) {
-        Optional<VersionRow> current = current(tx, command.key());
+        Optional<VersionRow> current = findCurrentRow(tx, command.key());
         if (!isConditionMet(command.condition(), current)) {
             return new Outcome.Refused(conditionRefusal(current));
         }
@@ -229,7 +230,7 @@ public final class ObjectCommands {
         if (isImmutable(tx, current.get()) || !current.get().version().equals(command.expected())) {
             return new Outcome.Refused(new Refusal.VersionStays());
         }
-        ObjectVersion expected = VersionTable.current(tx.file(), command.key()).orElseThrow();
+        ObjectVersion expected = VersionTable.findCurrent(tx.file(), command.key()).orElseThrow();
         HistoryLog.beforeEdit(tx, current.get());
         VersionTable.replaceAttributes(tx, current.get(), expected, command.attributes(), command.tags());
         tx.recordChange(Change.Kind.ATTRIBUTES, current.get());
@@ -246,7 +247,7 @@ public final class ObjectCommands {
     }
 
     public static Outcome updateAttributes(Transaction tx, ObjectCommand.UpdateAttributes command) {
-        Optional<VersionRow> current = current(tx, command.key()).filter(row -> row.hasId(command.version())
+        Optional<VersionRow> current = findCurrentRow(tx, command.key()).filter(row -> row.hasId(command.version())
                 && VersionTable.loadVersion(tx.file(), row).head().attributes().equals(command.expected()));
         if (current.isEmpty()) {
             return new Outcome.Refused(new Refusal.ConditionFailed());
@@ -256,7 +257,7 @@ public final class ObjectCommands {
         }
         HistoryLog.beforeEdit(tx, current.get());
         VersionTable.editAttributes(tx, current.get(), _ -> command.attributes());
-        VersionTable.reindex(tx, current.get(), command.attributes());
+        VersionTable.reindexFileTimes(tx, current.get(), command.attributes());
         tx.recordChange(Change.Kind.ATTRIBUTES, current.get());
         return new Outcome.Done();
     }
@@ -293,7 +294,7 @@ public final class ObjectCommands {
     }
 
     /** Finds the current version and, if there is none, verifies that damage is not hiding it. */
-    public static Optional<VersionRow> current(Transaction tx, ObjectKey key) {
+    public static Optional<VersionRow> findCurrentRow(Transaction tx, ObjectKey key) {
         Optional<VersionRow> current = VersionTable.findRow(tx.file(), key, null);
         if (current.isEmpty()) {
             VersionTable.verifyAbsent(tx.file(), key.utf8());

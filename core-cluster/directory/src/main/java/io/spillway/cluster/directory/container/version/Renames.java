@@ -35,7 +35,7 @@ public final class Renames {
     public record Keys(ObjectKey origin, ObjectKey present) {}
 
     public static Outcome apply(Transaction tx, ObjectCommand.RenameObjects command) {
-        Optional<Outcome> repeated = command.token().flatMap(token -> TokenTable.outcome(tx, token));
+        Optional<Outcome> repeated = command.token().flatMap(token -> TokenTable.findRecordedOutcome(tx, token));
         if (repeated.isPresent()) {
             return repeated.get();
         }
@@ -52,7 +52,7 @@ public final class Renames {
     }
 
     private static boolean rename(Transaction tx, ObjectCommand.RenameObjects.Rename rename, Graces graces) {
-        Optional<VersionRow> source = ObjectCommands.current(tx, rename.from())
+        Optional<VersionRow> source = ObjectCommands.findCurrentRow(tx, rename.from())
                 .filter(row -> row.hasId(rename.version()));
         Optional<VersionRow> replaced = VersionTable.findRow(tx.file(), rename.to(), null);
         VersionId found = replaced.map(VersionRow::version).orElse(VersionId.NULL);
@@ -63,7 +63,7 @@ public final class Renames {
             replaced.ifPresent(row -> HistoryBatches.retireOverwritten(tx, row, graces));
             source.get().delete(tx);
             tx.recordChange(Change.Kind.DELETE, source.get());
-            VersionRow renamed = source.get().renamed(tx, rename.to(), tx.nextStamp());
+            VersionRow renamed = source.get().withKeyAndStamp(tx, rename.to(), tx.nextStamp());
             insert(tx, renamed, find(tx.file(), rename.version()).map(Keys::origin).orElse(rename.from()));
             tx.recordChange(Change.Kind.PUT, renamed, replaced);
         }
@@ -85,12 +85,12 @@ public final class Renames {
     public static void insert(Transaction tx, VersionRow renamed, ObjectKey origin) {
         renamed.insert(tx);
         saveKeys(tx, renamed.version(), new Keys(origin, renamed.key()));
-        IntentTable.rekey(tx, renamed);
+        IntentTable.updateObjectKey(tx, renamed);
     }
 
     public static void saveKeys(Transaction tx, VersionId version, Keys keys) {
         if (tx.header().level.isAtLeast(FormatLevel.V24)) {
-            tx.file().updateChecked("REPLACE INTO renamed VALUES (?,?,?,?)", Ids.raw(version), keys.origin.utf8(),
+            tx.file().updateChecked("REPLACE INTO renamed VALUES (?,?,?,?)", Ids.toBytes(version), keys.origin.utf8(),
                     keys.present.utf8());
         }
     }
@@ -103,19 +103,19 @@ public final class Renames {
 
     public static boolean hasRenames(Database file) {
         return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24)
-                && file.one("SELECT 1 FROM renamed LIMIT 1", _ -> true).isPresent();
+                && file.queryFirst("SELECT 1 FROM renamed LIMIT 1", _ -> true).isPresent();
     }
 
     /** Returns the original and current keys of a renamed version. The file must be at level 24 or higher. */
     public static Optional<Keys> find(Database file, VersionId version) {
-        return file.one("SELECT version, origin, key, crc FROM renamed WHERE version=?", row -> {
+        return file.queryFirst("SELECT version, origin, key, crc FROM renamed WHERE version=?", row -> {
             row.startChecksum();
             row.bytes(1);
             byte[] origin = row.bytes(2);
             byte[] present = row.bytes(3);
             row.verifyChecksum("renamed", 4);
-            return new Keys(Ids.key(origin), Ids.key(present));
-        }, Ids.raw(version));
+            return new Keys(Ids.toObjectKey(origin), Ids.toObjectKey(present));
+        }, Ids.toBytes(version));
     }
 
     /** The row of a version that was renamed. */
@@ -133,12 +133,12 @@ public final class Renames {
     /** The present keys of the first versions that left a key after a position of the change log. */
     public static List<Section.Renamed> renamesFrom(Database file, ObjectKey key, long position) {
         return file
-                .all("""
+                .queryAll("""
                         SELECT DISTINCT c.version FROM change c INDEXED BY change_renamed CROSS JOIN renamed r ON \
                         r.version=c.version
                         WHERE c.kind='DELETE' AND c.way='COPY' AND c.key=? AND c.position>? ORDER BY c.position LIMIT \
                         ?""",
-                        row -> Ids.version(row.bytes(1)), key.utf8(), position, MAX_RENAMES_PER_KEY)
+                        row -> Ids.toVersionId(row.bytes(1)), key.utf8(), position, MAX_RENAMES_PER_KEY)
                 .stream().flatMap(version -> {
                     Keys keys = find(file, version).orElseThrow();
                     return VersionTable.findRow(file, keys.present, version).stream()

@@ -17,8 +17,8 @@ final class TokenTable {
     private TokenTable() {}
 
     /** The answer to a request whose token is known. */
-    static Optional<Outcome> outcome(Transaction tx, FileOperations.ClientToken token) {
-        return tx.file().one("SELECT id, request, time, crc FROM token WHERE id=?", row -> {
+    static Optional<Outcome> findRecordedOutcome(Transaction tx, FileOperations.ClientToken token) {
+        return tx.file().queryFirst("SELECT id, request, time, crc FROM token WHERE id=?", row -> {
             row.startChecksum();
             row.text(1);
             String request = row.text(2);

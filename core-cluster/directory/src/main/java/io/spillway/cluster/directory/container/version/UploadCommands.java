@@ -44,7 +44,7 @@ public final class UploadCommands {
     private UploadCommands() {}
 
     public static Outcome begin(Transaction tx, BeginUpload command) {
-        Optional<Refusal> unlockable = VersionLock.refusal(tx, command.head().lock());
+        Optional<Refusal> unlockable = VersionLock.findRefusal(tx, command.head().lock());
         if (unlockable.isPresent()) {
             return new Outcome.Refused(unlockable.get());
         }
@@ -62,16 +62,16 @@ public final class UploadCommands {
         if (refusal.isPresent()) {
             return new Outcome.Refused(refusal.get());
         }
-        byte[] write = Ids.raw(command.write());
+        byte[] write = Ids.toBytes(command.write());
         for (Metachunk metachunk : command.metachunks()) {
             MetachunkTable.insert(tx, write, write, metachunk);
         }
-        MetachunkTable.Extent extent = MetachunkTable.extent(tx.file(), write);
+        MetachunkTable.Extent extent = MetachunkTable.extentOf(tx.file(), write);
         if (!extent.isComplete(Envelope.storedPartSize(upload.get().head().attributes(), command.size()))) {
             return new Outcome.Refused(new Refusal.WriteMismatch("the metachunks hold " + extent.bytes()
                     + " bytes of a part of " + command.size()));
         }
-        UploadTable.part(tx.file(), command.upload(), command.number()).ifPresent(former -> {
+        UploadTable.findPart(tx.file(), command.upload(), command.number()).ifPresent(former -> {
             MetachunkTable.dropAll(tx, former.write());
             UploadTable.deletePart(tx, command.upload(), former);
         });
@@ -89,9 +89,9 @@ public final class UploadCommands {
         if (known.get().completed().isPresent()) {
             return repeatedCompletion(tx, head.key(), known.get().completed().get());
         }
-        Optional<VersionRow> current = ObjectCommands.current(tx, head.key());
+        Optional<VersionRow> current = ObjectCommands.findCurrentRow(tx, head.key());
         Map<Integer, Part> parts = new HashMap<>();
-        UploadTable.parts(tx.file(), command.upload()).forEach(part -> parts.put(part.number(), part));
+        UploadTable.listParts(tx.file(), command.upload()).forEach(part -> parts.put(part.number(), part));
         List<Part> chosen = new ArrayList<>();
         for (int number : command.numbers()) {
             Part part = parts.remove(number);
@@ -100,7 +100,7 @@ public final class UploadCommands {
             }
             chosen.add(part);
         }
-        if (!etag(chosen).equals(command.etag())) {
+        if (!multipartEtag(chosen).equals(command.etag())) {
             return refusePartsChanged("a part was uploaded again");
         }
         if (!ObjectCommands.isConditionMet(head.condition(), current)
@@ -108,7 +108,7 @@ public final class UploadCommands {
             return new Outcome.Refused(ObjectCommands.conditionRefusal(current));
         }
         parts.values().stream().sorted().forEach(unused -> MetachunkTable.dropAll(tx, unused.write()));
-        assemble(tx, command, known.get(), chosen, current);
+        assembleParts(tx, command, known.get(), chosen, current);
         return new Outcome.Written(command.version(), tx.date(), tx.publicId(command.version()));
     }
 
@@ -124,13 +124,13 @@ public final class UploadCommands {
         return new Outcome.Refused(new Refusal.PartsChanged(reason));
     }
 
-    private static void assemble(Transaction tx, CompleteUpload command, UploadEntry upload, List<Part> chosen,
+    private static void assembleParts(Transaction tx, CompleteUpload command, UploadEntry upload, List<Part> chosen,
             Optional<VersionRow> former) {
-        byte[] version = Ids.raw(command.version());
+        byte[] version = Ids.toBytes(command.version());
         int index = 0;
         long offset = 0;
         for (Part part : chosen) {
-            MetachunkTable.reassign(tx, part.write(), version, index, offset);
+            MetachunkTable.changeOwner(tx, part.write(), version, index, offset);
             index += part.metachunks();
             offset += Envelope.storedPartSize(upload.head().attributes(), part.size());
         }
@@ -147,7 +147,7 @@ public final class UploadCommands {
         ObjectHead object = new ObjectHead(head.key(), chosen.stream().mapToLong(Part::size).sum(), command.etag(),
                 attributes, head.tags(),
                 command.checksums(), head.storagePolicy(), chosen.stream().map(Part::size).toList(), head.lock());
-        ObjectCommands.putCurrent(tx, version, object, MetachunkTable.blocks(tx.file(), version), former,
+        ObjectCommands.putCurrent(tx, version, object, MetachunkTable.blockChecksumsOf(tx.file(), version), former,
                 command.graces());
         UploadTable.deleteParts(tx, command.upload());
         UploadTable.markCompleted(tx, upload, version);
@@ -155,7 +155,7 @@ public final class UploadCommands {
     }
 
     /** S3's ETag of a multipart object: the MD5 of the parts' MD5s, a dash, their number. */
-    private static String etag(List<Part> parts) {
+    private static String multipartEtag(List<Part> parts) {
         MessageDigest md5 = Digests.md5();
         parts.forEach(part -> md5.update(HexFormat.of().parseHex(part.etag())));
         return HexFormat.of().formatHex(md5.digest()) + "-" + parts.size();
@@ -174,19 +174,19 @@ public final class UploadCommands {
     }
 
     private static Instant lastTouched(Transaction tx, UploadEntry upload) {
-        return UploadTable.parts(tx.file(), upload.id()).stream().map(part -> Instant.ofEpochMilli(part.modified()))
+        return UploadTable.listParts(tx.file(), upload.id()).stream().map(part -> Instant.ofEpochMilli(part.modified()))
                 .reduce(upload.begun(), (one, other) -> one.isAfter(other) ? one : other);
     }
 
     /** Removes an open upload; the chunks of its parts become garbage. */
     public static void discard(Transaction tx, UploadId upload) {
-        UploadTable.parts(tx.file(), upload).forEach(part -> MetachunkTable.dropAll(tx, part.write()));
+        UploadTable.listParts(tx.file(), upload).forEach(part -> MetachunkTable.dropAll(tx, part.write()));
         deleteRows(tx, upload);
     }
 
     /** Removes an upload without recording garbage, because it may have been completed after this backup. */
     public static void discardKeepingChunks(Transaction tx, UploadId upload) {
-        UploadTable.parts(tx.file(), upload).forEach(part -> WriteTable.abortKeepingChunks(tx, part.write()));
+        UploadTable.listParts(tx.file(), upload).forEach(part -> WriteTable.abortKeepingChunks(tx, part.write()));
         deleteRows(tx, upload);
     }
 

@@ -38,33 +38,33 @@ public final class UploadTable {
         Optional<byte[]> completed = Optional.ofNullable(row.bytesOrNull(5));
         row.numberOrNull(6);
         row.verifyChecksum("upload", 7);
-        return new UploadEntry(new UploadId(Ids.hex(id)), Cbor.decode(head, UploadHead.class),
-                Instant.ofEpochMilli(begun), completed.map(Ids::version));
+        return new UploadEntry(new UploadId(Ids.toHex(id)), Cbor.decode(head, UploadHead.class),
+                Instant.ofEpochMilli(begun), completed.map(Ids::toVersionId));
     }
 
     public static Optional<UploadEntry> find(Database file, UploadId upload) {
-        return file.one("SELECT " + COLUMNS + " WHERE id=?", UploadTable::read, Ids.raw(upload));
+        return file.queryFirst("SELECT " + COLUMNS + " WHERE id=?", UploadTable::read, Ids.toBytes(upload));
     }
 
     public static List<UploadId> listOpen(Database file) {
-        return file.all("SELECT id FROM upload WHERE completed IS NULL ORDER BY key, id",
-                row -> new UploadId(Ids.hex(row.bytes(1))));
+        return file.queryAll("SELECT id FROM upload WHERE completed IS NULL ORDER BY key, id",
+                row -> new UploadId(Ids.toHex(row.bytes(1))));
     }
 
     public static void insert(Transaction tx, UploadId upload, UploadHead head) {
-        tx.file().updateChecked("INSERT INTO upload VALUES (?,?,?,?,?,?,?)", Ids.raw(upload), head.key().utf8(),
+        tx.file().updateChecked("INSERT INTO upload VALUES (?,?,?,?,?,?,?)", Ids.toBytes(upload), head.key().utf8(),
                 tx.now(),
                 Cbor.encode(head), null, null);
     }
 
     public static void markCompleted(Transaction tx, UploadEntry upload, byte[] version) {
-        tx.file().updateChecked("INSERT OR REPLACE INTO upload VALUES (?,?,?,?,?,?,?)", Ids.raw(upload.id()),
+        tx.file().updateChecked("INSERT OR REPLACE INTO upload VALUES (?,?,?,?,?,?,?)", Ids.toBytes(upload.id()),
                 upload.head().key().utf8(), upload.begun().toEpochMilli(), Cbor.encode(upload.head()), version,
                 tx.now());
     }
 
     static void delete(Transaction tx, UploadId upload) {
-        tx.file().update("DELETE FROM upload WHERE id=?", Ids.raw(upload));
+        tx.file().update("DELETE FROM upload WHERE id=?", Ids.toBytes(upload));
     }
 
     /** A stored part. Parts sort by number. */
@@ -96,21 +96,23 @@ public final class UploadTable {
                 Cbor.decodeList(checksums, Checksum.class), etagAndNonce.length == 1 ? "" : etagAndNonce[1]);
     }
 
-    static Optional<Part> part(Database file, UploadId upload, int number) {
-        return file.one(SELECT_PART + "WHERE upload=? AND number=?", UploadTable::readPart, Ids.raw(upload), number);
+    static Optional<Part> findPart(Database file, UploadId upload, int number) {
+        return file.queryFirst(SELECT_PART + "WHERE upload=? AND number=?", UploadTable::readPart, Ids.toBytes(upload),
+                number);
     }
 
-    public static List<Part> parts(Database file, UploadId upload) {
-        return parts(file, upload, 0, Integer.MAX_VALUE);
+    public static List<Part> listParts(Database file, UploadId upload) {
+        return listParts(file, upload, 0, Integer.MAX_VALUE);
     }
 
-    public static List<Part> parts(Database file, UploadId upload, int after, int limit) {
-        return file.all(SELECT_PART + "WHERE upload=? AND number>? ORDER BY number LIMIT ?", UploadTable::readPart,
-                Ids.raw(upload), after, limit);
+    public static List<Part> listParts(Database file, UploadId upload, int after, int limit) {
+        return file.queryAll(SELECT_PART + "WHERE upload=? AND number>? ORDER BY number LIMIT ?", UploadTable::readPart,
+                Ids.toBytes(upload), after, limit);
     }
 
     public static void insertPart(Transaction tx, CommitPart part, byte[] write, int metachunks) {
-        tx.file().updateChecked("INSERT INTO part VALUES (?,?,?,?,?,?,?,?,?)", Ids.raw(part.upload()), part.number(),
+        tx.file().updateChecked("INSERT INTO part VALUES (?,?,?,?,?,?,?,?,?)", Ids.toBytes(part.upload()),
+                part.number(),
                 write,
                 part.size(), part.etag() + part.nonce().map(NONCE_SEPARATOR::concat).orElse(""), tx.now(), metachunks,
                 Cbor.encodeList(part.checksums(), Checksum.class));
@@ -118,13 +120,13 @@ public final class UploadTable {
     }
 
     static void deletePart(Transaction tx, UploadId upload, Part part) {
-        tx.file().update("DELETE FROM part WHERE upload=? AND number=?", Ids.raw(upload), part.number());
+        tx.file().update("DELETE FROM part WHERE upload=? AND number=?", Ids.toBytes(upload), part.number());
         tx.header().partBytes -= part.size();
     }
 
     static void deleteParts(Transaction tx, UploadId upload) {
-        byte[] id = Ids.raw(upload);
-        tx.header().partBytes -= tx.file().one("SELECT coalesce(sum(size),0) FROM part WHERE upload=?",
+        byte[] id = Ids.toBytes(upload);
+        tx.header().partBytes -= tx.file().queryFirst("SELECT coalesce(sum(size),0) FROM part WHERE upload=?",
                 row -> row.number(1), id).orElse(0L);
         tx.file().update("DELETE FROM part WHERE upload=?", id);
     }

@@ -40,8 +40,8 @@ final class VersionCursor {
     private static Optional<Long> firstOlder(Database file, ObjectKey key, VersionId deleted) {
         return VersionTable.findRow(file, key, null).filter(current -> looksOlder(current, deleted))
                 .map(current -> current.value().stamp())
-                .or(() -> file.one("SELECT stamp FROM former WHERE key=? AND +version<? AND created<=?"
-                        + " ORDER BY stamp DESC LIMIT 1", row -> row.number(1), key.utf8(), Ids.raw(deleted),
+                .or(() -> file.queryFirst("SELECT stamp FROM former WHERE key=? AND +version<? AND created<=?"
+                        + " ORDER BY stamp DESC LIMIT 1", row -> row.number(1), key.utf8(), Ids.toBytes(deleted),
                         deleted.writtenAt().toEpochMilli()));
     }
 
@@ -53,7 +53,7 @@ final class VersionCursor {
     static OptionalLong position(Database file, VersionRow last) {
         long stamp = last.value().stamp();
         VersionId id = last.publicId();
-        List<VersionRow> others = new ArrayList<>(NoncurrentTable.older(file, last.keyBytes(), Long.MAX_VALUE,
+        List<VersionRow> others = new ArrayList<>(NoncurrentTable.listOlderThan(file, last.keyBytes(), Long.MAX_VALUE,
                 MAX_VERSIONS_CHECKED));
         VersionTable.findRow(file, last.key(), null).ifPresent(others::add);
         others.removeIf(row -> row.value().stamp() == stamp);

@@ -54,11 +54,11 @@ public record VersionLock(ObjectLock terms, long ends) {
 
     /** Returns whether the lock forbids deleting the version without a bypass. */
     public boolean isInForce(Transaction tx) {
-        return refusal(tx, Bypass.NONE).isPresent();
+        return findRefusal(tx, Bypass.NONE).isPresent();
     }
 
     /** Why the version must not be removed now. */
-    Optional<Refusal> refusal(Transaction tx, Bypass bypass) {
+    Optional<Refusal> findRefusal(Transaction tx, Bypass bypass) {
         if (hasLegalHold()) {
             return Optional.of(new Refusal.Locked("it is under a legal hold"));
         }
@@ -90,7 +90,7 @@ public record VersionLock(ObjectLock terms, long ends) {
     }
 
     /** Returns why the requested lock cannot be set, if it cannot. */
-    static Optional<Refusal> refusal(Transaction tx, ObjectLock asked) {
+    static Optional<Refusal> findRefusal(Transaction tx, ObjectLock asked) {
         if (asked.equals(ObjectLock.NONE)) {
             return Optional.empty();
         }
@@ -112,34 +112,36 @@ public record VersionLock(ObjectLock terms, long ends) {
         Optional<Retention> retention = asked.retention().or(() -> settings.retention().map(byDefault -> new Retention(
                 byDefault.mode(),
                 Instant.ofEpochMilli(tx.clock()).atOffset(ZoneOffset.UTC).plus(byDefault.period()).toInstant())));
-        return new VersionLock(new ObjectLock(retention, asked.hold()), ends(tx, retention));
+        return new VersionLock(new ObjectLock(retention, asked.hold()), retentionEndInSafeTime(tx, retention));
     }
 
     /** Returns a replicated version's lock. This site measures the elapsed time itself. */
     static VersionLock ofReplicated(Transaction tx, ObjectLock terms) {
-        return terms.equals(ObjectLock.NONE) ? NONE : new VersionLock(terms, ends(tx, terms.retention()));
+        return terms.equals(ObjectLock.NONE)
+                ? NONE
+                : new VersionLock(terms, retentionEndInSafeTime(tx, terms.retention()));
     }
 
     /** Returns the weakest lock that honours both: any legal hold, the stricter mode and the later date. */
-    public VersionLock strengthened(Transaction tx, ObjectLock other) {
+    public VersionLock withStricterTerms(Transaction tx, ObjectLock other) {
         Optional<Retention> theirs = other.retention().filter(given -> given.until().toEpochMilli() > tx.clock());
         Optional<Retention> retention = theirs
-                .map(given -> activeRetention(tx, Bypass.NONE).map(own -> stronger(own, given)).orElse(given))
+                .map(given -> activeRetention(tx, Bypass.NONE).map(own -> stricterRetention(own, given)).orElse(given))
                 .or(terms::retention);
         return new VersionLock(new ObjectLock(retention, other.hold().filter(LegalHold.ON::equals).or(terms::hold)),
-                Math.max(ends, ends(tx, theirs)));
+                Math.max(ends, retentionEndInSafeTime(tx, theirs)));
     }
 
-    private static Retention stronger(Retention one, Retention other) {
+    private static Retention stricterRetention(Retention one, Retention other) {
         return new Retention(one.mode() == Mode.COMPLIANCE ? one.mode() : other.mode(),
                 one.until().isAfter(other.until()) ? one.until() : other.until());
     }
 
-    private static long ends(Transaction tx, Optional<Retention> retention) {
+    private static long retentionEndInSafeTime(Transaction tx, Optional<Retention> retention) {
         return retention.map(given -> tx.safeTime() + given.until().toEpochMilli() - tx.clock()).orElse(Long.MIN_VALUE);
     }
 
-    public static Outcome change(Transaction tx, LockObject command) {
+    public static Outcome changeLock(Transaction tx, LockObject command) {
         if (tx.header().locking == null) {
             return new Outcome.Refused(new Refusal.NotLocking());
         }
@@ -161,14 +163,14 @@ public record VersionLock(ObjectLock terms, long ends) {
             }
             case ObjectLock.Change.Retain(Optional<Retention> retention) -> {
                 ObjectLock terms = new ObjectLock(retention, before.terms.hold());
-                Optional<Refusal> refusal = refusal(tx, terms)
+                Optional<Refusal> refusal = findRefusal(tx, terms)
                         .or(() -> before.refuseWeakening(tx, retention, command.bypass()));
                 if (refusal.isPresent()) {
                     return new Outcome.Refused(refusal.get());
                 }
                 // With a clock set ahead, a later date must not shorten the remaining duration.
                 long least = before.activeRetention(tx, command.bypass()).isPresent() ? before.ends : Long.MIN_VALUE;
-                after = new VersionLock(terms, Math.max(least, ends(tx, retention)));
+                after = new VersionLock(terms, Math.max(least, retentionEndInSafeTime(tx, retention)));
             }
         }
         version.get().withValue(tx, version.get().value().withLock(after)).update(tx);
@@ -176,7 +178,7 @@ public record VersionLock(ObjectLock terms, long ends) {
         return new Outcome.Done();
     }
 
-    public static Outcome retain(Transaction tx, TieringCommand.RetainVersions command) {
+    public static Outcome retainVersions(Transaction tx, TieringCommand.RetainVersions command) {
         if (tx.header().locking == null) {
             return new Outcome.Refused(new Refusal.NotLocking());
         }
@@ -190,7 +192,8 @@ public record VersionLock(ObjectLock terms, long ends) {
             if (version.isPresent()) {
                 VersionRow row = version.get();
                 row.withValue(tx, row.value().withLock(
-                        row.value().lock().strengthened(tx, new ObjectLock(Optional.of(retention), Optional.empty()))))
+                        row.value().lock().withStricterTerms(tx,
+                                new ObjectLock(Optional.of(retention), Optional.empty()))))
                         .update(tx);
                 tx.recordChange(Change.Kind.LOCK, row);
                 locked++;
@@ -207,7 +210,7 @@ public record VersionLock(ObjectLock terms, long ends) {
                 .map(bound -> retentionRefusal(tx, bound));
     }
 
-    public static Outcome configure(Transaction tx, LockContainer command) {
+    public static Outcome configureBucketLock(Transaction tx, LockContainer command) {
         if (tx.header().versioning != Versioning.ENABLED) {
             return new Outcome.Refused(new Refusal.WrongVersioning(
                     "Versioning must be 'Enabled' on the bucket to apply a Object Lock configuration"));

@@ -37,9 +37,9 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
         @Nullable Long touched, Value value, RowTable table) {
     private static final String COLUMNS = "key version size created last_read stays touched value ";
     private static final String MUTABLE = "last_read stays touched value crc";
-    private static final RowWrite INSERT_CURRENT = RowWrite.into("INSERT", "version", 9);
-    private static final RowWrite INSERT_FORMER = RowWrite.into("INSERT", "former", 11);
-    private static final RowWrite INSERT_EXPIRED = RowWrite.into("INSERT", "expired", 11);
+    private static final RowWrite INSERT_CURRENT = RowWrite.insertInto("INSERT", "version", 9);
+    private static final RowWrite INSERT_FORMER = RowWrite.insertInto("INSERT", "former", 11);
+    private static final RowWrite INSERT_EXPIRED = RowWrite.insertInto("INSERT", "expired", 11);
     private static final RowWrite UPDATE_CURRENT = RowWrite.update("version", COLUMNS + "crc", "key version", MUTABLE);
     private static final RowWrite UPDATE_FORMER = RowWrite.update("former", COLUMNS + "stamp named crc", "key stamp",
             MUTABLE);
@@ -124,7 +124,7 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
         return new VersionRow(keyBytes, rawId, size, created, lastRead, exemptUntil, tx.now(), other, table);
     }
 
-    public VersionRow touched(Transaction tx) {
+    public VersionRow withTouchTime(Transaction tx) {
         return withValue(tx, value);
     }
 
@@ -152,7 +152,7 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
     }
 
     /** Returns this row under a new key, marked as touched because policies select by key. */
-    public VersionRow renamed(Transaction tx, ObjectKey key, long stamp) {
+    public VersionRow withKeyAndStamp(Transaction tx, ObjectKey key, long stamp) {
         return new VersionRow(key.utf8(), rawId, size, created, lastRead, exemptUntil, tx.now(), value.withStamp(stamp),
                 table);
     }
@@ -250,7 +250,7 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
 
     /** Whether this is the version that is asked for, by its id or as {@link VersionId#NULL}. */
     public boolean hasId(VersionId wanted) {
-        return wanted.equals(VersionId.NULL) ? !value.named : Arrays.equals(rawId, Ids.raw(wanted));
+        return wanted.equals(VersionId.NULL) ? !value.named : Arrays.equals(rawId, Ids.toBytes(wanted));
     }
 
     /** Returns the ID that clients see if versioning was ever enabled. */
@@ -259,16 +259,16 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
     }
 
     public ObjectKey key() {
-        return Ids.key(keyBytes);
+        return Ids.toObjectKey(keyBytes);
     }
 
     public VersionId version() {
-        return Ids.version(rawId);
+        return Ids.toVersionId(rawId);
     }
 
     /** Returns the digest of the version's block checksums, in hex. */
     public String digest() {
-        return Ids.hex(value.blocksDigest);
+        return Ids.toHex(value.blocksDigest);
     }
 
     public Instant modified() {
@@ -307,7 +307,8 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
             byte[] digest = new byte[DIGEST_BYTES];
             value.get(digest);
             VersionLock lock = (flags & LOCKED_FLAG) == 0 ? VersionLock.NONE : VersionLock.read(value);
-            return new Value(text(value), text(value), digest, metachunks, stamp, (flags & NAMED_FLAG) != 0, modified,
+            return new Value(readText(value), readText(value), digest, metachunks, stamp, (flags & NAMED_FLAG) != 0,
+                    modified,
                     attributes, placement, textOrNull(value), textOrNull(value), lock, tags.apply(value));
         }
 
@@ -342,38 +343,38 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
             }
             Map<String, String> pairs = new HashMap<>();
             while (value.hasRemaining()) {
-                pairs.put(text(value), text(value));
+                pairs.put(readText(value), readText(value));
             }
             return new Tags(pairs);
         }
 
-        private static String text(ByteBuffer value) {
+        private static String readText(ByteBuffer value) {
             byte[] text = new byte[value.getShort()];
             value.get(text);
             return new String(text, StandardCharsets.UTF_8);
         }
 
         private static @Nullable String textOrNull(ByteBuffer value) {
-            String text = text(value);
+            String text = readText(value);
             return text.isEmpty() ? null : text;
         }
 
         /** The target that the column names, if one holds the bytes; the rest is not read. */
-        public static Optional<String> target(byte[] value) {
-            return value[PLACEMENT_OFFSET] == 0 ? Optional.empty() : Optional.of(text(skipStrings(value, 2)));
+        public static Optional<String> decodeTarget(byte[] value) {
+            return value[PLACEMENT_OFFSET] == 0 ? Optional.empty() : Optional.of(readText(skipStrings(value, 2)));
         }
 
         public static boolean isLocal(byte[] value) {
             return PLACEMENTS.get(value[PLACEMENT_OFFSET]) != Placement.REMOTE;
         }
 
-        public static VersionLock lock(byte[] value) {
+        public static VersionLock decodeLock(byte[] value) {
             return (value[PLACEMENT_OFFSET - 1] & LOCKED_FLAG) == 0
                     ? VersionLock.NONE
                     : VersionLock.read(ByteBuffer.wrap(value).position(PLACEMENT_OFFSET + 1 + DIGEST_BYTES));
         }
 
-        public static Tags tags(byte[] value) {
+        public static Tags decodeTags(byte[] value) {
             return readTags(skipStrings(value, 4));
         }
 
@@ -388,20 +389,20 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
         }
 
         Value withPlacement(Placement place, @Nullable String where, @Nullable String as) {
-            return with(modifiedMillis, attributes, place, where, as, lock, tags);
+            return copyWith(modifiedMillis, attributes, place, where, as, lock, tags);
         }
 
         public Value withLock(VersionLock other) {
-            return with(modifiedMillis, attributes, placement, target, storageClass, other, tags);
+            return copyWith(modifiedMillis, attributes, placement, target, storageClass, other, tags);
         }
 
         Value withTags(Tags others) {
-            return with(modifiedMillis, attributes, placement, target, storageClass, lock, others);
+            return copyWith(modifiedMillis, attributes, placement, target, storageClass, lock, others);
         }
 
         /** Returns this value with a new modification time and attributes checksum. */
-        Value modified(long time, int checksum) {
-            return with(time, checksum, placement, target, storageClass, lock, tags);
+        Value withModification(long time, int checksum) {
+            return copyWith(time, checksum, placement, target, storageClass, lock, tags);
         }
 
         private Value withStamp(long other) {
@@ -415,7 +416,8 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
         }
 
         /** Replaces the mutable fields of this value. */
-        private Value with(long modified, int checksum, Placement place, @Nullable String where, @Nullable String as,
+        private Value copyWith(long modified, int checksum, Placement place, @Nullable String where,
+                @Nullable String as,
                 VersionLock held, Tags others) {
             return new Value(etag, policy, blocksDigest, metachunks, stamp, named, modified, checksum, place, where, as,
                     held, others);

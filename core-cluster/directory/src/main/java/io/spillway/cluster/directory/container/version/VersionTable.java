@@ -65,12 +65,12 @@ import org.jspecify.annotations.Nullable;
  * versions in {@link ExpiredTable}.
  */
 public final class VersionTable {
-    public static final String COLUMNS =
-            "v.key, v.version, v.size, v.created, v.last_read, v.stays, v.touched, v.value, v.crc";
+    public static final String COLUMNS = "v.key, v.version, v.size, v.created, v.last_read, v.stays, v.touched,"
+            + " v.value, v.crc";
     private static final String SELECT_ROW = "SELECT " + COLUMNS + " FROM version v ";
     private static final String SELECT_WITH_ATTRIBUTES = "SELECT " + COLUMNS
             + ", a.value FROM version v LEFT JOIN attributes a ON a.version=v.version ";
-    private static final RowWrite INSERT_ATTRIBUTES = RowWrite.into("INSERT", "attributes", 2);
+    private static final RowWrite INSERT_ATTRIBUTES = RowWrite.insertInto("INSERT", "attributes", 2);
     /** The last read time has this granularity, so that most reads cause no write. */
     public static final Duration LAST_READ_GRANULARITY = Duration.ofHours(24);
 
@@ -96,10 +96,10 @@ public final class VersionTable {
      * @param column the index of the attributes column
      */
     public static ObjectVersion loadVersion(VersionRow versionRow, Row row, int column) throws SQLException {
-        return of(versionRow, extras(versionRow, row, column));
+        return of(versionRow, readExtras(versionRow, row, column));
     }
 
-    public static Extras extras(VersionRow versionRow, Row row, int column) throws SQLException {
+    public static Extras readExtras(VersionRow versionRow, Row row, int column) throws SQLException {
         Extras extras = Extras.NONE;
         if (versionRow.value().attributes() != 0) {
             row.startChecksum();
@@ -126,40 +126,41 @@ public final class VersionTable {
 
     /** Returns a random sample of current versions by creation time, or all of them if there are few. */
     public static List<ObjectVersion> sample(Database file, int count, RandomGenerator random) {
-        List<ObjectVersion> all = file.all(SELECT_WITH_ATTRIBUTES + "ORDER BY v.created, v.key, v.version LIMIT "
+        List<ObjectVersion> all = file.queryAll(SELECT_WITH_ATTRIBUTES + "ORDER BY v.created, v.key, v.version LIMIT "
                 + (count + 1),
                 VersionTable::read);
         if (all.size() <= count) {
             return all;
         }
-        long first = file.one("SELECT created FROM version ORDER BY created LIMIT 1", row -> row.number(1)).orElse(0L);
-        long last = file.one("SELECT created FROM version ORDER BY created DESC LIMIT 1", row -> row.number(1))
+        long first = file.queryFirst("SELECT created FROM version ORDER BY created LIMIT 1", row -> row.number(1))
+                .orElse(0L);
+        long last = file.queryFirst("SELECT created FROM version ORDER BY created DESC LIMIT 1", row -> row.number(1))
                 .orElse(-1L);
         Map<VersionId, ObjectVersion> sample = new LinkedHashMap<>();
         for (int i = 0; i < count && first <= last; i++) {
-            file.one(SELECT_WITH_ATTRIBUTES + "WHERE v.created>=? ORDER BY v.created, v.key, v.version LIMIT 1",
+            file.queryFirst(SELECT_WITH_ATTRIBUTES + "WHERE v.created>=? ORDER BY v.created, v.key, v.version LIMIT 1",
                     VersionTable::read,
                     random.nextLong(first, last + 1)).ifPresent(found -> sample.put(found.version(), found));
         }
         return List.copyOf(sample.values());
     }
 
-    public static Optional<ObjectVersion> current(Database file, ObjectKey key) {
-        return verifyIfAbsent(file, key, file.one(SELECT_WITH_ATTRIBUTES + "WHERE v.key=?", VersionTable::read,
+    public static Optional<ObjectVersion> findCurrent(Database file, ObjectKey key) {
+        return verifyIfAbsent(file, key, file.queryFirst(SELECT_WITH_ATTRIBUTES + "WHERE v.key=?", VersionTable::read,
                 key.utf8()));
     }
 
-    public static Optional<ObjectVersion> exact(Database file, ObjectKey key, VersionId version) {
-        return current(file, key)
+    public static Optional<ObjectVersion> findVersionById(Database file, ObjectKey key, VersionId version) {
+        return findCurrent(file, key)
                 .filter(found -> version.equals(VersionId.NULL)
                         ? found.publicId().isEmpty()
                         : found.version().equals(version))
-                .or(() -> NoncurrentTable.exact(file, key, version));
+                .or(() -> NoncurrentTable.findVersionById(file, key, version));
     }
 
     /** Finds a version even if it has expired or been renamed, so that reads and moves in progress can finish. */
     public static Optional<ObjectVersion> findVersionAnywhere(Database file, ObjectKey key, VersionId version) {
-        return exact(file, key, version).or(() -> ExpiredTable.exact(file, key, version))
+        return findVersionById(file, key, version).or(() -> ExpiredTable.findVersionById(file, key, version))
                 .or(() -> Renames.findRenamedRow(file, version).map(row -> loadVersion(file, row)));
     }
 
@@ -175,7 +176,8 @@ public final class VersionTable {
      * neighbours are checked.
      */
     static void verifyAbsent(Database file, byte[] key) {
-        file.one(SELECT_ROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read, key);
+        file.queryFirst(SELECT_ROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read,
+                key);
         verifyNextRow(file, key);
     }
 
@@ -184,7 +186,8 @@ public final class VersionTable {
         byte[] soundUntil = {};
         for (byte[] key : keys.stream().map(ObjectKey::utf8).sorted(Arrays::compareUnsigned).toList()) {
             if (Arrays.compareUnsigned(key, soundUntil) >= 0) {
-                file.one(SELECT_ROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read,
+                file.queryFirst(SELECT_ROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1",
+                        VersionRow::read,
                         key);
                 soundUntil = verifyNextRow(file, key).map(VersionRow::keyBytes).orElse(KeyRange.afterAllKeys());
             }
@@ -192,31 +195,32 @@ public final class VersionTable {
     }
 
     private static Optional<VersionRow> verifyNextRow(Database file, byte[] key) {
-        return file.one(SELECT_ROW + "WHERE v.key>=? ORDER BY v.key, v.version LIMIT 1", VersionRow::read, key);
+        return file.queryFirst(SELECT_ROW + "WHERE v.key>=? ORDER BY v.key, v.version LIMIT 1", VersionRow::read, key);
     }
 
     /**
      * Lists versions from {@code low}, inclusive, to {@code high}, exclusive. It verifies the neighbouring rows, so
      * that damage cannot hide any.
      */
-    static List<ObjectVersion> range(Database file, byte[] low, byte[] high, int limit) {
-        return range(file, low, high, limit, VersionTable::readForListing, ObjectVersion::key);
+    static List<ObjectVersion> listKeyRange(Database file, byte[] low, byte[] high, int limit) {
+        return listKeyRange(file, low, high, limit, VersionTable::readForListing, ObjectVersion::key);
     }
 
     /** Lists the versions in a key range with their tags and locations. */
-    static List<FileOperations.Details> details(Database file, ContainerName container, byte[] low, byte[] high,
+    static List<FileOperations.Details> listDetails(Database file, ContainerName container, byte[] low, byte[] high,
             int limit) {
-        return range(file, low, high, limit, row -> {
+        return listKeyRange(file, low, high, limit, row -> {
             VersionRow versionRow = VersionRow.read(row);
             return new FileOperations.Details(loadVersion(versionRow, row, 10).stat(container),
                     FileOperations.Place.valueOf(versionRow.value().placement().name()));
         }, details -> details.stat().ref().key());
     }
 
-    private static <T> List<T> range(Database file, byte[] low, byte[] high, int limit, Row.Reader<T> reader,
+    private static <T> List<T> listKeyRange(Database file, byte[] low, byte[] high, int limit, Row.Reader<T> reader,
             Function<T, ObjectKey> key) {
-        file.one(SELECT_ROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read, low);
-        List<T> found = file.all(SELECT_WITH_ATTRIBUTES + "WHERE v.key>=? AND v.key<? ORDER BY v.key LIMIT ?",
+        file.queryFirst(SELECT_ROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read,
+                low);
+        List<T> found = file.queryAll(SELECT_WITH_ATTRIBUTES + "WHERE v.key>=? AND v.key<? ORDER BY v.key LIMIT ?",
                 reader, low, high, limit);
         if (found.size() < limit) {
             verifyNextRow(file, found.isEmpty() ? low : Ids.successor(key.apply(found.getLast()).utf8()));
@@ -228,7 +232,7 @@ public final class VersionTable {
      * Finds the row of the given current or noncurrent version, or of the current version if {@code version} is null.
      */
     public static Optional<VersionRow> findRow(Database file, ObjectKey key, @Nullable VersionId version) {
-        Optional<VersionRow> current = file.one(SELECT_ROW + "WHERE v.key=?", VersionRow::read, key.utf8());
+        Optional<VersionRow> current = file.queryFirst(SELECT_ROW + "WHERE v.key=?", VersionRow::read, key.utf8());
         return version == null
                 ? current
                 : current.filter(found -> found.hasId(version)).or(() -> NoncurrentTable.find(file, key, version));
@@ -250,13 +254,14 @@ public final class VersionTable {
 
     /** Lists current rows with keys from {@code low}, inclusive, to {@code high}, exclusive. */
     public static List<VersionRow> listRows(Database file, byte[] low, byte[] high, int limit) {
-        return file.all(SELECT_ROW + "WHERE v.key>=? AND v.key<? ORDER BY v.key LIMIT ?", VersionRow::read, low, high,
+        return file.queryAll(SELECT_ROW + "WHERE v.key>=? AND v.key<? ORDER BY v.key LIMIT ?", VersionRow::read, low,
+                high,
                 limit);
     }
 
     /** Lists current rows after the given key and version, in key order. */
     public static List<VersionRow> listAfter(Database file, byte[] key, byte[] version, int limit) {
-        return file.all(SELECT_ROW + "WHERE (v.key, v.version)>(?,?) ORDER BY v.key, v.version LIMIT ?",
+        return file.queryAll(SELECT_ROW + "WHERE (v.key, v.version)>(?,?) ORDER BY v.key, v.version LIMIT ?",
                 VersionRow::read,
                 key,
                 version, limit);
@@ -310,30 +315,32 @@ public final class VersionTable {
         }
         tx.file().update("DELETE FROM attributes WHERE version=?", row.rawId());
         row.withValue(tx,
-                row.value().modified(version.modified().toEpochMilli(), storeExtras(tx, row.rawId(), extras(version)))
+                row.value()
+                        .withModification(version.modified().toEpochMilli(),
+                                storeExtras(tx, row.rawId(), extrasOf(version)))
                         .withTags(version.head().tags()).withLock(VersionLock.ofReplicated(tx, version.head().lock()))
                         .withStoragePolicy(version.head().storagePolicy()))
                 .update(tx);
-        reindex(tx, row, version.head().attributes());
+        reindexFileTimes(tx, row, version.head().attributes());
     }
 
     /** Inserts a replicated version that is new at this site. */
     public static void storeReplicated(Transaction tx, Item.Version version, RowTable shelf) {
         ObjectHead head = version.head();
-        byte[] id = Ids.raw(version.version());
+        byte[] id = Ids.toBytes(version.version());
         VersionLock lock = VersionLock.ofReplicated(tx, head.lock());
         Long touched = head.tags().equals(Tags.NONE) && lock.terms().equals(ObjectLock.NONE) ? null : tx.now();
         new VersionRow(head.key().utf8(), id, head.size(), version.created().toEpochMilli(), null, null, touched,
-                new Value(head.etag(), head.storagePolicy().value(), Ids.digest(version.digest()),
+                new Value(head.etag(), head.storagePolicy().value(), Ids.parseHexDigest(version.digest()),
                         version.metachunks(), version.stamp(), version.named(), version.modified().toEpochMilli(),
-                        storeExtras(tx, id, extras(version)),
+                        storeExtras(tx, id, extrasOf(version)),
                         version.pointer().isPresent() ? Placement.REMOTE : Placement.LOCAL,
                         version.pointer().map(pointer -> pointer.object().target()).orElse(null),
                         version.pointer().map(Pointer::storageClass).orElse(null), lock, head.tags()),
                 shelf).insert(tx);
     }
 
-    private static Extras extras(Item.Version version) {
+    private static Extras extrasOf(Item.Version version) {
         return new Extras(version.head().attributes(), version.head().checksums(), version.head().partSizes());
     }
 
@@ -341,14 +348,14 @@ public final class VersionTable {
     public static ObjectVersion loadVersion(Database file, VersionRow row) {
         return row.value().attributes() == 0
                 ? of(row, Extras.NONE)
-                : file.one("SELECT value FROM attributes WHERE version=?", value -> loadVersion(row, value, 1),
+                : file.queryFirst("SELECT value FROM attributes WHERE version=?", value -> loadVersion(row, value, 1),
                         row.rawId())
                         .orElseThrow(() -> new DamagedRowException(
                                 file.file() + " is damaged: the attributes of a version are missing"));
     }
 
     /** Keeps only the ACL and the checksums, so that a page of versions stays small. */
-    static ObjectVersion summary(Database file, VersionRow row) {
+    static ObjectVersion loadForListing(Database file, VersionRow row) {
         try {
             ObjectHead head = loadVersion(file, row).head();
             return of(row, new Extras(ObjectAttributes.NONE.withSystem(Acl.NAME, head.attributes().system(Acl.NAME)),
@@ -359,7 +366,7 @@ public final class VersionTable {
         }
     }
 
-    static Map<String, String> metadata(Database file, VersionRow row) {
+    static Map<String, String> loadUserMetadata(Database file, VersionRow row) {
         return row.value().attributes() == 0 ? Map.of() : loadVersion(file, row).head().attributes().metadata();
     }
 
@@ -383,10 +390,11 @@ public final class VersionTable {
         tx.file().update("DELETE FROM attributes WHERE version=?", row.rawId());
         int checksum = storeExtras(tx, row.rawId(),
                 new Extras(attributes, version.head().checksums(), version.head().partSizes()));
-        row.withValue(tx, row.value().withTags(tags.orElse(row.value().tags())).modified(tx.date().toEpochMilli(),
-                checksum))
+        row.withValue(tx,
+                row.value().withTags(tags.orElse(row.value().tags())).withModification(tx.date().toEpochMilli(),
+                        checksum))
                 .update(tx);
-        reindex(tx, row, attributes);
+        reindexFileTimes(tx, row, attributes);
     }
 
     /** Edits a version's attributes without changing its modification time. */
@@ -395,21 +403,21 @@ public final class VersionTable {
         tx.file().update("DELETE FROM attributes WHERE version=?", row.rawId());
         int checksum = storeExtras(tx, row.rawId(),
                 new Extras(edit.apply(head.attributes()), head.checksums(), head.partSizes()));
-        row.withValue(tx, row.value().modified(row.value().modifiedMillis(), checksum)).update(tx);
+        row.withValue(tx, row.value().withModification(row.value().modifiedMillis(), checksum)).update(tx);
     }
 
     /** Restores a version's earlier metadata, tags and modification time. System attributes are unchanged. */
-    public static void restore(Transaction tx, VersionRow row, HistoryLog.Editable before) {
+    public static void restoreAttributes(Transaction tx, VersionRow row, HistoryLog.Editable before) {
         HistoryLog.beforeEdit(tx, row);
         ObjectHead head = loadVersion(tx.file(), row).head();
         ObjectAttributes attributes = head.attributes().withVisible(before.attributes());
         tx.file().update("DELETE FROM attributes WHERE version=?", row.rawId());
         int checksum = storeExtras(tx, row.rawId(), new Extras(attributes, head.checksums(), head.partSizes()));
-        row.withValue(tx, row.value().withTags(before.tags()).modified(before.modified(), checksum)).update(tx);
-        reindex(tx, row, attributes);
+        row.withValue(tx, row.value().withTags(before.tags()).withModification(before.modified(), checksum)).update(tx);
+        reindexFileTimes(tx, row, attributes);
     }
 
-    static void reindex(Transaction tx, VersionRow row, ObjectAttributes attributes) {
+    static void reindexFileTimes(Transaction tx, VersionRow row, ObjectAttributes attributes) {
         if (row.isCurrent()) {
             FileTimeTable.delete(tx, row);
             FileTimeTable.insert(tx, row, attributes.metadata());
@@ -440,7 +448,7 @@ public final class VersionTable {
 
     /** Marks an unchanged version for policies to evaluate again. */
     public static void touch(Transaction tx, Generation version) {
-        findRowAnywhere(tx.file(), version.key(), version.version()).ifPresent(row -> row.touched(tx).update(tx));
+        findRowAnywhere(tx.file(), version.key(), version.version()).ifPresent(row -> row.withTouchTime(tx).update(tx));
     }
 
     public static Outcome noteReads(Transaction tx, NoteReads command) {

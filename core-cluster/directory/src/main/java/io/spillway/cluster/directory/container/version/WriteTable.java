@@ -35,7 +35,7 @@ public final class WriteTable {
     private static final Duration ABANDONED_RETENTION = Duration.ofDays(7);
 
     private static final String SELECT = "SELECT id, state, live, time, crc FROM write ";
-    private static final RowWrite REPLACE = RowWrite.into("REPLACE", "write", 5);
+    private static final RowWrite REPLACE = RowWrite.insertInto("REPLACE", "write", 5);
     private static final RowWrite DELETE = RowWrite.delete("write", "id");
 
     private WriteTable() {}
@@ -47,17 +47,17 @@ public final class WriteTable {
             case ABANDONED -> ABANDONED;
             case UNKNOWN -> throw new IllegalArgumentException("an unknown write has no row");
         };
-        tx.file().updateChecked("INSERT INTO write VALUES (?,?,?,?,?)", Ids.raw(write), code, live, tx.now());
+        tx.file().updateChecked("INSERT INTO write VALUES (?,?,?,?,?)", Ids.toBytes(write), code, live, tx.now());
     }
 
     public static WriteState state(Database file, WriteId write) {
-        return find(file, Ids.raw(write)).map(WriteRow::writeState).orElse(WriteState.UNKNOWN);
+        return find(file, Ids.toBytes(write)).map(WriteRow::writeState).orElse(WriteState.UNKNOWN);
     }
 
     /** Returns the states of those writes that have a row. */
     public static Map<WriteId, WriteState> states(Database file, List<WriteId> writes) {
         Map<WriteId, WriteState> states = new HashMap<>();
-        file.allIn(SELECT + "WHERE id IN", WriteTable::read, writes.stream().map(Ids::raw).toList())
+        file.allIn(SELECT + "WHERE id IN", WriteTable::read, writes.stream().map(Ids::toBytes).toList())
                 .forEach(stored -> states.put(new WriteId(stored.id), stored.writeState()));
         return states;
     }
@@ -73,20 +73,20 @@ public final class WriteTable {
     }
 
     private static Optional<WriteRow> find(Database file, byte[] write) {
-        return file.one(SELECT + "WHERE id=?", WriteTable::read, write);
+        return file.queryFirst(SELECT + "WHERE id=?", WriteTable::read, write);
     }
 
     private static WriteRow read(Row row) throws SQLException {
         row.startChecksum();
-        WriteRow stored = new WriteRow(Ids.hex(row.bytes(1)), row.integer(2), row.number(3), row.number(4));
+        WriteRow stored = new WriteRow(Ids.toHex(row.bytes(1)), row.integer(2), row.number(3), row.number(4));
         row.verifyChecksum("write", 5);
         return stored;
     }
 
     /** Verifies that damage is not hiding a write's row, because the files of an unknown write are deleted. */
     private static void requireUnknown(Database file, byte[] write) {
-        file.one(SELECT + "WHERE id<? ORDER BY id DESC LIMIT 1", WriteTable::read, write);
-        file.one(SELECT + "WHERE id>? ORDER BY id LIMIT 1", WriteTable::read, write);
+        file.queryFirst(SELECT + "WHERE id<? ORDER BY id DESC LIMIT 1", WriteTable::read, write);
+        file.queryFirst(SELECT + "WHERE id>? ORDER BY id LIMIT 1", WriteTable::read, write);
     }
 
     private static void store(Transaction tx, byte[] write, int state, long live, long time) {
@@ -94,17 +94,18 @@ public final class WriteTable {
     }
 
     public static Outcome begin(Transaction tx, BeginWrite command) {
-        tx.file().updateChecked("INSERT INTO write VALUES (?,?,?,?,?)", Ids.raw(command.write()), OPEN, 0, tx.now());
+        tx.file().updateChecked("INSERT INTO write VALUES (?,?,?,?,?)", Ids.toBytes(command.write()), OPEN, 0,
+                tx.now());
         return new Outcome.Done();
     }
 
     /** A metachunk staged again replaces the former, whose chunks nobody has read: they are garbage at once. */
-    public static Outcome stage(Transaction tx, StageMetachunks command) {
+    public static Outcome stageMetachunks(Transaction tx, StageMetachunks command) {
         Optional<Refusal> refusal = refuseUnless(tx, command.write(), WriteState.OPEN);
         if (refusal.isPresent()) {
             return new Outcome.Refused(refusal.get());
         }
-        byte[] write = Ids.raw(command.write());
+        byte[] write = Ids.toBytes(command.write());
         for (Metachunk metachunk : command.metachunks()) {
             int former = MetachunkTable.dropOne(tx, write, metachunk.index());
             addReferences(tx, write, former);
@@ -158,7 +159,7 @@ public final class WriteTable {
             return new Outcome.Refused(new Refusal.WriteCommitted());
         }
         if (state == WriteState.UNKNOWN) {
-            requireUnknown(tx.file(), Ids.raw(command.write()));
+            requireUnknown(tx.file(), Ids.toBytes(command.write()));
         }
         if (IntentTable.isRecalledBy(tx, command.write())) {
             return new Outcome.Refused(new Refusal.WriteMismatch("an open recall owns write " + command.write()));
@@ -172,7 +173,7 @@ public final class WriteTable {
      * inline version with the same ID.
      */
     public static void abandon(Transaction tx, WriteId write) {
-        byte[] id = Ids.raw(write);
+        byte[] id = Ids.toBytes(write);
         int staged = state(tx.file(), write) == WriteState.OPEN ? MetachunkTable.dropAll(tx, id) : 0;
         store(tx, id, ABANDONED, referenceCount(tx, id) + staged, tx.now());
     }
@@ -181,9 +182,9 @@ public final class WriteTable {
      * Aborts all open writes of a closing container. Their garbage notes keep the file until the chunks are deleted.
      */
     public static void abandonOpen(Transaction tx) {
-        for (byte[] write : tx.file().all("SELECT id FROM write WHERE state=? ORDER BY id", row -> row.bytes(1),
+        for (byte[] write : tx.file().queryAll("SELECT id FROM write WHERE state=? ORDER BY id", row -> row.bytes(1),
                 OPEN)) {
-            abandon(tx, new WriteId(Ids.hex(write)));
+            abandon(tx, new WriteId(Ids.toHex(write)));
         }
     }
 
@@ -192,7 +193,7 @@ public final class WriteTable {
      * chunks may be an acknowledged object's only data.
      */
     public static void abortKeepingChunks(Transaction tx) {
-        tx.file().all("SELECT id FROM write WHERE state=? ORDER BY id", row -> row.bytes(1), OPEN)
+        tx.file().queryAll("SELECT id FROM write WHERE state=? ORDER BY id", row -> row.bytes(1), OPEN)
                 .forEach(write -> abortKeepingChunks(tx, write));
     }
 
@@ -213,7 +214,7 @@ public final class WriteTable {
         Map<String, WriteRow> rows = new HashMap<>();
         tx.file().allIn(SELECT + "WHERE id IN", WriteTable::read, writes).forEach(row -> rows.put(row.id, row));
         for (byte[] write : writes) {
-            WriteRow row = rows.remove(Ids.hex(write));
+            WriteRow row = rows.remove(Ids.toHex(write));
             if (row != null) {
                 tx.file().write(DELETE, write);
                 if (row.live > 1 || row.state != COMMITTED) {

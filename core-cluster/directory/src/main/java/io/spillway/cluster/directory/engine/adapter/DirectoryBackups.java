@@ -162,7 +162,7 @@ public final class DirectoryBackups implements ContainerBackups, NamespaceBackup
                 InlineBodies.omitMoved(copy, target.get());
             }
             if (inline instanceof InlineObjects.Unheld rule) {
-                InlineBodies.withhold(copy, rule);
+                InlineBodies.stripFromBackup(copy, rule);
             }
             if (kind == Kind.INCREMENT) {
                 BackupIncrement.verify(copy);
@@ -219,7 +219,7 @@ public final class DirectoryBackups implements ContainerBackups, NamespaceBackup
     @Override
     public void reduceTo(NamespaceName namespace, Path copy) throws IOException {
         try {
-            NamespaceExtract.reduce(copy, namespace);
+            NamespaceExtract.keepOnlyNamespace(copy, namespace);
         } catch (DamagedFileException | VolumeFailedException e) {
             throw new IOException("the backup of namespace " + namespace + " cannot be written: " + e.getMessage(), e);
         }

@@ -50,19 +50,21 @@ public final class DirectoryCandidates implements Candidates {
 
     @Override
     public List<ContainerEntry> containers(Optional<ContainerName> after, int limit) {
-        return router.<ContainerEntry>page(
-                last -> router.namespace().active(last.map(ContainerEntry::name).or(() -> after), limit).stream()
-                        .map(DirectoryCandidates::entry).toList(),
+        return router.<ContainerEntry>readPageInScope(
+                last -> router.namespace().listActiveContainers(last.map(ContainerEntry::name).or(() -> after), limit)
+                        .stream()
+                        .map(DirectoryCandidates::toContainerEntry).toList(),
                 ContainerEntry::ref, limit);
     }
 
     @Override
     public Optional<ContainerEntry> container(ContainerRef ref) {
         return router.namespace().byRef(ref).filter(entry -> !entry.state().isCreating())
-                .map(DirectoryCandidates::entry);
+                .map(DirectoryCandidates::toContainerEntry);
     }
 
-    private static ContainerEntry entry(io.spillway.cluster.directory.ContainerEntries.ContainerEntry listed) {
+    private static ContainerEntry toContainerEntry(
+            io.spillway.cluster.directory.ContainerEntries.ContainerEntry listed) {
         return new ContainerEntry(listed.ref(), listed.account(), listed.name());
     }
 
@@ -71,13 +73,14 @@ public final class DirectoryCandidates implements Candidates {
             throws ObjectStoreException {
         return switch (filter) {
             case CandidateFilter.All _ -> router.read(container, reads -> reads.candidates(after, limit));
-            case CandidateFilter.Matching matching -> page(container,
+            case CandidateFilter.Matching matching -> readPage(container,
                     new CandidateWalk(matching, after, router.read(container, ContainerReads::hasFileTimeIndex)),
                     limit);
         };
     }
 
-    private List<Candidate> page(ContainerRef container, CandidateWalk walk, int limit) throws ObjectStoreException {
+    private List<Candidate> readPage(ContainerRef container, CandidateWalk walk, int limit)
+            throws ObjectStoreException {
         List<Candidate> page = new ArrayList<>();
         while (page.size() < limit && !walk.isOver()) {
             int wanted = limit - page.size();
@@ -102,13 +105,13 @@ public final class DirectoryCandidates implements Candidates {
     @Override
     public List<Folder> folders(ContainerRef container, List<String> prefixes, Folder.Query query)
             throws ObjectStoreException {
-        return folders.sum(container, prefixes, query);
+        return folders.sumFolders(container, prefixes, query);
     }
 
     @Override
     public List<String> folderPrefixes(ContainerRef container, int depth, Optional<String> after)
             throws ObjectStoreException {
-        return folders.prefixes(container, depth, after);
+        return folders.listPrefixes(container, depth, after);
     }
 
     @Override
@@ -222,12 +225,13 @@ public final class DirectoryCandidates implements Candidates {
 
     @Override
     public List<ContainerEntry> deletedContainers() {
-        return Stream.iterate(router.namespace().unsettled(Optional.empty(), CONTAINER_PAGE_SIZE),
+        return Stream.iterate(router.namespace().listInactiveContainers(Optional.empty(), CONTAINER_PAGE_SIZE),
                 page -> !page.isEmpty(),
-                page -> router.namespace().unsettled(Optional.of(page.getLast().ref()), CONTAINER_PAGE_SIZE))
+                page -> router.namespace().listInactiveContainers(Optional.of(page.getLast().ref()),
+                        CONTAINER_PAGE_SIZE))
                 .flatMap(List::stream).filter(entry -> entry.state() == ContainerEntries.ContainerEntry.State.DRAINING)
                 .sorted(Comparator.comparing(ContainerEntries.ContainerEntry::created).reversed())
-                .map(DirectoryCandidates::entry).toList();
+                .map(DirectoryCandidates::toContainerEntry).toList();
     }
 
     @Override

@@ -49,6 +49,6 @@ public final class DirectoryDocuments implements ContainerDocuments {
 
     @Override
     public Map<String, String> appliedDocuments(ContainerRef container) throws ObjectStoreException {
-        return router.setting(container, ContainerSettings::documents);
+        return router.readBucketSetting(container, ContainerSettings::documents);
     }
 }

@@ -44,7 +44,7 @@ final class DirectoryFolders {
         this.router = router;
     }
 
-    List<Folder> sum(ContainerRef container, List<String> prefixes, Folder.Query query)
+    List<Folder> sumFolders(ContainerRef container, List<String> prefixes, Folder.Query query)
             throws ObjectStoreException {
         cache.values().removeIf(CachedFolder::isExpired);
         List<Folder> folders = new ArrayList<>();
@@ -78,7 +78,7 @@ final class DirectoryFolders {
         return sums.values();
     }
 
-    List<String> prefixes(ContainerRef container, int depth, Optional<String> after) throws ObjectStoreException {
+    List<String> listPrefixes(ContainerRef container, int depth, Optional<String> after) throws ObjectStoreException {
         var step = new FolderScan.Prefixes(List.of(), Optional.of(after.map(FolderScan::upperBound).orElse("")));
         while (step.found().isEmpty() && step.resume().isPresent()) {
             String from = step.resume().get();

@@ -102,7 +102,7 @@ public final class DirectoryHistory implements History, ProtectionQueue {
     public Optional<UncertainPeriod> findUncertainPeriod(ContainerRef bucket, Instant moment)
             throws ObjectStoreException {
         List<ClockFault> faults = supportsHistoryNotes() ? router.read(bucket, ContainerReads::clockFaults) : List.of();
-        return faults.stream().filter(fault -> fault.obscures(moment.toEpochMilli())).findFirst()
+        return faults.stream().filter(fault -> fault.makesTimeAmbiguous(moment.toEpochMilli())).findFirst()
                 .map(fault -> new UncertainPeriod(Instant.ofEpochMilli(fault.earliest() - 1),
                         Instant.ofEpochMilli(fault.latest())));
     }

@@ -81,7 +81,7 @@ public final class DirectoryRemoteObjects implements RemoteObjects {
 
     @Override
     public OptionalLong lastChangeIfLocking(ContainerRef container) throws ObjectStoreException {
-        return router.setting(container, ContainerSettings::locking).isPresent()
+        return router.readBucketSetting(container, ContainerSettings::locking).isPresent()
                 ? OptionalLong.of(router.read(container, ContainerReads::lastChange))
                 : OptionalLong.empty();
     }

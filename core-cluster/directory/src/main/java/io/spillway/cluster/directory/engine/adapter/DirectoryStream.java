@@ -102,7 +102,7 @@ public final class DirectoryStream {
     public Optional<Section> nextSection(ContainerRef container, Ask ask) throws ObjectStoreException {
         boolean dropped = router.read(container, reads -> reads.isDropped(ask.follower()));
         if (dropped) {
-            follow(container, ask.follower());
+            addFollower(container, ask.follower());
         }
         return router.read(container, reads -> reads.section(ask));
     }
@@ -112,12 +112,12 @@ public final class DirectoryStream {
     }
 
     /** Subscribes a follower, so that changes are retained and can be sent to it. */
-    public void follow(ContainerRef container, String follower) throws ObjectStoreException {
+    public void addFollower(ContainerRef container, String follower) throws ObjectStoreException {
         Outcome.Applied _ = propose(new Follow(container, follower)).applied();
     }
 
     /** Unsubscribes a follower. Once this returns, no more changes are sent to it. */
-    public void unfollow(ContainerRef container, String follower) throws ObjectStoreException {
+    public void removeFollower(ContainerRef container, String follower) throws ObjectStoreException {
         Outcome.Applied _ = propose(new StopFollowing(container, follower)).applied();
     }
 
@@ -156,14 +156,14 @@ public final class DirectoryStream {
     }
 
     /**
-     * Summarizes a page of slots after a mark, for comparison with {@link #check(ContainerRef, Stretch)} at the other
-     * site.
+     * Summarizes a page of slots after a mark, for comparison with {@link #digestVersions(ContainerRef, Stretch)} at
+     * the other site.
      */
-    public Check check(ContainerRef container, Optional<Mark> after, int limit) throws ObjectStoreException {
+    public Check digestVersions(ContainerRef container, Optional<Mark> after, int limit) throws ObjectStoreException {
         return router.read(container, reads -> reads.check(after, limit));
     }
 
-    public Check check(ContainerRef container, Stretch stretch) throws ObjectStoreException {
+    public Check digestVersions(ContainerRef container, Stretch stretch) throws ObjectStoreException {
         return router.read(container, reads -> reads.check(stretch));
     }
 
@@ -271,7 +271,7 @@ public final class DirectoryStream {
     }
 
     /** Returns a random sample of current versions. */
-    public List<ObjectVersion> sample(ContainerRef container, int count, RandomGenerator random)
+    public List<ObjectVersion> sampleVersions(ContainerRef container, int count, RandomGenerator random)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.sample(count, random.nextLong()));
     }

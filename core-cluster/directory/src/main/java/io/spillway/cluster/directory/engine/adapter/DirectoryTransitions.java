@@ -104,7 +104,7 @@ public final class DirectoryTransitions implements Transitions {
         return switch (outcome) {
             case Taken taken -> taken;
             case Outcome.Refused(Refusal.NoSuchContainer _) -> new Taken(List.of(), Instant.EPOCH);
-            case Outcome.Applied _,Outcome.Refused _,Outcome.Unknown _ -> throw unexpected(outcome);
+            case Outcome.Applied _,Outcome.Refused _,Outcome.Unknown _ -> throw unexpectedOutcomeError(outcome);
         };
     }
 
@@ -203,7 +203,7 @@ public final class DirectoryTransitions implements Transitions {
         return switch (outcome) {
             case Outcome.Advanced(Advance advance) -> advance;
             case Outcome.Refused(Refusal.NoSuchContainer _) -> new Advance.Superseded("the bucket is gone");
-            case Outcome.Applied _,Outcome.Refused _,Outcome.Unknown _ -> throw unexpected(outcome);
+            case Outcome.Applied _,Outcome.Refused _,Outcome.Unknown _ -> throw unexpectedOutcomeError(outcome);
         };
     }
 
@@ -213,7 +213,7 @@ public final class DirectoryTransitions implements Transitions {
                 MAX_COMMAND_BYTES)) {
             Outcome outcome = router.propose(new Stay(container, batch, until));
             if (!(outcome instanceof Outcome.Done || outcome instanceof Outcome.Refused(Refusal.NoSuchContainer _))) {
-                throw unexpected(outcome);
+                throw unexpectedOutcomeError(outcome);
             }
         }
     }
@@ -231,13 +231,13 @@ public final class DirectoryTransitions implements Transitions {
             stored += switch (outcome) {
                 case Outcome.Moved(long versions) -> versions;
                 case Outcome.Refused(Refusal.NoSuchContainer _) -> 0;
-                case Outcome.Applied _,Outcome.Refused _,Outcome.Unknown _ -> throw unexpected(outcome);
+                case Outcome.Applied _,Outcome.Refused _,Outcome.Unknown _ -> throw unexpectedOutcomeError(outcome);
             };
         }
         return stored;
     }
 
-    private static IllegalStateException unexpected(Outcome outcome) throws ObjectStoreException {
+    private static IllegalStateException unexpectedOutcomeError(Outcome outcome) throws ObjectStoreException {
         return new IllegalStateException("the directory answered " + outcome.applied());
     }
 

@@ -35,7 +35,8 @@ public final class ReverseDirectory {
      * The next metachunks of these holdings, in the order of {@link ChunkDirectory#copies}. Only an empty page is the
      * last.
      */
-    public List<Copies> page(ContainerRef container, List<Holding> holdings, String owner, int index, int limit)
+    public List<Copies> listMetachunksAfter(ContainerRef container, List<Holding> holdings, String owner, int index,
+            int limit)
             throws ObjectStoreException {
         return holdings.isEmpty()
                 ? List.of()

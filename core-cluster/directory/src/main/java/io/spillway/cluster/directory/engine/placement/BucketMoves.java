@@ -74,7 +74,7 @@ public final class BucketMoves {
     }
 
     /** Lets tests crash nodes between the steps. */
-    public void observe(Consumer<String> steps) {
+    public void setStepObserver(Consumer<String> steps) {
         observer = steps;
     }
 
@@ -92,13 +92,13 @@ public final class BucketMoves {
     }
 
     /** Queues a move, in place of an earlier request. Naming the bucket's own group cancels that one. */
-    public void request(ContainerRef bucket, int to) throws ObjectStoreException {
-        if (root.map().group(to).id() == GroupMap.ROOT && root.home(bucket).group() != GroupMap.ROOT) {
+    public void requestMove(ContainerRef bucket, int to) throws ObjectStoreException {
+        if (root.map().group(to).id() == GroupMap.ROOT && root.bucketHomeOf(bucket).group() != GroupMap.ROOT) {
             throw new IllegalArgumentException("the root group accepts no new buckets; specify another group");
         }
-        boolean cancels = root.home(bucket).group() == to
+        boolean cancels = root.bucketHomeOf(bucket).group() == to
                 && pending().stream().anyMatch(move -> move.bucket.equals(bucket) && move.to != to);
-        Outcome.Applied _ = queue(bucket, to).applied();
+        Outcome.Applied _ = storeMoveRequest(bucket, to).applied();
         if (cancels) {
             history.save(cancellationKey(bucket), Integer.toString(to));
         }
@@ -113,7 +113,7 @@ public final class BucketMoves {
         return JobHistory.CANCELLED + "move:" + bucket.value();
     }
 
-    private Outcome queue(ContainerRef bucket, int to) {
+    private Outcome storeMoveRequest(ContainerRef bucket, int to) {
         return router.propose(
                 new NamespaceCommand.KeepSetting(REQUEST_PREFIX + bucket.value(), Optional.of(Integer.toString(to))));
     }
@@ -126,7 +126,8 @@ public final class BucketMoves {
                     "no other group is ready; a cluster gets more groups when it has more than three nodes");
         }
         for (Outcome outcome : BucketLoad.rebalance(groups.loads(), open).entrySet().stream()
-                .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_REQUESTS, move -> queue(move.getKey(), move.getValue())))
+                .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_REQUESTS,
+                        move -> storeMoveRequest(move.getKey(), move.getValue())))
                 .toList()) {
             Outcome.Applied _ = outcome.applied();
         }
@@ -153,7 +154,8 @@ public final class BucketMoves {
             } catch (IOException e) {
                 if (failures.put(request.bucket,
                         new Failure(String.valueOf(e.getMessage()), System.nanoTime())) == null) {
-                    LOG.warn("Bucket {} has not moved to group {}; retrying: {}", name(request.bucket), request.to,
+                    LOG.warn("Bucket {} has not moved to group {}; retrying: {}", bucketName(request.bucket),
+                            request.to,
                             e.getMessage());
                 }
 
@@ -166,7 +168,7 @@ public final class BucketMoves {
         for (ContainerRef bucket : failures.keySet()) {
             try {
                 if (!bucket.equals(moving)) {
-                    settle(bucket);
+                    finishOrAbortMove(bucket);
                 }
             } catch (IOException e) {
                 LOG.debug("The move of bucket {} cannot be settled yet", bucket, e);
@@ -174,12 +176,12 @@ public final class BucketMoves {
         }
     }
 
-    private String name(ContainerRef bucket) {
+    private String bucketName(ContainerRef bucket) {
         return root.namespace().byRef(bucket).map(entry -> entry.name().value()).orElse(bucket.value());
     }
 
     private boolean isSettled(ContainerRef bucket) {
-        return root.home(bucket).phase() == BucketHome.Phase.SETTLED;
+        return root.bucketHomeOf(bucket).phase() == BucketHome.Phase.SETTLED;
     }
 
     private boolean isQueued(Request request) {
@@ -194,12 +196,12 @@ public final class BucketMoves {
     }
 
     private void processRequest(Request request) throws IOException {
-        settle(request.bucket);
-        if (root.home(request.bucket).group() != request.to && isWanted(request)) {
+        finishOrAbortMove(request.bucket);
+        if (root.bucketHomeOf(request.bucket).group() != request.to && isWanted(request)) {
             try {
                 move(request);
             } finally {
-                settle(request.bucket);
+                finishOrAbortMove(request.bucket);
             }
         }
         if (isQueued(request)) {
@@ -221,7 +223,7 @@ public final class BucketMoves {
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
-        BucketHome settled = root.home(bucket);
+        BucketHome settled = root.bucketHomeOf(bucket);
         BucketHome home = swapHome(bucket, settled, settled.copyingTo(request.to));
         var move = new IncomingBucket.Move(bucket, home.move(), home.group());
         proposeStep(request.to, new Handoff(bucket, home.move(), Step.EXPECT));
@@ -230,9 +232,10 @@ public final class BucketMoves {
         for (int shortRounds = 0; shortRounds < 2;) {
             settleFailed(bucket);
             long begun = System.nanoTime();
-            shortRounds = stage(destination, move, false) && System.nanoTime() - begun < SHORT_ROUND.toNanos()
-                    ? shortRounds + 1
-                    : 0;
+            shortRounds = stageOnDestination(destination, move, false)
+                    && System.nanoTime() - begun < SHORT_ROUND.toNanos()
+                            ? shortRounds + 1
+                            : 0;
             if (!isWanted(request) || begun - deadline > 0 || !root.map().group(request.to).equals(destination)) {
                 throw new IOException("the copy was cancelled, or cannot keep up with the bucket's writes");
             }
@@ -240,7 +243,7 @@ public final class BucketMoves {
         observer.accept("COPIED");
         long frozen = System.nanoTime();
         proposeStep(home.group(), new Handoff(bucket, home.move(), Step.FREEZE));
-        if (!stage(destination, move, true)) {
+        if (!stageOnDestination(destination, move, true)) {
             throw new IOException("the last changes took too long to copy");
         }
         observer.accept("STAGED");
@@ -249,17 +252,17 @@ public final class BucketMoves {
         proposeStep(request.to, new Handoff(bucket, home.move(), Step.RESUME));
         lastPause = Duration.ofNanos(System.nanoTime() - frozen);
 
-        LOG.info("Bucket {} moved from group {} to group {}, and paused for {} ms", name(bucket), home.group(),
+        LOG.info("Bucket {} moved from group {} to group {}, and paused for {} ms", bucketName(bucket), home.group(),
                 request.to,
                 lastPause.toMillis());
     }
 
-    private boolean stage(Group destination, IncomingBucket.Move move, boolean frozen) throws IOException {
+    private boolean stageOnDestination(Group destination, IncomingBucket.Move move, boolean frozen) throws IOException {
         try {
             return !destination.members().stream().gather(Gatherers.mapConcurrent(GroupPlanner.GROUP_SIZE, member -> {
                 try {
                     return root.others()
-                            .node(member.address(), frozen ? SHORT_ROUND.multipliedBy(2) : RemoteGroup.TIMEOUT)
+                            .nodeCallsTo(member.address(), frozen ? SHORT_ROUND.multipliedBy(2) : RemoteGroup.TIMEOUT)
                             .stage(destination.id(), move, frozen);
                 } catch (IOException e) {
                     throw new UncheckedIOException(member.address() + " cannot copy the bucket: " + e.getMessage(), e);
@@ -270,13 +273,13 @@ public final class BucketMoves {
         }
     }
 
-    private void settle(ContainerRef bucket) throws IOException {
-        BucketHome home = root.home(bucket);
+    private void finishOrAbortMove(ContainerRef bucket) throws IOException {
+        BucketHome home = root.bucketHomeOf(bucket);
         if (home.phase() == BucketHome.Phase.COPYING) {
             home = swapHome(bucket, home, home.aborted());
             var move = new IncomingBucket.Move(bucket, home.move(), home.group());
             root.map().group(home.other()).members()
-                    .forEach(member -> Thread.startVirtualThread(() -> unstage(member, move)));
+                    .forEach(member -> Thread.startVirtualThread(() -> discardStagedFile(member, move)));
         }
         if (home.phase() == BucketHome.Phase.DECIDED) {
             proposeStep(home.group(), new Handoff(bucket, home.move(), Step.RESUME));
@@ -285,9 +288,9 @@ public final class BucketMoves {
         }
     }
 
-    private void unstage(Replica member, IncomingBucket.Move move) {
+    private void discardStagedFile(Replica member, IncomingBucket.Move move) {
         try {
-            root.others().node(member.address(), RemoteGroup.TIMEOUT).unstage(move);
+            root.others().nodeCallsTo(member.address(), RemoteGroup.TIMEOUT).unstage(move);
         } catch (IOException e) {
             LOG.debug("{} drops its copy at the next move or start", member.address(), e);
         }

@@ -21,7 +21,7 @@ public final class BucketPlacement {
 
     private final Groups groups;
     private final RootView root;
-    private Map<Integer, Long> loads = Map.of();
+    private Map<Integer, Long> loadByGroup = Map.of();
     private long countedAt;
 
     public BucketPlacement(Groups groups, RootView root) {
@@ -31,17 +31,17 @@ public final class BucketPlacement {
 
     /** Returns the command that assigns the bucket to a group, or empty if it has a group or stays in the root. */
     public Optional<NamespaceCommand> place(ContainerRef bucket) {
-        if (!root.home(bucket).equals(BucketHome.ROOT)
+        if (!root.bucketHomeOf(bucket).equals(BucketHome.ROOT)
                 || root.replica().filter(replica -> !replica.files().containers().exists(bucket)).isEmpty()) {
             return Optional.empty();
         }
         List<Integer> open = new ArrayList<>(groups.acceptingBuckets());
         while (!open.isEmpty()) {
-            int group = lightest(open);
+            int group = pickLeastLoadedGroup(open);
             try {
-                long _ = root.remote(group).leader().applied();
+                long _ = root.remoteGroup(group).leaderCalls().applied();
                 return Optional.of(new NamespaceCommand.SwapSetting(BucketHome.PREFIX + bucket.value(), "",
-                        BucketHome.in(group).text()));
+                        BucketHome.settledInGroup(group).text()));
             } catch (IOException _) {
                 open.removeIf(id -> id == group);
             }
@@ -49,13 +49,14 @@ public final class BucketPlacement {
         return Optional.empty();
     }
 
-    private synchronized int lightest(List<Integer> open) {
-        if (!loads.keySet().equals(Set.copyOf(open)) || System.nanoTime() - countedAt > RECOUNT_INTERVAL.toNanos()) {
-            loads = BucketLoad.byGroup(groups.loads(), open);
+    private synchronized int pickLeastLoadedGroup(List<Integer> open) {
+        if (!loadByGroup.keySet().equals(Set.copyOf(open))
+                || System.nanoTime() - countedAt > RECOUNT_INTERVAL.toNanos()) {
+            loadByGroup = BucketLoad.byGroup(groups.loads(), open);
             countedAt = System.nanoTime();
         }
-        int group = BucketLoad.lightest(loads);
-        loads.merge(group, BucketLoad.EMPTY_BUCKET_WEIGHT, Long::sum);
+        int group = BucketLoad.leastLoadedGroup(loadByGroup);
+        loadByGroup.merge(group, BucketLoad.EMPTY_BUCKET_WEIGHT, Long::sum);
         return group;
     }
 }

@@ -35,7 +35,7 @@ public final class GroupBalancer {
     private final Supplier<GroupPlanner.Conditions> conditions;
     private final Duration replaceAfter;
     private final Map<String, Long> missingSince = new HashMap<>();
-    private final Set<Integer> changing = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> changingGroups = ConcurrentHashMap.newKeySet();
 
     /** @param replaceAfter how long a member may be missing */
     public GroupBalancer(DirectoryEngine directory, Supplier<GroupPlanner.Conditions> conditions,
@@ -54,13 +54,13 @@ public final class GroupBalancer {
             return;
         }
         GroupMap surveyed = groups.map();
-        Set<Integer> busy = Set.copyOf(changing);
+        Set<Integer> busy = Set.copyOf(changingGroups);
         GroupSurvey survey = groups.survey();
 
         Set<String> lost = findLostReplicas(surveyed, survey);
         try {
-            GroupMap planned = new GroupPlanner(surveyed, survey, conditions.get(), lost).next(
-                    () -> !root.namespace().groups().buckets(GroupMap.ROOT, Optional.empty(), 1).isEmpty());
+            GroupMap planned = new GroupPlanner(surveyed, survey, conditions.get(), lost).planNextMap(
+                    () -> !root.namespace().groups().listBucketsOfGroup(GroupMap.ROOT, Optional.empty(), 1).isEmpty());
             // The members of a group with a change in flight may no longer be those of the survey.
             GroupMap next = new GroupMap(planned.nodes(), planned.groups().stream()
                     .map(group -> busy.contains(group.id()) ? surveyed.group(group.id()) : group).toList());
@@ -74,7 +74,7 @@ public final class GroupBalancer {
             Optional<GroupPlanner.Transfer> transfer = new GroupPlanner(root.map(), survey, conditions.get(), lost)
                     .transfer();
             if (transfer.isPresent()) {
-                root.remote(transfer.get().group()).leader().transferLeadership(transfer.get().to());
+                root.remoteGroup(transfer.get().group()).leaderCalls().transferLeadership(transfer.get().to());
             }
         } catch (IOException e) {
             LOG.info("Balancing the metadata groups was interrupted; retrying: {}", e.getMessage());
@@ -96,14 +96,14 @@ public final class GroupBalancer {
     }
 
     private void startMembershipChange(Group group) {
-        changing.add(group.id());
+        changingGroups.add(group.id());
         Thread.ofVirtual().name("directory-members").start(() -> {
             try {
-                root.remote(group.id()).leader(CHANGE_TIMEOUT).changeMembers(group.members(), group.wanted());
+                root.remoteGroup(group.id()).leaderCalls(CHANGE_TIMEOUT).changeMembers(group.members(), group.wanted());
             } catch (IOException e) {
                 LOG.info("Metadata group {} has not changed its members yet; retrying: {}", group.id(), e.getMessage());
             } finally {
-                changing.remove(group.id());
+                changingGroups.remove(group.id());
             }
         });
     }

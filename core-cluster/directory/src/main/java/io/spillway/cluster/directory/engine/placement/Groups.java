@@ -82,7 +82,7 @@ public final class Groups {
     /** The stored map, or else one that describes the root's members. It is empty on a single node. */
     public GroupMap map() {
         return router.soleGroup().map(DirectoryGroup::members).filter(members -> !members.isEmpty()).map(peers -> {
-            List<Replica> members = peers.stream().map(GroupMember::replica).toList();
+            List<Replica> members = peers.stream().map(GroupMember::toReplica).toList();
             return new GroupMap(
                     members.stream().map(member -> new Node(member.name(), member.address(), false)).toList(),
                     List.of(new Group(GroupMap.ROOT, 0, members, members)));
@@ -91,7 +91,8 @@ public final class Groups {
 
     public List<Peer> nodes() {
         return router.soleGroup().map(DirectoryGroup::members).orElseGet(
-                () -> root.map().nodes().stream().map(node -> GroupMember.peer(node.name(), node.address())).toList());
+                () -> root.map().nodes().stream().map(node -> GroupMember.toRaftPeer(node.name(), node.address()))
+                        .toList());
     }
 
     public boolean isListed(String name) {
@@ -101,7 +102,7 @@ public final class Groups {
     }
 
     public int groupOf(ContainerRef bucket) {
-        return root.home(bucket).group();
+        return root.bucketHomeOf(bucket).group();
     }
 
     /** The groups that this node leads, each with its Raft term. */
@@ -143,7 +144,7 @@ public final class Groups {
         if (router.leads(group)) {
             return GroupMember.nodeOf(root.others().self().name());
         }
-        LeaderCalls leader = root.remote(group).leader(RemoteGroup.DOWN_AFTER);
+        LeaderCalls leader = root.remoteGroup(group).leaderCalls(RemoteGroup.DOWN_AFTER);
         try {
             return GroupMember.nodeOf(leader.name());
         } catch (IOException _) {
@@ -159,13 +160,13 @@ public final class Groups {
     }
 
     /** Returns this node's tenure as the bucket's leader, or empty if another node is responsible for it. */
-    public Optional<Tenure> tenure(ContainerRef bucket) throws ObjectStoreException {
+    public Optional<Tenure> confirmLeadership(ContainerRef bucket) throws ObjectStoreException {
         if (!hasGroupMap()) {
             return Optional.of(Tenure.OF_ROOT);
         }
         // The read confirms the leadership with a quorum, and notices a move.
         Versioning _ = router.read(bucket, ContainerReads::versioning);
-        BucketHome home = root.home(bucket);
+        BucketHome home = root.bucketHomeOf(bucket);
         return Optional.ofNullable(ledTerms().get(home.group()))
                 .map(term -> new Tenure(home.group(), term, Optional.of(bucket).filter(_ -> home.move() > 0),
                         home.move()));
@@ -195,7 +196,7 @@ public final class Groups {
         Queue<NodeCalls.Report> all = new ConcurrentLinkedQueue<>();
         Set<String> answered = map().nodes().stream().gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES, node -> {
             try {
-                NodeCalls.Report report = root.others().node(node.address(), SURVEY_TIMEOUT).replicas();
+                NodeCalls.Report report = root.others().nodeCallsTo(node.address(), SURVEY_TIMEOUT).replicas();
                 all.add(report);
                 absent.addAll(report.absent());
                 report.running().forEach(status -> replicas.put(status.name(), status));
@@ -221,16 +222,16 @@ public final class Groups {
     /** The groups that may get buckets. */
     List<Integer> acceptingBuckets() {
         return root.map().groups().stream().skip(1).filter(group -> group.members().size() >= GroupPlanner.GROUP_SIZE)
-                .map(Group::id).filter(id -> !root.remote(id).isDown()).toList();
+                .map(Group::id).filter(id -> !root.remoteGroup(id).isDown()).toList();
     }
 
     /**
      * Lists a node in the group map, or changes its role. Returns false if it must join the root instead, as one of the
      * first three.
      */
-    public synchronized boolean admit(Node node, String replaced) throws IOException {
+    public synchronized boolean admitNode(Node node, String replaced) throws IOException {
         GroupMap stored = root.map();
-        GroupMap next = map().without(GroupMap.nodeOf(replaced)).with(node);
+        GroupMap next = map().withoutNode(GroupMap.nodeOf(replaced)).with(node);
         boolean possible = router.level().isAtLeast(FormatLevel.V24);
         if (node.storageOnly() && (!possible || next.nodes().stream().allMatch(Node::storageOnly))) {
             throw new RefusedCall(RefusedCall.FORBIDDEN, possible
@@ -250,23 +251,23 @@ public final class Groups {
         } catch (IllegalArgumentException e) {
             throw new RefusedCall(RefusedCall.FORBIDDEN, String.valueOf(e.getMessage()));
         }
-        store(stored, next);
+        storeGroupMap(stored, next);
         return true;
     }
 
     /** Joins run one at a time, because Raft rejects a second change. */
     public synchronized void join(Node node, String replaced) throws IOException {
-        if (!hasGroupMap() || !admit(node, replaced)) {
+        if (!hasGroupMap() || !admitNode(node, replaced)) {
             List<Peer> before = nodes();
             List<Peer> members = new ArrayList<>(before);
             members.removeIf(member -> member.name().equals(replaced) || member.name().equals(node.name()));
-            members.add(GroupMember.peer(node.name(), node.address()));
+            members.add(GroupMember.toRaftPeer(node.name(), node.address()));
             root.replica().orElseThrow().log().changeMembers(before, members);
         }
     }
 
     public boolean holdsReplicas(NodeId node) {
-        return root.map().groups().stream().anyMatch(group -> group.on(node.toString()).isPresent());
+        return root.map().groups().stream().anyMatch(group -> group.findReplicaOnNode(node.toString()).isPresent());
     }
 
     /** Takes a node out; its groups then replace it. */
@@ -278,14 +279,14 @@ public final class Groups {
             return;
         }
         requireRemovable(node.toString());
-        update(current -> current.without(node.toString()));
+        update(current -> current.withoutNode(node.toString()));
     }
 
     /** A node's certificate is revoked as soon as it leaves the map, before its groups have replaced it. */
     private void requireRemovable(String node) {
         GroupSurvey survey = survey();
         for (Group group : map().groups()) {
-            if (survey.tolerance(group) <= 0 && group.members().stream()
+            if (survey.tolerableNodeFailures(group) <= 0 && group.members().stream()
                     .anyMatch(member -> member.node().equals(node) && survey.isRunning(member))) {
                 throw new IllegalArgumentException("metadata group " + group.id()
                         + " cannot spare node " + node + " now; run: spillway node decommission " + node);
@@ -298,11 +299,11 @@ public final class Groups {
      * Continues a group from its last member, or empty if it has none. Writes that only the lost members had are gone.
      * Those members' nodes must have been removed, which revokes their certificates.
      */
-    public synchronized void recover(int id) throws IOException {
+    public synchronized void recoverLostQuorum(int id) throws IOException {
         GroupMap map = root.map();
         Group group = map.group(id);
         GroupSurvey survey = survey();
-        if (id == GroupMap.ROOT || survey.tolerance(group) >= 0 || survey.leader(group).isPresent()) {
+        if (id == GroupMap.ROOT || survey.tolerableNodeFailures(group) >= 0 || survey.leader(group).isPresent()) {
             throw new IllegalArgumentException("group " + id + " has a quorum, and needs no recovery");
         }
         for (Replica replica : group.replicas()) {
@@ -333,22 +334,25 @@ public final class Groups {
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
-        store(map, map.with(group.recoveredBy(Replica.on(survivor.orElseGet(root.others().self()::node)))));
+        storeGroupMap(map,
+                map.with(group.recoveredBy(Replica.newOnNode(survivor.orElseGet(root.others().self()::node)))));
     }
 
     /** How many more nodes can fail before some group lacks a quorum; negative if one does. */
-    public int tolerance(Predicate<NodeId> reachable) {
+    public int tolerableNodeFailures(Predicate<NodeId> reachable) {
         GroupMap map = map();
-        return map.groups().stream().filter(group -> !group.forming()).mapToInt(group -> map.tolerance(group,
-                node -> reachable.test(GroupMember.nodeOf(node)))).min().orElse(0);
+        return map.groups().stream().filter(group -> !group.forming())
+                .mapToInt(group -> map.tolerableNodeFailures(group,
+                        node -> reachable.test(GroupMember.nodeOf(node))))
+                .min().orElse(0);
     }
 
     /** Applies a change to the current map. */
     public synchronized void update(UnaryOperator<GroupMap> change) throws IOException {
-        store(root.map(), change.apply(map()));
+        storeGroupMap(root.map(), change.apply(map()));
     }
 
-    private void store(GroupMap stored, GroupMap next) throws IOException {
+    private void storeGroupMap(GroupMap stored, GroupMap next) throws IOException {
         if (!next.equals(stored)) {
             swapSetting(GroupMap.SETTING, stored.text(), next.text());
         }

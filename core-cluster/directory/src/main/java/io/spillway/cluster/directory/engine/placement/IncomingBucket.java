@@ -55,8 +55,8 @@ public final class IncomingBucket {
     public IncomingBucket(Move move, DirectoryGroup destination, RemoteGroup source) throws IOException {
         this.move = move;
         this.destination = destination;
-        this.source = source.leader();
-        this.sources = source.sources("move-" + UUID.randomUUID(),
+        this.source = source.leaderCalls();
+        this.sources = source.copySources("move-" + UUID.randomUUID(),
                 () -> !cancelled && !destination.isClosed() && destination.diskSpace().hasSpaceForInline());
         this.file = FileTransfer.newScratchFile(destination.settings().folder());
     }
@@ -73,7 +73,7 @@ public final class IncomingBucket {
     public synchronized boolean stage(boolean frozen) throws IOException {
         try {
             if (round.isDone() && !round.get()) {
-                round = CompletableFuture.supplyAsync(() -> advance(frozen),
+                round = CompletableFuture.supplyAsync(() -> fetchAndCatchUp(frozen),
                         Thread.ofPlatform().name("directory-incoming").daemon()::start);
             }
             return round.get(STAGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) || !frozen;
@@ -88,7 +88,7 @@ public final class IncomingBucket {
         }
     }
 
-    private boolean advance(boolean frozen) {
+    private boolean fetchAndCatchUp(boolean frozen) {
         try {
             if (!frozen) {
                 sources.leaseIfDue();
@@ -165,7 +165,8 @@ public final class IncomingBucket {
         Path ready = stagedPath(files, bucket, handoff.move());
         LogPosition before = new LogPosition(position.term(), position.index() - 1);
         Predicate<Predicate<ContainerFile>> fileIs = state -> files.containers().exists(bucket)
-                && files.containers().use(bucket, file -> file.appliedIndex() < position.index() && state.test(file));
+                && files.containers().withOpenFile(bucket,
+                        file -> file.appliedIndex() < position.index() && state.test(file));
         switch (handoff.step()) {
             case EXPECT -> {
                 if (fileIs.test(file -> file.work().dropped()) || !files.containers().exists(bucket)
@@ -174,14 +175,14 @@ public final class IncomingBucket {
                     Path placeholder = ready.resolveSibling("incoming.db");
                     delete(placeholder);
                     HandoffState.createPlaceholder(placeholder, handoff, before);
-                    files.containers().swap(bucket, placeholder);
+                    files.containers().swapFileWhenIdle(bucket, placeholder);
                 }
             }
             case ADOPT -> {
                 if (Files.exists(ready)
                         && fileIs.test(file -> file.handoff().equals(new HandoffState(handoff.move(), Step.EXPECT)))) {
-                    HandoffState.rebase(ready, before);
-                    files.containers().swap(bucket, ready);
+                    HandoffState.setAppliedPosition(ready, before);
+                    files.containers().swapFileWhenIdle(bucket, ready);
                 }
             }
             case RESUME, EVICT -> delete(ready);

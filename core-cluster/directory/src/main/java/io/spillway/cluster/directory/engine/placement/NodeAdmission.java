@@ -27,10 +27,10 @@ public final class NodeAdmission {
     private NodeAdmission() {}
 
     /** Asks the root's leader to list a new node. Returns false if the node must join the root instead. */
-    static boolean request(GroupFolders folders, GroupMember joining, List<NodeAddress> nodes, String replaced)
+    static boolean requestAdmission(GroupFolders folders, GroupMember joining, List<NodeAddress> nodes, String replaced)
             throws IOException {
         try (OtherMembers others = new OtherMembers(joining)) {
-            LeaderCalls leader = RemoteCalls.client(LeaderCalls.class, request -> {
+            LeaderCalls leader = RemoteCalls.createProxy(LeaderCalls.class, request -> {
                 try (NodeClient.StreamedResponse answer = others.askLeader(nodes, GroupService.LEADER, request,
                         Directory.PROPOSAL_TIMEOUT)) {
                     return answer.body().readAllBytes();
@@ -53,7 +53,7 @@ public final class NodeAdmission {
     }
 
     /** Rejects a replaced node at startup, and reports a changed role. */
-    public static void confirm(RootView root, GroupMap map) throws IOException {
+    public static void confirmMembership(RootView root, GroupMap map) throws IOException {
         if (root.isAlone()) {
             return;
         }
@@ -63,7 +63,7 @@ public final class NodeAdmission {
             throw new IOException(OtherMembers.REMOVED_MESSAGE);
         }
         if (listed.filter(node -> node.storageOnly() != self.storageOnly()).isPresent()) {
-            boolean _ = root.remote(GroupMap.ROOT).leader(Directory.PROPOSAL_TIMEOUT).admit(self, "");
+            boolean _ = root.remoteGroup(GroupMap.ROOT).leaderCalls(Directory.PROPOSAL_TIMEOUT).admit(self, "");
         }
     }
 
@@ -73,7 +73,7 @@ public final class NodeAdmission {
      *
      * @param members where the members of the group are
      */
-    public static void copy(Path folder, GroupMember joining, List<NodeAddress> members) throws IOException {
+    public static void copyMetadata(Path folder, GroupMember joining, List<NodeAddress> members) throws IOException {
         try (OtherMembers others = new OtherMembers(joining)) {
             CopySources sources = new CopySources(others, members, () -> true);
             sources.retry("Copying the metadata", () -> new DirectoryCopy(sources, folder).run());
@@ -81,13 +81,13 @@ public final class NodeAdmission {
     }
 
     /**
-     * Prepares a new node's folder: the first three nodes {@link #copy} the root, and later ones are only listed in the
-     * group map.
+     * Prepares a new node's folder: the first three nodes {@link #copyMetadata} the root, and later ones are only
+     * listed in the group map.
      */
     public static void prepareJoin(Path folder, GroupMember joining, List<NodeAddress> nodes, String replaced)
             throws IOException {
-        if (!request(new GroupFolders(folder), joining, nodes, replaced)) {
-            copy(folder, joining, nodes);
+        if (!requestAdmission(new GroupFolders(folder), joining, nodes, replaced)) {
+            copyMetadata(folder, joining, nodes);
         }
     }
 }

@@ -13,7 +13,7 @@ import io.spillway.cluster.directory.engine.placement.Groups;
 public interface EventDirectory extends ContainerEntries {
     ChangeLog changeLog();
 
-    List<NotificationRule> notifications(ContainerRef container) throws ObjectStoreException;
+    List<NotificationRule> notificationRules(ContainerRef container) throws ObjectStoreException;
 
     /** Returns a view that lists only the buckets whose group this node leads. */
     EventDirectory led();

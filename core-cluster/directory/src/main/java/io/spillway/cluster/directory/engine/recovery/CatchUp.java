@@ -89,7 +89,7 @@ public final class CatchUp {
 
     private void discardUnfinishedCopy() throws IOException {
         synchronized (group) {
-            FileTrees.delete(DirectoryCopy.staging(group.settings().folder()));
+            FileTrees.delete(DirectoryCopy.stagingFolder(group.settings().folder()));
         }
     }
 
@@ -113,7 +113,7 @@ public final class CatchUp {
         }
         while (!group.isClosed()) {
             try {
-                CopySources sources = sources(knownMembers());
+                CopySources sources = copySourcesOf(knownMembers());
                 new DirectoryCopy(sources, group.settings().folder()).run();
                 // From here on, the member may fall behind again.
                 copying.set(false);
@@ -156,7 +156,7 @@ public final class CatchUp {
         seedMembers = members;
     }
 
-    private CopySources sources(List<NodeAddress> members) {
+    private CopySources copySourcesOf(List<NodeAddress> members) {
         return new CopySources(group.others().orElseThrow(), members, () -> !group.isClosed());
     }
 
@@ -164,7 +164,7 @@ public final class CatchUp {
     public void join(GroupMember joining, List<NodeAddress> members, String replaced, BooleanSupplier needless)
             throws IOException {
         seedMembers = members;
-        CopySources sources = sources(members);
+        CopySources sources = copySourcesOf(members);
         sources.retry("Joining the cluster", () -> {
             long before = group.appliedIndex();
             sources.renewLease();

@@ -96,7 +96,8 @@ public final class CopySources {
         for (NodeAddress member : recipients) {
             try {
                 new String(
-                        others.client(member).call("GET", others.path(path + "?name=" + holder()), new byte[0],
+                        others.client(member).call("GET", others.withGroupParameter(path + "?name=" + holder()),
+                                new byte[0],
                                 LEASE_TIMEOUT),
                         StandardCharsets.UTF_8)
                         .lines().map(NodeAddress::parse).filter(address -> !others.isSelf(address))
@@ -125,7 +126,8 @@ public final class CopySources {
                 + (have.isPresent() ? "&have=" + have.getAsLong() : "");
         IOException failure = new ConnectException("there is no other node");
         for (NodeAddress member : List.copyOf(members)) {
-            try (NodeClient.StreamedResponse answer = others.client(member).open("GET", others.path(path), new byte[0],
+            try (NodeClient.StreamedResponse answer = others.client(member).open("GET", others.withGroupParameter(path),
+                    new byte[0],
                     TIMEOUT)) {
                 FileTransfer.receive(name, answer.body(), file, this::onBytesReceived);
                 members.addFirst(member);

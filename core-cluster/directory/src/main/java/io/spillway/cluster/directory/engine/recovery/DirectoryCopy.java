@@ -53,7 +53,7 @@ public final class DirectoryCopy {
     public DirectoryCopy(CopySources sources, Path folder) {
         this.sources = sources;
         this.folder = folder;
-        this.staging = staging(folder);
+        this.staging = stagingFolder(folder);
     }
 
     /** The work index and all buckets up to {@code done} have reached the base. Losing this file only costs time. */
@@ -77,7 +77,7 @@ public final class DirectoryCopy {
     /** @param durable the leader has every later entry, and the files of buckets that were dropped later */
     private record LeaderLog(LogPosition applied, long durable) {}
 
-    public static Path staging(Path folder) {
+    public static Path stagingFolder(Path folder) {
         return folder.resolveSibling(folder.getFileName() + "-copy");
     }
 
@@ -184,7 +184,7 @@ public final class DirectoryCopy {
 
     /** Replaces the directory by the staged files. The member's last vote stays. */
     static void install(Path folder, LogPosition base) throws IOException {
-        Path staging = staging(folder);
+        Path staging = stagingFolder(folder);
         FileTrees.delete(staging.resolve(RAFT));
         if (Files.exists(folder.resolve(RAFT))) {
             copyTree(folder.resolve(RAFT), staging.resolve(RAFT));
@@ -200,7 +200,7 @@ public final class DirectoryCopy {
 
     /** Moves a complete staged copy into place, including one left by a crash. */
     public static void finishInstall(Path folder) throws IOException {
-        Path fresh = staging(folder);
+        Path fresh = stagingFolder(folder);
         Path former = folder.resolveSibling(folder.getFileName() + "-former");
         if (Files.exists(fresh.resolve(COMPLETE_MARKER))) {
             if (Files.exists(folder)) {

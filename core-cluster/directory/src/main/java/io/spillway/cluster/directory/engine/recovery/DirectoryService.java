@@ -65,12 +65,12 @@ public final class DirectoryService implements NodeCall.Service {
     public void serve(NodeCall call) throws IOException {
         switch (call.path()) {
             case HOLD -> {
-                LogPosition _ = group.flusher().leaseLog(holder(call), LEASE);
+                LogPosition _ = group.flusher().leaseLog(leaseHolderOf(call), LEASE);
                 call.respond(200, group.members().stream().map(member -> GroupMember.addressOf(member) + "\n")
                         .collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
             }
             case RELEASE -> {
-                group.flusher().release(holder(call));
+                group.flusher().releaseLease(leaseHolderOf(call));
                 call.respond(200, new byte[0]);
             }
             case INTACT -> {
@@ -83,7 +83,7 @@ public final class DirectoryService implements NodeCall.Service {
         }
     }
 
-    private static String holder(NodeCall call) {
+    private static String leaseHolderOf(NodeCall call) {
         return call.parameter("name").orElse("");
     }
 
@@ -94,27 +94,27 @@ public final class DirectoryService implements NodeCall.Service {
         switch (call.path()) {
             case READ_INDEX -> call.respond(200, group.readIndex().encode());
             case PROPOSE -> {
-                Operation operation = operation(call);
+                Operation operation = readOperation(call);
                 call.respond(200, CommandCodec.encode(group.proposals().propose(operation.id(),
                         operation.origin().orElse(Origin.APPLIANCE),
                         operation.command(), requestedTimeout(call))));
             }
-            case CONTAINER -> call.respond(200, CommandCodec.encode(containers.begin(operation(call).command())));
+            case CONTAINER -> call.respond(200, CommandCodec.encode(containers.begin(readOperation(call).command())));
             case POSITION -> {
-                LogPosition applied = group.flusher().leaseLog(holder(call), LEASE);
+                LogPosition applied = group.flusher().leaseLog(leaseHolderOf(call), LEASE);
                 call.respond(200, ByteBuffer.allocate(3 * Long.BYTES).putLong(applied.term()).putLong(applied.index())
                         .putLong(group.log().durable().index()).array());
             }
             case COPY -> sendFormat23Copy(call);
             case FILE -> sendFormat23File(call);
             case JOIN -> join(call);
-            case MEMBER -> call.respond(200, Boolean.toString(groups.isListed(holder(call)))
+            case MEMBER -> call.respond(200, Boolean.toString(groups.isListed(leaseHolderOf(call)))
                     .getBytes(StandardCharsets.US_ASCII));
             default -> throw new RefusedCall(RefusedCall.NOT_FOUND, "the directory has no " + call.path());
         }
     }
 
-    private static Operation operation(NodeCall call) throws IOException {
+    private static Operation readOperation(NodeCall call) throws IOException {
         byte[] body = call.body().readNBytes(MAX_REQUEST_BYTES);
         try {
             return CommandCodec.decodeOperation(body);
@@ -164,7 +164,7 @@ public final class DirectoryService implements NodeCall.Service {
             throw missingFileError(ref.value());
         }
         try {
-            return files.containers().use(ref, ContainerFile::appliedIndex);
+            return files.containers().withOpenFile(ref, ContainerFile::appliedIndex);
         } catch (DamagedFileException _) {
             throw missingFileError(ref.value());
         }

@@ -81,7 +81,7 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
         }
         Thread.ofVirtual().name("directory-repair").start(() -> {
             try {
-                FileAvailability copies = survey(ref);
+                FileAvailability copies = checkAvailability(ref);
                 if (copies == FileAvailability.ABANDONED && !group.files().containers().isAbandoned(ref)) {
                     propose(new FileCommand.AbandonFile(ref));
                 } else if (group.leads() && copies == FileAvailability.SOME && mayHandOver()
@@ -89,7 +89,7 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
                     group.handOver();
                 }
                 for (int i = 0; i < MAX_ATTEMPTS && !group.isClosed() && Waits.sleep(RETRY_DELAY); i++) {
-                    if (!group.leads() && replace(ref)) {
+                    if (!group.leads() && replaceFromPeer(ref)) {
                         return;
                     }
                 }
@@ -113,15 +113,15 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
             }
         }
         underRepair.remove(ref);
-        if (!group.isClosed() && group.applier().gap(ref).isPresent()) {
+        if (!group.isClosed() && group.applier().findLogGap(ref).isPresent()) {
             boolean _ = requestRepair(ref);
         }
     }
 
     private boolean closeGap(ContainerRef ref) {
-        Optional<GroupApplier.Gap> gap = group.applier().gap(ref);
-        FileAvailability copies = survey(ref);
-        if (gap.isEmpty() || !gap.equals(group.applier().gap(ref))) {
+        Optional<GroupApplier.Gap> gap = group.applier().findLogGap(ref);
+        FileAvailability copies = checkAvailability(ref);
+        if (gap.isEmpty() || !gap.equals(group.applier().findLogGap(ref))) {
             return true;
         }
         if (copies == FileAvailability.ABANDONED || copies == FileAvailability.NONE) {
@@ -131,16 +131,16 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
         } else if (copies == FileAvailability.SOME && group.leads()) {
             group.handOver();
         } else if (copies == FileAvailability.SOME) {
-            return replace(ref);
+            return replaceFromPeer(ref);
         }
-        return !gap.equals(group.applier().gap(ref));
+        return !gap.equals(group.applier().findLogGap(ref));
     }
 
     private void propose(ContainerCommand command) {
         Outcome _ = group.proposals().propose(group.newOperation(), Origin.APPLIANCE, command, REQUEST_TIMEOUT);
     }
 
-    private boolean replace(ContainerRef ref) {
+    private boolean replaceFromPeer(ContainerRef ref) {
         try {
             new FileReplacement(group, ref).run();
             LOG.info("the metadata file of bucket {} was repaired from another node", ref);
@@ -169,7 +169,8 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
     /** This member's answer to a survey. */
     static byte[] encodeLocalState(DirectoryGroup group, ContainerRef ref) {
         ContainerFiles files = group.files().containers();
-        Optional<Long> gap = group.applier().gap(ref).filter(GroupApplier.Gap::resumable).map(GroupApplier.Gap::from);
+        Optional<Long> gap = group.applier().findLogGap(ref).filter(GroupApplier.Gap::resumable)
+                .map(GroupApplier.Gap::from);
         FileAvailability own;
         if (files.isIntact(ref)) {
             own = FileAvailability.SOME;
@@ -190,14 +191,14 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
         }
         return switch (group.others().isEmpty()
                 ? FileAvailability.values()[encodeLocalState(group, ref)[0]]
-                : survey(ref)) {
+                : checkAvailability(ref)) {
             case NONE, ABANDONED -> true;
             case DAMAGED, SAME_GAP -> force;
             case SOME, UNKNOWN -> false;
         };
     }
 
-    private FileAvailability survey(ContainerRef ref) {
+    private FileAvailability checkAvailability(ContainerRef ref) {
         if (!group.isStarted()) {
             return FileAvailability.UNKNOWN;
         }
@@ -214,7 +215,8 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
             }
             try {
                 byte[] answer = others.client(member).call("GET",
-                        others.path(DirectoryService.INTACT + "?file=" + ref + "&applied=" + applied), new byte[0],
+                        others.withGroupParameter(DirectoryService.INTACT + "?file=" + ref + "&applied=" + applied),
+                        new byte[0],
                         REQUEST_TIMEOUT);
                 FileAvailability theirs = FileAvailability.values()[answer[0]];
                 if (theirs == FileAvailability.SOME || theirs == FileAvailability.ABANDONED) {

@@ -61,7 +61,7 @@ final class FileReplacement {
             }
             applier.repair(ref, this::catchUp);
         } finally {
-            flusher.release(file.toString());
+            flusher.releaseLease(file.toString());
             Database.deleteWithCompanions(file);
         }
     }

@@ -79,7 +79,7 @@ public final class FileTransfer {
             takeSnapshot(snapshot, copy, out);
             out.write(CONTENT);
             out.writeLong(Files.size(copy));
-            CRC32C checksum = checksum(name);
+            CRC32C checksum = checksumSeededWithName(name);
             Files.copy(copy, new CheckedOutputStream(out, checksum));
             out.writeInt((int) checksum.getValue());
         } catch (ExecutionException e) {
@@ -102,7 +102,7 @@ public final class FileTransfer {
                 return copy;
             });
             try {
-                while (!await(taken)) {
+                while (!awaitUntilKeepAlive(taken)) {
                     out.write(KEEPALIVE);
                     out.flush();
                 }
@@ -112,7 +112,7 @@ public final class FileTransfer {
         }
     }
 
-    private static boolean await(Future<?> taken) throws ExecutionException, InterruptedIOException {
+    private static boolean awaitUntilKeepAlive(Future<?> taken) throws ExecutionException, InterruptedIOException {
         try {
             taken.get(KEEPALIVE_EVERY.toMillis(), TimeUnit.MILLISECONDS);
             return true;
@@ -146,7 +146,7 @@ public final class FileTransfer {
     private static void store(String name, DataInputStream in, Path file, Progress progress) throws IOException {
         Path partial = file.resolveSibling(file.getFileName() + ".partial");
         try {
-            CRC32C checksum = checksum(name);
+            CRC32C checksum = checksumSeededWithName(name);
             write(new CheckedInputStream(in, checksum), in.readLong(), partial, progress);
             if (in.readInt() != (int) checksum.getValue()) {
                 throw new IOException(name + " arrived with a wrong checksum");
@@ -176,7 +176,7 @@ public final class FileTransfer {
         }
     }
 
-    private static CRC32C checksum(String name) {
+    private static CRC32C checksumSeededWithName(String name) {
         CRC32C checksum = new CRC32C();
         checksum.update(name.getBytes(StandardCharsets.UTF_8));
         return checksum;

@@ -55,7 +55,7 @@ public final class ForcedQuorum {
     private final Clock clock;
 
     public ForcedQuorum(Path directory, Clock clock) {
-        this.settings = DirectorySettings.in(directory);
+        this.settings = DirectorySettings.defaultsForFolder(directory);
         this.raft = directory.resolve("raft");
         this.clock = clock;
     }
@@ -86,7 +86,8 @@ public final class ForcedQuorum {
             int damaged = 0;
             for (ContainerRef ref : files.index().containersWithFiles()) {
                 try {
-                    unreadable += files.containers().use(ref, file -> file.read(reads -> unreadable(reads, volumes)));
+                    unreadable += files.containers().withOpenFile(ref,
+                            file -> file.read(reads -> countUnreadableObjects(reads, volumes)));
                 } catch (DamagedFileException _) {
                     damaged++;
                 }
@@ -97,7 +98,7 @@ public final class ForcedQuorum {
         }
     }
 
-    private static long unreadable(ContainerReads reads, Set<VolumeId> volumes) {
+    private static long countUnreadableObjects(ContainerReads reads, Set<VolumeId> volumes) {
         long count = 0;
         String counted = "";
         List<Copies> page = reads.copies("", -1, PAGE_SIZE);
@@ -118,13 +119,13 @@ public final class ForcedQuorum {
      * Applies every entry in the member's log, since any may have been acknowledged, and begins a new log after them.
      */
     public void force(GroupMember self, RandomGenerator random) throws IOException {
-        long term = LogEntries.durable(raft).term();
+        long term = LogEntries.loadDurablePosition(raft).term();
         LogPosition end;
         GroupMember founder = self;
         try (GroupFiles files = GroupFiles.open(settings, clock)) {
             GroupApplier applier = new GroupApplier(files, new DirectoryDiskSpace(settings), _ -> false,
                     FileWorkers.of(settings));
-            replay(applier, term);
+            replayLog(applier, term);
             end = new LogPosition(term, Math.max(applier.applied().index(), newestIndex(files)) + 1);
             GroupTime time = new GroupTime(clock, System::nanoTime, applier::time, files.index().safeTime());
             List<NamespaceCommand> commands = new ArrayList<>(siteFenceCommands(files.namespace()));
@@ -140,14 +141,15 @@ public final class ForcedQuorum {
                 map = GroupMap.parse(newest.getOrDefault(GroupMap.SETTING, map.text()));
                 // The other nodes stay. Former members cannot reach the new name, and drop their replicas for the new
                 // generation.
-                GroupMap.Group root = map.group(GroupMap.ROOT).recoveredBy(GroupMap.Replica.on(self.node()));
-                founder = self.named(root.wanted().getFirst().name());
-                new GroupFolders(settings.folder()).label(GroupMap.ROOT,
+                GroupMap.Group root = map.group(GroupMap.ROOT).recoveredBy(GroupMap.Replica.newOnNode(self.node()));
+                founder = self.withReplicaName(root.wanted().getFirst().name());
+                new GroupFolders(settings.folder()).writeLabel(GroupMap.ROOT,
                         new GroupFolders.Label(founder.name(), root.generation()));
                 commands.add(new NamespaceCommand.SwapSetting(GroupMap.SETTING, map.text(), map.with(root).text()));
             }
             List<byte[]> _ = applier.apply(end, commands.stream().map(command -> CommandCodec.encode(
-                    time.operation(new OperationId(HexId.timeOrdered(clock.millis(), random)), Origin.APPLIANCE,
+                    time.newTimestampedOperation(new OperationId(HexId.timeOrdered(clock.millis(), random)),
+                            Origin.APPLIANCE,
                             command)
                             .withLevel(files.namespace().level())))
                     .toList());
@@ -169,7 +171,7 @@ public final class ForcedQuorum {
         try (OtherMembers others = new OtherMembers(self)) {
             return map.nodes().stream().map(node -> {
                 try {
-                    return others.node(node.address(), RemoteGroup.TIMEOUT).groupSettings();
+                    return others.nodeCallsTo(node.address(), RemoteGroup.TIMEOUT).groupSettings();
                 } catch (IOException _) {
                     return fallback;
                 }
@@ -181,7 +183,7 @@ public final class ForcedQuorum {
     /** The other site may have changes that the survivor lacks, at positions that will now be used again. */
     public static List<NamespaceCommand> siteFenceCommands(NamespaceFile namespace) {
         return namespace.sites().entrySet().stream()
-                .<NamespaceCommand>map(site -> NamespaceCommand.pairing(site.getKey(),
+                .<NamespaceCommand>map(site -> NamespaceCommand.forSitePairing(site.getKey(),
                         Optional.of(site.getValue().withRole(SealedSite.Role.RESTORED))))
                 .toList();
     }
@@ -191,7 +193,7 @@ public final class ForcedQuorum {
         return !new GroupFolders(settings.folder()).seeds().isEmpty();
     }
 
-    private void replay(GroupApplier applier, long term) throws IOException {
+    private void replayLog(GroupApplier applier, long term) throws IOException {
         Map<Long, List<byte[]>> pending = new HashMap<>();
         Runnable apply = () -> {
             pending.forEach((index, operations) -> applier.apply(new LogPosition(term, index), operations));
@@ -208,11 +210,11 @@ public final class ForcedQuorum {
 
     /** A file that was copied from another member can be ahead of the log, and would skip new entries up to its own. */
     private long newestIndex(GroupFiles files) throws IOException {
-        long newest = Math.max(LogEntries.durable(raft).index(),
+        long newest = Math.max(LogEntries.loadDurablePosition(raft).index(),
                 NamespaceFile.appliedIndexOf(files.namespace().logged().path()));
         for (ContainerRef ref : files.containers().refs()) {
             try {
-                newest = Math.max(newest, files.containers().use(ref, ContainerFile::appliedIndex));
+                newest = Math.max(newest, files.containers().withOpenFile(ref, ContainerFile::appliedIndex));
             } catch (DamagedFileException _) {
                 // The survey has reported it, and it takes no more entries.
             }

@@ -81,7 +81,7 @@ public final class Format23Copy {
     }
 
     public static void receive(InputStream from, Path folder) throws IOException {
-        Path staging = DirectoryCopy.staging(folder);
+        Path staging = DirectoryCopy.stagingFolder(folder);
         FileTrees.delete(staging);
         DataInputStream in = new DataInputStream(from);
         int format = in.readInt();

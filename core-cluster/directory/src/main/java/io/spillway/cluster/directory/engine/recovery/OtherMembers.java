@@ -50,7 +50,7 @@ public final class OtherMembers implements AutoCloseable {
 
     /** Returns the client for the named replica of a group, sharing these connections. */
     public OtherMembers forReplica(int id, String replica) {
-        return new OtherMembers(self.named(replica), id, true, clients);
+        return new OtherMembers(self.withReplicaName(replica), id, true, clients);
     }
 
     /** Returns the client with which a non-member calls a group. One of its members may run on this node. */
@@ -63,12 +63,12 @@ public final class OtherMembers implements AutoCloseable {
     }
 
     /** Addresses a path to this group. Format 23 knows only the root, and no parameter for it. */
-    public String path(String path) {
+    public String withGroupParameter(String path) {
         return group == GroupMap.ROOT ? path : path + (path.contains("?") ? "&" : "?") + "group=" + group;
     }
 
-    public NodeCalls node(String address, Duration timeout) {
-        return RemoteCalls.client(NodeCalls.class,
+    public NodeCalls nodeCallsTo(String address, Duration timeout) {
+        return RemoteCalls.createProxy(NodeCalls.class,
                 request -> client(NodeAddress.parse(address)).call("POST", GroupService.NODE, request, timeout));
     }
 
@@ -81,7 +81,7 @@ public final class OtherMembers implements AutoCloseable {
     }
 
     /** Returns the leader's client, unless this member is the leader or knows none. */
-    private Optional<NodeClient> leader(ReplicatedLog log) {
+    private Optional<NodeClient> leaderClient(ReplicatedLog log) {
         return log.leader().filter(name -> !name.equals(self.name()))
                 .flatMap(log::peer)
                 .map(peer -> client(GroupMember.addressOf(peer)));
@@ -96,12 +96,13 @@ public final class OtherMembers implements AutoCloseable {
      */
     public Optional<Outcome> propose(ReplicatedLog log, String path, Operation operation, Duration timeout)
             throws IOException {
-        Optional<NodeClient> leader = leader(log);
+        Optional<NodeClient> leader = leaderClient(log);
         if (leader.isEmpty()) {
             return Optional.empty();
         }
         try {
-            byte[] answer = leader.get().call("POST", path(path + "?patience=" + Math.max(1, timeout.toMillis())),
+            byte[] answer = leader.get().call("POST",
+                    withGroupParameter(path + "?patience=" + Math.max(1, timeout.toMillis())),
                     CommandCodec.encode(operation), timeout.plus(TIMEOUT_MARGIN));
             return Optional.of(CommandCodec.decodeOutcome(answer));
         } catch (RefusedCall e) {
@@ -114,10 +115,10 @@ public final class OtherMembers implements AutoCloseable {
 
     /** Fetches the leader's read index, or returns empty if the leader is unknown or does not respond. */
     public Optional<ReadBarrier.Index> readIndex(ReplicatedLog log) {
-        return leader(log).flatMap(leader -> {
+        return leaderClient(log).flatMap(leader -> {
             try {
                 return Optional.of(ReadBarrier.Index
-                        .decode(leader.call("GET", path(DirectoryService.READ_INDEX), new byte[0],
+                        .decode(leader.call("GET", withGroupParameter(DirectoryService.READ_INDEX), new byte[0],
                                 ReadBarrier.TIMEOUT)));
             } catch (IOException _) {
                 return Optional.empty();
@@ -137,7 +138,8 @@ public final class OtherMembers implements AutoCloseable {
         for (NodeAddress address : members) {
             if (!isSelf(address)) {
                 try {
-                    return client(address).open(body.length == 0 ? "GET" : "POST", path(path), body, timeout);
+                    return client(address).open(body.length == 0 ? "GET" : "POST", withGroupParameter(path), body,
+                            timeout);
                 } catch (IOException e) {
                     last = moreInformative(last, e);
                 }
@@ -148,10 +150,10 @@ public final class OtherMembers implements AutoCloseable {
 
     /** Prefers the leader's refusal to a failed transfer, and that to a member that is down, busy or not the leader. */
     static IOException moreInformative(IOException earlier, IOException later) {
-        return weight(later) >= weight(earlier) ? later : earlier;
+        return failurePriority(later) >= failurePriority(earlier) ? later : earlier;
     }
 
-    private static int weight(IOException failure) {
+    private static int failurePriority(IOException failure) {
         return switch (failure) {
             case RefusedCall refused ->
                 refused.status() == RefusedCall.CONFLICT || refused.status() == RefusedCall.BUSY ? 1 : 3;

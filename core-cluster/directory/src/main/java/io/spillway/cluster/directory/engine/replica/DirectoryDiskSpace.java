@@ -39,16 +39,16 @@ public final class DirectoryDiskSpace {
 
     private final FileStore disk;
     private final Path ballastFile;
-    private final long reserve;
+    private final long reservedBytes;
     private final long minLogBytes;
     private final long ballastBytes;
     private long checkedAt;
-    private long usable;
+    private long usableBytes;
 
     public DirectoryDiskSpace(DirectorySettings settings) throws IOException {
         this.disk = Files.getFileStore(settings.folder());
         this.ballastFile = settings.folder().resolve("room-for-deletes");
-        this.reserve = settings.reserve();
+        this.reservedBytes = settings.reserve();
         this.minLogBytes = logBytes(settings);
         this.ballastBytes = ballastBytes(settings);
         this.checkedAt = System.nanoTime() - CACHE_NANOS;
@@ -66,21 +66,21 @@ public final class DirectoryDiskSpace {
 
     /** Returns whether there is enough free space to store small objects inline. */
     public boolean hasSpaceForInline() {
-        return usableBytes() > reserve;
+        return usableBytes() > reservedBytes;
     }
 
     /** Why a command must not be proposed now; empty if it may be. */
-    Optional<Refusal.NoRoom> refusal(Command command) {
+    Optional<Refusal.NoRoom> refusalIfFull(Command command) {
         return addsData(command) ? refusalOfGrowth() : Optional.empty();
     }
 
     /** Returns the refusal for commands that add data, or empty if there is enough free space. */
     public Optional<Refusal.NoRoom> refusalOfGrowth() {
         long left = usableBytes();
-        return left > reserve / 2
+        return left > reservedBytes / 2
                 ? Optional.empty()
                 : Optional.of(new Refusal.NoRoom("the disk is nearly full: " + left / MIB
-                        + " MiB are left, and the last " + reserve / 2 / MIB
+                        + " MiB are left, and the last " + reservedBytes / 2 / MIB
                         + " MiB are kept for deletes; delete objects, or make the disk larger"));
     }
 
@@ -102,16 +102,18 @@ public final class DirectoryDiskSpace {
      */
     private static boolean addsData(Command command) {
         return switch (command) {
-            case NamespaceCommand.ReserveName _,ObjectCommand.BeginWrite _,ObjectCommand.StageMetachunks _,
-                    ObjectCommand.CommitObject _,ObjectCommand.ReplaceAttributes _,ObjectCommand.TagObject _,
-                    ObjectCommand.SetObjectAcl _,ObjectCommand.RenameObjects _,ObjectCommand.MoveObject _,
-                    ObjectCommand.UpdateAttributes _,FileCommand.TagContainer _,FileCommand.SetVersioning _,
-                    FileCommand.SetLifecycle _,ObjectCommand.LockObject _,FileCommand.LockContainer _,
-                    ObjectCommand.BeginUpload _,ObjectCommand.CommitPart _,ObjectCommand.CompleteUpload _,
-                    TieringCommand.PlanIntents _,StreamCommand.TakeLate _,ObjectCommand.ImportObject _,
-                    ObjectCommand.EncryptObject _,ObjectCommand.ImportMarker _,FileCommand.SetDocument _,
-                    UpkeepCommand.IndexFileTimes _,UpkeepCommand.IndexChunks _ ->
+            // spotless:off
+            case NamespaceCommand.ReserveName _, ObjectCommand.BeginWrite _, ObjectCommand.StageMetachunks _,
+                    ObjectCommand.CommitObject _, ObjectCommand.ReplaceAttributes _, ObjectCommand.TagObject _,
+                    ObjectCommand.SetObjectAcl _, ObjectCommand.RenameObjects _, ObjectCommand.MoveObject _,
+                    ObjectCommand.UpdateAttributes _, FileCommand.TagContainer _, FileCommand.SetVersioning _,
+                    FileCommand.SetLifecycle _, ObjectCommand.LockObject _, FileCommand.LockContainer _,
+                    ObjectCommand.BeginUpload _, ObjectCommand.CommitPart _, ObjectCommand.CompleteUpload _,
+                    TieringCommand.PlanIntents _, StreamCommand.TakeLate _, ObjectCommand.ImportObject _,
+                    ObjectCommand.EncryptObject _, ObjectCommand.ImportMarker _, FileCommand.SetDocument _,
+                    UpkeepCommand.IndexFileTimes _, UpkeepCommand.IndexChunks _ ->
                 true;
+            // spotless:on
             case ObjectCommand.ImportObjects _,ObjectCommand.ImportPack _ -> true;
             case UpkeepCommand.FillTotals _ -> true;
             case TieringCommand.CommitRecalls commit -> commit.versions().stream()
@@ -154,7 +156,7 @@ public final class DirectoryDiskSpace {
 
     /** Recreates the ballast file if there is enough free space. Called periodically. */
     public void restoreBallast() throws IOException {
-        if (Files.exists(ballastFile) || usableBytes() < reserve + ballastBytes) {
+        if (Files.exists(ballastFile) || usableBytes() < reservedBytes + ballastBytes) {
             boolean _ = ensureSpaceForLog();
             return;
         }
@@ -173,13 +175,13 @@ public final class DirectoryDiskSpace {
     private synchronized long usableBytes() {
         if (System.nanoTime() - checkedAt >= CACHE_NANOS) {
             try {
-                usable = disk.getUsableSpace();
+                usableBytes = disk.getUsableSpace();
             } catch (IOException _) {
                 // Treat a disk that cannot report its free space as full.
-                usable = 0;
+                usableBytes = 0;
             }
             checkedAt = System.nanoTime();
         }
-        return usable;
+        return usableBytes;
     }
 }

@@ -117,7 +117,7 @@ public final class DirectoryGroup implements AutoCloseable {
     }
 
     private Running start() throws IOException {
-        GroupFiles files = files(settings, clock);
+        GroupFiles files = openFiles(settings, clock);
         try {
             if (others.isPresent()) {
                 // A member can be replaced without loss, so it does not serve from a file that may fail later.
@@ -141,7 +141,7 @@ public final class DirectoryGroup implements AutoCloseable {
         }
     }
 
-    private static GroupFiles files(DirectorySettings settings, Clock clock) throws IOException {
+    private static GroupFiles openFiles(DirectorySettings settings, Clock clock) throws IOException {
         try {
             return GroupFiles.open(settings, clock);
         } catch (DamagedFileException | VolumeFailedException | FormatTooNewException e) {
@@ -259,7 +259,7 @@ public final class DirectoryGroup implements AutoCloseable {
 
     public void awaitCurrent(ReadBarrier.Scope scope) throws ObjectStoreException.Unavailable {
         // A format 23 leader has no route for the read index.
-        if (level().isAtLeast(FormatLevel.V24) && barrier.passes(running.log, scope)) {
+        if (level().isAtLeast(FormatLevel.V24) && barrier.isCaughtUpWithLeader(running.log, scope)) {
             return;
         }
         try {
@@ -271,7 +271,7 @@ public final class DirectoryGroup implements AutoCloseable {
 
     public ReadBarrier.Index readIndex() throws IOException {
         Running open = running;
-        return ReadBarrier.Index.current(open.log, open.applier);
+        return ReadBarrier.Index.awaitReadIndex(open.log, open.applier);
     }
 
     public boolean isCurrent() {
@@ -349,7 +349,7 @@ public final class DirectoryGroup implements AutoCloseable {
     /** @param fit whether the node can do a leader's work */
     public GroupSurvey.Status status(boolean fit) {
         boolean leads = leads();
-        List<GroupMap.Replica> members = members().stream().map(GroupMember::replica).toList();
+        List<GroupMap.Replica> members = members().stream().map(GroupMember::toReplica).toList();
         return new GroupSurvey.Status(name(), term(), appliedIndex(), leads,
                 fit && !catchUp.isCopying() && applier().firstSkippedIndex() == Long.MAX_VALUE
                         && log().acceptsProposals(),

@@ -86,7 +86,7 @@ public final class Flusher implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            applier.fence(e);
+            applier.stopWrites(e);
         }
     }
 
@@ -107,7 +107,7 @@ public final class Flusher implements AutoCloseable {
         }
     }
 
-    public void release(String holder) {
+    public void releaseLease(String holder) {
         leases.remove(holder);
     }
 

@@ -71,7 +71,7 @@ public final class GroupApplier implements BatchApplier {
     /** Held while an entry is applied or a file is replaced. */
     private final ReentrantLock applyLock = new ReentrantLock();
     private volatile LogPosition applied = LogPosition.START;
-    private volatile @Nullable RuntimeException fence;
+    private volatile @Nullable RuntimeException fatalFailure;
     private volatile boolean replaying = true;
     /** The first entry that each damaged container lacks. */
     private final Map<ContainerRef, Gap> gaps = new ConcurrentHashMap<>();
@@ -136,7 +136,7 @@ public final class GroupApplier implements BatchApplier {
 
     private boolean isDropped(ContainerRef ref) {
         try {
-            return files.containers().use(ref, ContainerFile::work).dropped();
+            return files.containers().withOpenFile(ref, ContainerFile::work).dropped();
         } catch (DamagedFileException _) {
             return true;
         }
@@ -182,7 +182,7 @@ public final class GroupApplier implements BatchApplier {
     }
 
     /** Returns the container's gap of skipped entries, after waiting for the entry being applied. */
-    public Optional<Gap> gap(ContainerRef ref) {
+    public Optional<Gap> findLogGap(ContainerRef ref) {
         applyLock.lock();
         try {
             return Optional.ofNullable(gaps.get(ref));
@@ -192,12 +192,12 @@ public final class GroupApplier implements BatchApplier {
     }
 
     /** Stops all writes to the metadata volume until the next start. */
-    void fence(RuntimeException cause) {
-        fence = cause;
-        LOG.error("{}; no more metadata is written until the next start", reason(cause), cause);
+    void stopWrites(RuntimeException cause) {
+        fatalFailure = cause;
+        LOG.error("{}; no more metadata is written until the next start", describeFailure(cause), cause);
     }
 
-    private static String reason(RuntimeException cause) {
+    private static String describeFailure(RuntimeException cause) {
         return cause instanceof FormatTooNewException
                 ? String.valueOf(cause.getMessage())
                 : "the metadata disk has failed";
@@ -210,14 +210,14 @@ public final class GroupApplier implements BatchApplier {
 
     @Override
     public boolean canResume() {
-        return fence == null && diskSpace.ensureSpaceForLog();
+        return fatalFailure == null && diskSpace.ensureSpaceForLog();
     }
 
     @Override
     public List<byte[]> apply(LogPosition position, List<byte[]> encoded) {
-        RuntimeException fenced = fence;
+        RuntimeException fenced = fatalFailure;
         if (fenced != null) {
-            throw new IllegalStateException(reason(fenced), fenced);
+            throw new IllegalStateException(describeFailure(fenced), fenced);
         }
         applyLock.lock();
         try {
@@ -226,7 +226,7 @@ public final class GroupApplier implements BatchApplier {
             boolean _ = diskSpace.releaseBallast();
             throw e;
         } catch (RuntimeException e) {
-            fence(e);
+            stopWrites(e);
             throw e;
         } finally {
             applyLock.unlock();
@@ -244,7 +244,7 @@ public final class GroupApplier implements BatchApplier {
         try {
             files.containers().replace(ref, repair.catchUp(applied.index()));
             usage.remove(ref);
-            files.index().update(applied, Map.of(ref, files.containers().use(ref, ContainerFile::work)));
+            files.index().update(applied, Map.of(ref, files.containers().withOpenFile(ref, ContainerFile::work)));
             gaps.remove(ref);
         } finally {
             applyLock.unlock();
@@ -279,7 +279,8 @@ public final class GroupApplier implements BatchApplier {
             }
         }
         if (!ofNamespace.isEmpty()) {
-            scatter(outcomes, ofNamespace, files.namespace().apply(position, pick(operations, ofNamespace)));
+            storeOutcomesAt(outcomes, ofNamespace,
+                    files.namespace().apply(position, operationsAt(operations, ofNamespace)));
             feed.add(new RootFeed.Entry(position, ofNamespace.stream().map(encoded::get).toList()),
                     files.namespace().groups().map().exists());
             if (ofNamespace.stream().map(operations::get).anyMatch(GroupApplier::changesRegistry)) {
@@ -290,8 +291,9 @@ public final class GroupApplier implements BatchApplier {
         // Incoming buckets share the name of a temporary file.
         boolean moves = operations.stream().anyMatch(operation -> operation.command() instanceof FileCommand.Handoff);
         (moves ? FileWorkers.SERIAL : workers).forEach(byContainer.entrySet(),
-                bucket -> scatter(outcomes, bucket.getValue(),
-                        applyToContainer(position, bucket.getKey(), pick(operations, bucket.getValue()), works)));
+                bucket -> storeOutcomesAt(outcomes, bucket.getValue(),
+                        applyToContainer(position, bucket.getKey(), operationsAt(operations, bucket.getValue()),
+                                works)));
         files.index().update(position, works);
         synchronized (appliedMonitor) {
             // A reopened log replays entries that the files already contain.
@@ -358,21 +360,23 @@ public final class GroupApplier implements BatchApplier {
     public static boolean changesRegistry(Operation operation) {
         return switch (operation.command()) {
             case NamespaceCommand.SwapSetting _ -> false;
-            case NamespaceCommand.CountUsage _,NamespaceCommand.RecordRun _,NamespaceCommand.NoteMissed _,
-                    NamespaceCommand.TimePolicy _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,
-                    NamespaceCommand.ChangeIdentities _,NamespaceCommand.ChangeFunctions _,NamespaceCommand.Activate _,
-                    NamespaceCommand.ReserveName _ ->
+            // spotless:off
+            case NamespaceCommand.CountUsage _, NamespaceCommand.RecordRun _, NamespaceCommand.NoteMissed _,
+                    NamespaceCommand.TimePolicy _, NamespaceCommand.DrawTerm _, NamespaceCommand.KeepSetting _,
+                    NamespaceCommand.ChangeIdentities _, NamespaceCommand.ChangeFunctions _,
+                    NamespaceCommand.Activate _, NamespaceCommand.ReserveName _ ->
                 false;
+            // spotless:on
             case NamespaceCommand _ -> true;
             case ContainerCommand _ -> false;
         };
     }
 
-    private static List<Operation> pick(List<Operation> operations, List<Integer> indexes) {
+    private static List<Operation> operationsAt(List<Operation> operations, List<Integer> indexes) {
         return indexes.stream().map(operations::get).toList();
     }
 
-    private static void scatter(byte[][] outcomes, List<Integer> indexes, List<byte[]> answers) {
+    private static void storeOutcomesAt(byte[][] outcomes, List<Integer> indexes, List<byte[]> answers) {
         for (int i = 0; i < indexes.size(); i++) {
             outcomes[indexes.get(i)] = answers.get(i);
         }
@@ -399,16 +403,17 @@ public final class GroupApplier implements BatchApplier {
                 }
             }
             if (!files.containers().exists(ref) && !createFile(position, ref, operations)) {
-                return refuse(operations, new Refusal.NoSuchContainer());
+                return refuseAll(operations, new Refusal.NoSuchContainer());
             }
             Gap gap = gaps.get(ref);
             boolean resumes = gap != null
                     && operations.stream().map(Operation::command)
                             .anyMatch(new FileCommand.ResumeFile(ref, gap.from)::equals);
             if (resumes) {
-                return resume(position, ref, operations);
+                return resumeQuarantinedFile(position, ref, operations);
             }
-            ContainerFile.Applied result = files.containers().use(ref, file -> file.apply(position, operations));
+            ContainerFile.Applied result = files.containers().withOpenFile(ref,
+                    file -> file.apply(position, operations));
             works.put(ref, result.work());
             usage.recordApplied(ref, result);
             return result.outcomes();
@@ -427,7 +432,7 @@ public final class GroupApplier implements BatchApplier {
                 byte[] answer = CommandCodec.encode(new Outcome.Unknown(files.containers().clientMessage(ref, e)));
                 return operations.stream().map(_ -> answer).toList();
             }
-            return refuse(operations, new Refusal.Damaged(files.containers().clientMessage(ref, e)));
+            return refuseAll(operations, new Refusal.Damaged(files.containers().clientMessage(ref, e)));
         }
     }
 
@@ -435,9 +440,9 @@ public final class GroupApplier implements BatchApplier {
      * Moves the file past its gap, durably, so that no replay applies a part of it. The entry's other commands are
      * retried.
      */
-    private List<byte[]> resume(LogPosition position, ContainerRef ref, List<Operation> operations) {
+    private List<byte[]> resumeQuarantinedFile(LogPosition position, ContainerRef ref, List<Operation> operations) {
         files.containers().endQuarantine(ref);
-        ContainerFile.Applied _ = files.containers().use(ref, file -> {
+        ContainerFile.Applied _ = files.containers().withOpenFile(ref, file -> {
             ContainerFile.Applied skipped = file.apply(position, List.of());
             file.logged().flush();
             return skipped;
@@ -483,7 +488,7 @@ public final class GroupApplier implements BatchApplier {
         }
     }
 
-    private static List<byte[]> refuse(List<Operation> operations, Refusal refusal) {
+    private static List<byte[]> refuseAll(List<Operation> operations, Refusal refusal) {
         byte[] answer = CommandCodec.encode(new Outcome.Refused(refusal));
         return operations.stream().map(_ -> answer).toList();
     }

@@ -37,16 +37,16 @@ public record GroupBuckets(DirectoryGroup group) {
     /** Runs a query on a container's open file. */
     public <T> T withFile(ContainerRef ref, Function<ContainerFile, T> query) throws ObjectStoreException {
         try {
-            return group.files().containers().use(ref, query);
+            return group.files().containers().withOpenFile(ref, query);
         } catch (DamagedFileException e) {
-            throw missing(ref, e);
+            throw missingFileError(ref, e);
         } catch (VolumeFailedException | FormatTooNewException e) {
             throw new ObjectStoreException.Unavailable(String.valueOf(e.getMessage()), DirectoryGroup.RETRY_AFTER, e);
         }
     }
 
     /** A file that is listed and cannot be read is damaged; one of no listed container has been removed. */
-    private ObjectStoreException missing(ContainerRef ref, DamagedFileException e) {
+    private ObjectStoreException missingFileError(ContainerRef ref, DamagedFileException e) {
         if (group.namespace().byRef(ref).isEmpty()
                 || group.files().index().fileState(ref) == WorkIndex.FileState.DROPPED) {
             return new ObjectStoreException.Unavailable("bucket " + ref + " is no longer there",

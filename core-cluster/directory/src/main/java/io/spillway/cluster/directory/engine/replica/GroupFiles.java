@@ -35,7 +35,7 @@ public record GroupFiles(ContainerFiles containers, WorkIndex index, NamespaceFi
     }
 
     public FileTransfer.Snapshot snapshot(ContainerRef ref) {
-        return (copy, wanted) -> containers.use(ref, file -> {
+        return (copy, wanted) -> containers.withOpenFile(ref, file -> {
             file.logged().copyTo(copy, wanted);
             return true;
         });

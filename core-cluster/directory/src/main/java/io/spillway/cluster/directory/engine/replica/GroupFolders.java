@@ -49,12 +49,12 @@ public record GroupFolders(Path root) {
     }
 
     /** A root replica without a label has its node's name. */
-    Optional<Label> label(int group) throws IOException {
+    Optional<Label> readLabel(int group) throws IOException {
         return read(group + ".member").map(text -> text.strip().split(" ", 2))
                 .map(words -> new Label(words[0], Integer.parseInt(words[1])));
     }
 
-    public void label(int group, Label label) throws IOException {
+    public void writeLabel(int group, Label label) throws IOException {
         write(group + ".member", label.name + " " + label.generation + "\n");
     }
 
@@ -70,7 +70,7 @@ public record GroupFolders(Path root) {
         Path trash = Files.createDirectories(groups()).resolve(group + "-discarded");
         DirectoryCopy.finishInstall(of(group));
         FileTrees.delete(trash);
-        FileTrees.delete(DirectoryCopy.staging(of(group)));
+        FileTrees.delete(DirectoryCopy.stagingFolder(of(group)));
         if (Files.exists(of(group))) {
             Files.move(of(group), trash, StandardCopyOption.ATOMIC_MOVE);
             Database.syncFolderOf(of(group));

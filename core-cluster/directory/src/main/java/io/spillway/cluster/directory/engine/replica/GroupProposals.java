@@ -40,7 +40,7 @@ public record GroupProposals(DirectoryGroup group) {
      */
     public Outcome propose(OperationId id, Origin origin, Command command, Duration timeout,
             OptionalLong requiredTerm) {
-        Optional<Refusal.NoRoom> full = group.diskSpace().refusal(command);
+        Optional<Refusal.NoRoom> full = group.diskSpace().refusalIfFull(command);
         if (full.isPresent()) {
             return new Outcome.Refused(full.get());
         }
@@ -48,7 +48,7 @@ public record GroupProposals(DirectoryGroup group) {
         if (!level.isAtLeast(command.minimumLevel())) {
             return new Outcome.Refused(new Refusal.LevelTooLow(command.minimumLevel().number()));
         }
-        Operation stamped = group.time().operation(id, origin, command).withLevel(level);
+        Operation stamped = group.time().newTimestampedOperation(id, origin, command).withLevel(level);
         byte[] operation = CommandCodec.encode(stamped);
         int limit = group.settings().log().maxEntryBytes() - FRAME_BYTES;
         if (operation.length > limit) {
@@ -100,7 +100,7 @@ public record GroupProposals(DirectoryGroup group) {
      * elected meanwhile, it runs {@code here}.
      */
     public Outcome runOnLeader(String path, Command command, Supplier<Outcome> here) {
-        Operation operation = group.time().operation(group.newOperation(), Origin.APPLIANCE, command);
+        Operation operation = group.time().newTimestampedOperation(group.newOperation(), Origin.APPLIANCE, command);
         Outcome last = new Outcome.Refused(new Refusal.Busy("the cluster has no leader now"));
         long deadline = System.nanoTime() + Directory.PROPOSAL_TIMEOUT.toNanos();
         do {

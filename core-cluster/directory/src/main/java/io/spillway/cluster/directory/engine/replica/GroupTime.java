@@ -40,17 +40,17 @@ public final class GroupTime {
     private long behindSince;
     private long lastTick;
     /** The time that has certainly passed, in microseconds. */
-    private long passed;
+    private long safeTime;
 
     /**
      * @param ticks a monotonic clock, in nanoseconds
      * @param applied the latest time of any applied operation
-     * @param passed the last stored value of {@link #passed}, or 0
+     * @param safeTime the last stored value of {@link #advanceSafeTime}, or 0
      */
-    public GroupTime(InstantSource clock, LongSupplier ticks, LongSupplier applied, long passed) {
+    public GroupTime(InstantSource clock, LongSupplier ticks, LongSupplier applied, long safeTime) {
         this.clock = clock;
         this.ticks = ticks;
-        this.passed = passed == 0 ? Long.MAX_VALUE : passed * MICROS_PER_MILLI;
+        this.safeTime = safeTime == 0 ? Long.MAX_VALUE : safeTime * MICROS_PER_MILLI;
         this.applied = applied;
         this.latest = applied.getAsLong();
         this.latestTick = ticks.getAsLong();
@@ -84,38 +84,38 @@ public final class GroupTime {
 
     /** The time that has certainly passed, in milliseconds; never later than {@link #now}. */
     public long passed() {
-        return passed(now());
+        return advanceSafeTime(now());
     }
 
-    private synchronized long passed(long now) {
+    private synchronized long advanceSafeTime(long now) {
         long micros = (ticks.getAsLong() - lastTick) / MICROS_PER_MILLI;
         lastTick += micros * MICROS_PER_MILLI;
-        if (passed >= now * MICROS_PER_MILLI) {
-            passed = now * MICROS_PER_MILLI;
+        if (safeTime >= now * MICROS_PER_MILLI) {
+            safeTime = now * MICROS_PER_MILLI;
         } else {
-            long madeUp = Math.min(passed + micros + micros / CATCH_UP_DIVISOR, lastClock * MICROS_PER_MILLI);
-            passed = Math.min(now * MICROS_PER_MILLI, Math.max(passed + micros, madeUp));
+            long madeUp = Math.min(safeTime + micros + micros / CATCH_UP_DIVISOR, lastClock * MICROS_PER_MILLI);
+            safeTime = Math.min(now * MICROS_PER_MILLI, Math.max(safeTime + micros, madeUp));
         }
-        return passed / MICROS_PER_MILLI;
+        return safeTime / MICROS_PER_MILLI;
     }
 
     /** Returns the given time if it is in the future, and otherwise the time that has certainly passed. */
     public long passedOrLater(Instant asked) {
         long now = now();
-        return asked.toEpochMilli() > now ? asked.toEpochMilli() : passed(now);
+        return asked.toEpochMilli() > now ? asked.toEpochMilli() : advanceSafeTime(now);
     }
 
     /** Returns the {@linkplain Operation#commitTime commit time} of an operation that is proposed now. */
     public synchronized long commitTime() {
         long now = now();
-        return Operation.commitTime(now, passed(now), lastClock);
+        return Operation.commitTime(now, advanceSafeTime(now), lastClock);
     }
 
     /** Stamps a command with the current time for proposal. */
-    public Operation operation(OperationId id, Origin origin, Command command) {
+    public Operation newTimestampedOperation(OperationId id, Origin origin, Command command) {
         long now = now();
         return new Operation(id, Instant.ofEpochMilli(now), command,
-                Optional.of(Duration.ofMillis(now - passed(now))).filter(Duration::isPositive),
+                Optional.of(Duration.ofMillis(now - advanceSafeTime(now))).filter(Duration::isPositive),
                 Optional.of(Duration.ofMillis(now - clock.millis())).filter(Duration::isPositive),
                 Optional.of(origin).filter(who -> !who.equals(Origin.APPLIANCE)));
     }
@@ -128,26 +128,26 @@ public final class GroupTime {
     /** Returns a warning for the operator if the group's time is far ahead of the wall clock. */
     public synchronized Optional<Damage> clockSkewWarning() {
         long now = now();
-        long certain = passed(now);
+        long certain = advanceSafeTime(now);
         if (now - lastClock <= MAX_CLOCK_SKEW.toMillis()) {
             return Optional.empty();
         }
         // The certainly passed time is close to the true time, so whichever clock is further from it is wrong.
         String message = certain - lastClock > now - certain
                 ? "the clock shows %s, but this node has already seen %s. Correct the clock and enable NTP. Until then"
-                        .formatted(time(lastClock), time(certain))
+                        .formatted(toWholeSeconds(lastClock), toWholeSeconds(certain))
                         + " S3 clients with correct clocks are refused, and policies run at the wrong time. If the"
                         + " clock is correct and was ahead for a long time, this alarm clears by itself"
                 : ("the clock was ahead once, and the metadata store's time still is, at %s. New objects get the"
                         + " right date,")
-                        .formatted(time(now))
+                        .formatted(toWholeSeconds(now))
                         + " but deleted bytes are freed up to twice as late, until the clock has caught up."
                         + " If the clock"
                         + " is wrong now, set it right";
         return Optional.of(new Damage(message, Instant.ofEpochMilli(behindSince), 1));
     }
 
-    private static Instant time(long millis) {
+    private static Instant toWholeSeconds(long millis) {
         return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS);
     }
 }

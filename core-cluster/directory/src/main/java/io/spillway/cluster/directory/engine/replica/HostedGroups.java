@@ -62,7 +62,7 @@ public final class HostedGroups implements AutoCloseable {
     private final Clock clock;
     private final LongSupplier ticks;
     private final RandomGenerator random;
-    private final Map<Integer, DirectoryGroup> running = new ConcurrentSkipListMap<>();
+    private final Map<Integer, DirectoryGroup> runningGroups = new ConcurrentSkipListMap<>();
     /** One worker thread per group, since a copy can take hours. */
     private final Map<Integer, Thread> workers = new ConcurrentHashMap<>();
     /** The members that keep their log until a new replica has joined. */
@@ -99,7 +99,7 @@ public final class HostedGroups implements AutoCloseable {
         DirectoryCopy.finishInstall(settings.folder());
         List<NodeAddress> seeds = root.isAlone() ? List.of() : folders.seeds();
         if (!seeds.isEmpty() && Files.exists(settings.folder())
-                && newestGeneration(seeds) > label(GroupMap.ROOT).generation()) {
+                && newestGeneration(seeds) > readLabelOrDefault(GroupMap.ROOT).generation()) {
             LOG.warn("The root group was recovered without this node, which deletes its old replica");
             folders.discard(GroupMap.ROOT);
         }
@@ -113,26 +113,28 @@ public final class HostedGroups implements AutoCloseable {
     private int newestGeneration(List<NodeAddress> nodes) {
         return nodes.stream().gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES, node -> {
             try {
-                return root.others().node(node.toString(), RemoteGroup.TIMEOUT).rootGeneration();
+                return root.others().nodeCallsTo(node.toString(), RemoteGroup.TIMEOUT).rootGeneration();
             } catch (IOException _) {
                 return 0;
             }
         })).reduce(0, Math::max);
     }
 
-    private GroupFolders.Label label(int group) throws IOException {
-        return folders.label(group).orElse(new GroupFolders.Label(root.others().self().name(), 0));
+    private GroupFolders.Label readLabelOrDefault(int group) throws IOException {
+        return folders.readLabel(group).orElse(new GroupFolders.Label(root.others().self().name(), 0));
     }
 
     private DirectoryGroup open(int group) throws IOException {
         DirectoryGroup replica = DirectoryGroup.open(settings.withFolder(folders.of(group)),
-                root.isAlone() ? Optional.empty() : Optional.of(root.others().forReplica(group, label(group).name())),
+                root.isAlone()
+                        ? Optional.empty()
+                        : Optional.of(root.others().forReplica(group, readLabelOrDefault(group).name())),
                 Optional.of(root).filter(_ -> group != GroupMap.ROOT), clock, ticks, random);
         if (!root.isAlone()) {
             absent.remove(replica.name());
         }
         failures.remove(group);
-        running.put(group, replica);
+        runningGroups.put(group, replica);
         if (closed) {
             stop(group);
         }
@@ -154,11 +156,11 @@ public final class HostedGroups implements AutoCloseable {
     }
 
     public Optional<DirectoryGroup> replica(int group) {
-        return Optional.ofNullable(running.get(group));
+        return Optional.ofNullable(runningGroups.get(group));
     }
 
     public Map<Integer, DirectoryGroup> all() {
-        return Collections.unmodifiableMap(running);
+        return Collections.unmodifiableMap(runningGroups);
     }
 
     /** The members that this node has no files of, or has failed to create. */
@@ -169,12 +171,12 @@ public final class HostedGroups implements AutoCloseable {
 
     public Map<ContainerRef, ContainerFiles.Damage> damages() {
         Map<ContainerRef, ContainerFiles.Damage> all = new HashMap<>();
-        running.values().forEach(replica -> all.putAll(replica.files().containers().damages()));
+        runningGroups.values().forEach(replica -> all.putAll(replica.files().containers().damages()));
         return all;
     }
 
     public Optional<ContainerFiles.Damage> writeBlocker() {
-        return running.values().stream().flatMap(replica -> replica.writeBlocker().stream()).findFirst();
+        return runningGroups.values().stream().flatMap(replica -> replica.writeBlocker().stream()).findFirst();
     }
 
     /** A folder for temporary files that each start empties. */
@@ -190,9 +192,9 @@ public final class HostedGroups implements AutoCloseable {
         }
         List<Integer> stored = folders.labelled();
         for (Group group : map.groups()) {
-            Optional<Replica> own = group.on(self);
+            Optional<Replica> own = group.findReplicaOnNode(self);
             Optional<DirectoryGroup> replica = replica(group.id());
-            replica.ifPresent(open -> open.catchUp().setSeedMembers(addresses(group)));
+            replica.ifPresent(open -> open.catchUp().setSeedMembers(memberAddresses(group)));
             if (!own.map(Replica::name).equals(replica.map(DirectoryGroup::name))
                     || own.isEmpty() && stored.contains(group.id())) {
                 workers.compute(group.id(), (id, worker) -> worker != null && worker.isAlive()
@@ -209,7 +211,8 @@ public final class HostedGroups implements AutoCloseable {
         try {
             DirectoryCopy.finishInstall(folders.of(id));
             if (Files.exists(folders.of(id))
-                    && root.map().group(id).on(self).map(Replica::name).equals(Optional.of(label(id).name()))) {
+                    && root.map().group(id).findReplicaOnNode(self).map(Replica::name)
+                            .equals(Optional.of(readLabelOrDefault(id).name()))) {
                 if (replica(id).isEmpty()) {
                     DirectoryGroup _ = open(id);
                 }
@@ -222,7 +225,7 @@ public final class HostedGroups implements AutoCloseable {
                 LOG.warn("This node's replica of metadata group {} is not ready; retrying: {}", id, e.getMessage());
                 Group group = root.map().group(id);
                 if (failures.merge(id, 1, Integer::sum) % MAX_ATTEMPTS == 0) {
-                    group.on(self).filter(own -> !group.members().contains(own))
+                    group.findReplicaOnNode(self).filter(own -> !group.members().contains(own))
                             .ifPresent(own -> absent.put(own.name(), System.nanoTime()));
                 }
                 boolean _ = Waits.sleep(RETRY_DELAY);
@@ -232,8 +235,8 @@ public final class HostedGroups implements AutoCloseable {
 
     private void createOrDeleteReplica(Group group, String self) throws IOException {
         int id = group.id();
-        Optional<Replica> own = group.on(self);
-        boolean resumes = own.map(Replica::name).equals(Optional.of(label(id).name()));
+        Optional<Replica> own = group.findReplicaOnNode(self);
+        boolean resumes = own.map(Replica::name).equals(Optional.of(readLabelOrDefault(id).name()));
         if (id == GroupMap.ROOT && root.replica().isPresent() || resumes && Files.exists(folders.of(id))) {
             return;
         }
@@ -241,7 +244,8 @@ public final class HostedGroups implements AutoCloseable {
         if (!resumes && (Files.exists(folders.of(id)) || leases.containsKey(id))) {
             // The old replica may hold a lease, from joining or from a later copy.
             leases.remove(id);
-            new CopySources(root.others().forReplica(id, label(id).name()), addresses(group), () -> !closed).release();
+            new CopySources(root.others().forReplica(id, readLabelOrDefault(id).name()), memberAddresses(group),
+                    () -> !closed).release();
         }
         if (own.isEmpty()) {
             folders.discard(id);
@@ -256,27 +260,27 @@ public final class HostedGroups implements AutoCloseable {
         var label = new GroupFolders.Label(own.get().name(), group.generation());
         if (group.members().isEmpty()) {
             bootstrap(id, others.self());
-            folders.label(id, label);
+            folders.writeLabel(id, label);
         } else {
             if (!resumes) {
                 folders.discard(id);
-                folders.label(id, label);
+                folders.writeLabel(id, label);
             }
-            CopySources sources = new CopySources(others, addresses(group), () -> !closed);
+            CopySources sources = new CopySources(others, memberAddresses(group), () -> !closed);
             try {
                 new DirectoryCopy(sources, folders.of(id)).run();
             } finally {
                 leases.put(id, sources);
             }
         }
-        open(id).catchUp().setSeedMembers(addresses(group));
+        open(id).catchUp().setSeedMembers(memberAddresses(group));
         LOG.info("This node holds a replica of metadata group {}, as member {}", id, label.name());
     }
 
     /** Makes this node the only member of a new group, or of one that has lost its quorum. */
     private void bootstrap(int id, GroupMember founder) throws IOException {
         Path folder = folders.of(id);
-        if (folders.label(id).isPresent() && Files.exists(folder)) {
+        if (folders.readLabel(id).isPresent() && Files.exists(folder)) {
             new ForcedQuorum(folder, clock).force(founder, random);
         } else {
             folders.discard(id);
@@ -285,10 +289,11 @@ public final class HostedGroups implements AutoCloseable {
                     founder.membership());
         }
         try (WorkIndex index = WorkIndex.open(folder.resolve(FileTransfer.INDEX), false)) {
-            for (ContainerRef bucket : root.namespace().groups().buckets(id, Optional.empty(), Integer.MAX_VALUE)) {
+            for (ContainerRef bucket : root.namespace().groups().listBucketsOfGroup(id, Optional.empty(),
+                    Integer.MAX_VALUE)) {
                 Path file = ContainerFiles.pathOf(folder.resolve("containers"), bucket);
-                if (Files.exists(file) && root.home(bucket).move() > 0) {
-                    HandoffState.recover(file, root.home(bucket).move());
+                if (Files.exists(file) && root.bucketHomeOf(bucket).move() > 0) {
+                    HandoffState.recover(file, root.bucketHomeOf(bucket).move());
                 }
                 if (!Files.exists(file) && index.fileState(bucket) != WorkIndex.FileState.MADE) {
                     // Its file went with the lost members, so it must count as damaged.
@@ -298,12 +303,12 @@ public final class HostedGroups implements AutoCloseable {
         }
     }
 
-    private static List<NodeAddress> addresses(Group group) {
+    private static List<NodeAddress> memberAddresses(Group group) {
         return group.members().stream().map(member -> NodeAddress.parse(member.address())).toList();
     }
 
     private void stop(int group) throws IOException {
-        DirectoryGroup replica = running.remove(group);
+        DirectoryGroup replica = runningGroups.remove(group);
         if (replica != null) {
             replica.close();
         }
@@ -314,24 +319,26 @@ public final class HostedGroups implements AutoCloseable {
         closed = true;
         tasks.forEach(PeriodicTask::close);
         try (root; ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            workers.values().forEach(worker -> threads.execute(() -> await(worker)));
-            running.keySet().stream().filter(group -> group != GroupMap.ROOT).forEach(group -> threads.execute(() -> {
-                try {
-                    stop(group);
-                } catch (IOException e) {
-                    LOG.warn("Metadata group {} did not close cleanly; the next start replays its log", group, e);
-                }
-            }));
+            workers.values().forEach(worker -> threads.execute(() -> joinWorker(worker)));
+            runningGroups.keySet().stream().filter(group -> group != GroupMap.ROOT)
+                    .forEach(group -> threads.execute(() -> {
+                        try {
+                            stop(group);
+                        } catch (IOException e) {
+                            LOG.warn("Metadata group {} did not close cleanly; the next start replays its log", group,
+                                    e);
+                        }
+                    }));
             stop(GroupMap.ROOT);
         }
     }
 
-    private static void await(Thread worker) {
+    private static void joinWorker(Thread worker) {
         Waits.join(worker, RETRY_DELAY);
     }
 
     public Map<Integer, Long> ledTerms() {
-        return running.entrySet().stream().filter(group -> group.getValue().leads())
+        return runningGroups.entrySet().stream().filter(group -> group.getValue().leads())
                 .collect(Collectors.toMap(Map.Entry::getKey, group -> group.getValue().term()));
     }
 }

@@ -33,7 +33,7 @@ public final class ReadBarrier {
     /** The log indexes that a node must have applied to read each scope. */
     public record Index(long everything, long settings) {
         /** Confirms with the quorum first, so it is valid even if this node has just lost its leadership. */
-        static Index current(ReplicatedLog log, GroupApplier applier) throws RefusedCall {
+        static Index awaitReadIndex(ReplicatedLog log, GroupApplier applier) throws RefusedCall {
             try {
                 log.awaitCurrent(TIMEOUT);
             } catch (ProposalOutcomeUnknown e) {
@@ -60,7 +60,7 @@ public final class ReadBarrier {
     }
 
     /** Whether this follower has applied all changes in the scope that any node acknowledged before this call. */
-    boolean passes(ReplicatedLog log, Scope scope) {
+    boolean isCaughtUpWithLeader(ReplicatedLog log, Scope scope) {
         if (log.leads() || scope == Scope.EVERYTHING && log.hasUnapplied()) {
             return false;
         }

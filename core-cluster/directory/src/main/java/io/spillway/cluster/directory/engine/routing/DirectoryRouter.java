@@ -132,11 +132,12 @@ public final class DirectoryRouter {
     }
 
     boolean isInScope(ContainerRef bucket) {
-        return scope == Scope.ALL || isInScope(root.home(bucket).group());
+        return scope == Scope.ALL || isInScope(root.bucketHomeOf(bucket).group());
     }
 
     /** Fills a page with the items in scope. The source returns the page after an item. */
-    public <T> List<T> page(Function<Optional<T>, List<T>> source, Function<T, ContainerRef> bucket, int limit) {
+    public <T> List<T> readPageInScope(Function<Optional<T>, List<T>> source, Function<T, ContainerRef> bucket,
+            int limit) {
         List<T> next = source.apply(Optional.empty());
         if (scope == Scope.ALL || !root.map().exists()) {
             return next;
@@ -150,7 +151,7 @@ public final class DirectoryRouter {
     }
 
     public List<ContainerRef> activeRefs(Optional<ContainerRef> after, int limit) {
-        return page(last -> namespace().activeRefs(last.or(() -> after), limit), Function.identity(), limit);
+        return readPageInScope(last -> namespace().activeRefs(last.or(() -> after), limit), Function.identity(), limit);
     }
 
     public WorkQueries index() {
@@ -170,7 +171,7 @@ public final class DirectoryRouter {
     /** Proposes one of the appliance's own commands, and waits until its effect is visible on this node. */
     public Outcome propose(Command command) {
         Outcome outcome = propose(newOperation(), Origin.APPLIANCE, command, Directory.PROPOSAL_TIMEOUT);
-        if (!root.leads() && root.replica().isPresent() && home(command).group() == GroupMap.ROOT) {
+        if (!root.leads() && root.replica().isPresent() && bucketHomeOf(command).group() == GroupMap.ROOT) {
             boolean _ = root.catchUp();
         }
         return outcome;
@@ -186,8 +187,8 @@ public final class DirectoryRouter {
                 .send(Directory.PROPOSAL_TIMEOUT);
     }
 
-    BucketHome home(Command command) {
-        return command instanceof ContainerCommand change ? root.home(change.container()) : BucketHome.ROOT;
+    BucketHome bucketHomeOf(Command command) {
+        return command instanceof ContainerCommand change ? root.bucketHomeOf(change.container()) : BucketHome.ROOT;
     }
 
     /**
@@ -215,7 +216,7 @@ public final class DirectoryRouter {
     }
 
     private boolean readsLocally(ContainerRef bucket) {
-        return root.home(bucket).group() == GroupMap.ROOT && root.replica().isPresent();
+        return root.bucketHomeOf(bucket).group() == GroupMap.ROOT && root.replica().isPresent();
     }
 
     public Optional<ContainerEntry> find(ContainerName name) {
@@ -230,39 +231,42 @@ public final class DirectoryRouter {
     }
 
     private ContainerSettings currentSettings(ContainerRef bucket) throws ObjectStoreException {
-        return route(bucket, file -> file, group -> remoteSettings.fetch(group, bucket));
+        return routeRead(bucket, file -> file, group -> remoteSettings.fetch(group, bucket));
     }
 
     /** Reads a setting as of the last {@link #resolveBucket}, or later. */
-    public <T> T setting(ContainerRef bucket, Function<ContainerSettings, T> setting) throws ObjectStoreException {
-        return route(bucket, setting::apply, group -> setting.apply(remoteSettings.recent(group, bucket)));
+    public <T> T readBucketSetting(ContainerRef bucket, Function<ContainerSettings, T> setting)
+            throws ObjectStoreException {
+        return routeRead(bucket, setting::apply,
+                group -> setting.apply(remoteSettings.getCachedOrFetch(group, bucket)));
     }
 
     /** Runs a query on a bucket's file. The function may run more than once. */
     public <T> T read(ContainerRef bucket, Function<ContainerReads, T> reads) throws ObjectStoreException {
-        return route(bucket, file -> file.read(reads),
+        return routeRead(bucket, file -> file.read(reads),
                 group -> reads.apply(remoteReads(group, GroupService.READ, bucket, RemoteGroup.TIMEOUT)));
     }
 
     /** Routes a query like {@link #read}, for queries that scan all rows. */
     public <T> T scan(ContainerRef bucket, Function<ContainerReads, T> reads) throws ObjectStoreException {
-        return route(bucket, file -> file.scan(reads),
+        return routeRead(bucket, file -> file.readOnNewConnection(reads),
                 group -> reads.apply(remoteReads(group, GroupService.SCAN, bucket, SCAN_TIMEOUT)));
     }
 
     private ContainerReads remoteReads(int group, String path, ContainerRef bucket, Duration timeout) {
-        return RemoteCalls.client(ContainerReads.class,
-                request -> root.remote(group).call(path + "?ref=" + bucket.value(), request, timeout));
+        return RemoteCalls.createProxy(ContainerReads.class,
+                request -> root.remoteGroup(group).call(path + "?ref=" + bucket.value(), request, timeout));
     }
 
     /** Works on a bucket's file. A node that does not lead the bucket's group fetches a whole snapshot for that. */
     public <T> T withFile(ContainerRef bucket, Function<ContainerFile, T> work) throws ObjectStoreException {
-        return route(bucket, work, group -> {
+        return routeRead(bucket, work, group -> {
             Path snapshot = FileTransfer.newScratchFile(hosted.scratch());
             try {
-                RemoteGroup remote = root.remote(group);
+                RemoteGroup remote = root.remoteGroup(group);
                 ContainerSettings _ = remoteSettings.fetch(group, bucket);
-                remote.sources(() -> true).fetch(bucket.value(), remote.leader().applied(), OptionalLong.empty(),
+                remote.copySources(() -> true).fetch(bucket.value(), remote.leaderCalls().applied(),
+                        OptionalLong.empty(),
                         snapshot);
                 try (ContainerFile file = ContainerFile.open(snapshot, bucket)) {
                     if (!file.handoff().isServing()) {
@@ -280,7 +284,7 @@ public final class DirectoryRouter {
         T from(int group) throws IOException;
     }
 
-    private <T> T route(ContainerRef bucket, Function<ContainerFile, T> here, RemoteRead<T> there)
+    private <T> T routeRead(ContainerRef bucket, Function<ContainerFile, T> here, RemoteRead<T> there)
             throws ObjectStoreException {
         Optional<DirectoryGroup> only = soleGroup();
         if (only.isPresent()) {
@@ -288,7 +292,7 @@ public final class DirectoryRouter {
         }
         long deadline = System.nanoTime() + RemoteGroup.DOWN_AFTER.toNanos();
         while (true) {
-            int group = root.home(bucket).group();
+            int group = root.bucketHomeOf(bucket).group();
             IOException failure;
             try {
                 Optional<DirectoryGroup> local = localReplica(group);
@@ -310,7 +314,7 @@ public final class DirectoryRouter {
                         RemoteGroup.DOWN_AFTER);
             }
             if (CopySources.isRefusal(failure, RefusedCall.INTERNAL_ERROR)
-                    || CopySources.isRefusal(failure, RefusedCall.FORBIDDEN) || root.remote(group).isDown()
+                    || CopySources.isRefusal(failure, RefusedCall.FORBIDDEN) || root.remoteGroup(group).isDown()
                     || System.nanoTime() - deadline > 0 || !DirectoryGroup.pause()) {
                 throw new ObjectStoreException.Unavailable(String.valueOf(failure.getMessage()), RemoteGroup.DOWN_AFTER,
                         failure);

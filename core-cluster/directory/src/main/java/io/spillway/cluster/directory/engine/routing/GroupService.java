@@ -76,8 +76,9 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
         try {
             switch (call.path()) {
                 case NODE -> answer(call, request -> RemoteCalls.serve(NodeCalls.class, this, request));
-                case LEADER, WORK, READ, SCAN -> answer(call, request -> serveAsLeader(call, request, replica(id)));
-                default -> new DirectoryService(replica(id), containers, groups).serve(call);
+                case LEADER, WORK, READ, SCAN ->
+                    answer(call, request -> serveAsLeader(call, request, requireReplica(id)));
+                default -> new DirectoryService(requireReplica(id), containers, groups).serve(call);
             }
         } catch (UncheckedIOException e) {
             throw e.getCause() instanceof RefusedCall refused
@@ -97,7 +98,7 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
         }
     }
 
-    private DirectoryGroup replica(int id) throws RefusedCall {
+    private DirectoryGroup requireReplica(int id) throws RefusedCall {
         return hosted.replica(id)
                 .orElseThrow(() -> new RefusedCall(RefusedCall.CONFLICT, "this node is not a member of group " + id));
     }
@@ -111,12 +112,12 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
         return switch (call.path()) {
             case LEADER -> RemoteCalls.serve(LeaderCalls.class, new Leader(group, groups), request);
             case WORK -> RemoteCalls.serve(WorkQueries.class, group.files().index(), request);
-            default -> use(group, new ContainerRef(call.parameter("ref").orElse("")),
-                    file -> call.path().equals(SCAN) ? file.scan(query) : file.read(query));
+            default -> withBucketFile(group, new ContainerRef(call.parameter("ref").orElse("")),
+                    file -> call.path().equals(SCAN) ? file.readOnNewConnection(query) : file.read(query));
         };
     }
 
-    private static <T> T use(DirectoryGroup group, ContainerRef bucket, Function<ContainerFile, T> query)
+    private static <T> T withBucketFile(DirectoryGroup group, ContainerRef bucket, Function<ContainerFile, T> query)
             throws RefusedCall {
         try {
             return group.buckets().useIfServed(bucket, query);
@@ -162,7 +163,7 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
             if (current != null) {
                 current.cancel();
             }
-            current = new IncomingBucket(move, replica(destination), root.remote(move.source()));
+            current = new IncomingBucket(move, requireReplica(destination), root.remoteGroup(move.source()));
             incoming = current;
         }
         return current.stage(frozen);
@@ -182,7 +183,7 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
         @Override
         public Settings settings(ContainerRef bucket, long known) throws IOException {
             long version = Math.min(applied(), group.applier().settingsIndex());
-            return use(group, bucket, file -> new Settings(version, group.diskSpace().hasSpaceForInline(),
+            return withBucketFile(group, bucket, file -> new Settings(version, group.diskSpace().hasSpaceForInline(),
                     version == known ? Optional.empty() : Optional.of(file.read(ContainerReads::settings))));
         }
 
@@ -212,14 +213,14 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
         public void changeMembers(List<Replica> expected, List<Replica> wanted) throws IOException {
             Set<String> staying = wanted.stream().map(Replica::name).collect(Collectors.toSet());
             if (staying.contains(group.name())) {
-                group.log().changeMembers(peers(expected), peers(wanted));
+                group.log().changeMembers(toRaftPeers(expected), toRaftPeers(wanted));
             } else {
                 group.handOver(member -> staying.contains(member.name()));
             }
         }
 
-        private static List<Peer> peers(List<Replica> replicas) {
-            return replicas.stream().map(replica -> GroupMember.peer(replica.name(), replica.address())).toList();
+        private static List<Peer> toRaftPeers(List<Replica> replicas) {
+            return replicas.stream().map(replica -> GroupMember.toRaftPeer(replica.name(), replica.address())).toList();
         }
 
         @Override
@@ -239,7 +240,7 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
 
         @Override
         public boolean admit(Node node, String replaced) throws IOException {
-            return groups.admit(node, replaced);
+            return groups.admitNode(node, replaced);
         }
     }
 }

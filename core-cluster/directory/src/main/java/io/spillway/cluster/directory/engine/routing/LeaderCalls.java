@@ -37,6 +37,6 @@ public interface LeaderCalls {
     /** Returns the root's changes to {@code directory.db} after an entry, waiting up to {@code wait} for one. */
     RootFeed.Update changes(long after, Duration wait) throws IOException;
 
-    /** Calls {@link Groups#admit} on the root's leader. */
+    /** Calls {@link Groups#admitNode} on the root's leader. */
     boolean admit(Node node, String replaced) throws IOException;
 }

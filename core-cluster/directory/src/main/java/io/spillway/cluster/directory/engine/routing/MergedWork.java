@@ -28,37 +28,37 @@ public final class MergedWork implements WorkQueries {
 
     @Override
     public List<ContainerRef> withOpenIntents(Optional<ContainerRef> after, int limit) {
-        return page((index, from) -> index.withOpenIntents(from, limit), after, limit);
+        return readMergedPage((index, from) -> index.withOpenIntents(from, limit), after, limit);
     }
 
     @Override
     public List<ContainerRef> withOpenUploads(Optional<ContainerRef> after, int limit) {
-        return page((index, from) -> index.withOpenUploads(from, limit), after, limit);
+        return readMergedPage((index, from) -> index.withOpenUploads(from, limit), after, limit);
     }
 
     @Override
     public List<ContainerRef> withGarbageDue(long now, Optional<ContainerRef> after, int limit) {
-        return page((index, from) -> index.withGarbageDue(now, from, limit), after, limit);
+        return readMergedPage((index, from) -> index.withGarbageDue(now, from, limit), after, limit);
     }
 
     @Override
     public List<ContainerRef> withUnreadChanges(Optional<ContainerRef> after, int limit) {
-        return page((index, from) -> index.withUnreadChanges(from, limit), after, limit);
+        return readMergedPage((index, from) -> index.withUnreadChanges(from, limit), after, limit);
     }
 
     @Override
     public List<ContainerRef> withLifecycle(Optional<ContainerRef> after, int limit) {
-        return page((index, from) -> index.withLifecycle(from, limit), after, limit);
+        return readMergedPage((index, from) -> index.withLifecycle(from, limit), after, limit);
     }
 
     @Override
     public List<ContainerRef> uncounted(Optional<ContainerRef> after, int limit) {
-        return page((index, from) -> index.uncounted(from, limit), after, limit);
+        return readMergedPage((index, from) -> index.uncounted(from, limit), after, limit);
     }
 
     @Override
     public boolean isDrained(ContainerRef ref) {
-        BucketHome home = router.root().home(ref);
+        BucketHome home = router.root().bucketHomeOf(ref);
         return home.phase() == BucketHome.Phase.SETTLED
                 && queryGroup(home.group(), index -> index.isDrained(ref)).orElse(false);
     }
@@ -70,14 +70,15 @@ public final class MergedWork implements WorkQueries {
                         .orElse(false));
     }
 
-    private List<ContainerRef> page(BiFunction<WorkQueries, Optional<ContainerRef>, List<ContainerRef>> query,
+    private List<ContainerRef> readMergedPage(BiFunction<WorkQueries, Optional<ContainerRef>, List<ContainerRef>> query,
             Optional<ContainerRef> after, int limit) {
-        return router.page(last -> {
+        return router.readPageInScope(last -> {
             Optional<ContainerRef> from = last.or(() -> after);
             return router.root().map().groups().stream().map(Group::id).filter(router::isInScope)
                     .gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES,
                             group -> queryGroup(group, index -> query.apply(index, from))
-                                    .orElseGet(() -> router.namespace().groups().buckets(group, from, limit))))
+                                    .orElseGet(
+                                            () -> router.namespace().groups().listBucketsOfGroup(group, from, limit))))
                     .flatMap(List::stream).distinct().sorted(Comparator.comparing(ContainerRef::value)).limit(limit)
                     .toList();
         }, Function.identity(), limit);
@@ -86,8 +87,8 @@ public final class MergedWork implements WorkQueries {
     private <T> Optional<T> queryGroup(int group, Function<WorkQueries, T> query) {
         try {
             return Optional.of(query.apply(router.localReplica(group).<WorkQueries>map(local -> local.files().index())
-                    .orElseGet(() -> RemoteCalls.client(WorkQueries.class,
-                            request -> router.root().remote(group).call(GroupService.WORK, request,
+                    .orElseGet(() -> RemoteCalls.createProxy(WorkQueries.class,
+                            request -> router.root().remoteGroup(group).call(GroupService.WORK, request,
                                     RemoteGroup.TIMEOUT)))));
         } catch (UncheckedIOException _) {
             return Optional.empty();

@@ -53,20 +53,20 @@ public final class RemoteGroup {
         return since != null && System.nanoTime() - since > DOWN_AFTER.toNanos();
     }
 
-    public LeaderCalls leader() {
-        return leader(TIMEOUT);
+    public LeaderCalls leaderCalls() {
+        return leaderCalls(TIMEOUT);
     }
 
-    public LeaderCalls leader(Duration timeout) {
-        return RemoteCalls.client(LeaderCalls.class, request -> call(GroupService.LEADER, request, timeout));
+    public LeaderCalls leaderCalls(Duration timeout) {
+        return RemoteCalls.createProxy(LeaderCalls.class, request -> call(GroupService.LEADER, request, timeout));
     }
 
-    CopySources sources(BooleanSupplier wanted) {
-        return sources(others.self().name(), wanted);
+    CopySources copySources(BooleanSupplier wanted) {
+        return copySources(others.self().name(), wanted);
     }
 
     /** @param holder of the lease on the group's log */
-    public CopySources sources(String holder, BooleanSupplier wanted) {
+    public CopySources copySources(String holder, BooleanSupplier wanted) {
         return new CopySources(others.forReplica(id, holder).asNonMember(id),
                 Stream.concat(Stream.ofNullable(leader), members.get().stream()).toList(), wanted);
     }
@@ -78,7 +78,7 @@ public final class RemoteGroup {
             NodeAddress known = leader;
             try {
                 if (known != null) {
-                    return others.client(known).call("POST", others.path(path), body, timeout);
+                    return others.client(known).call("POST", others.withGroupParameter(path), body, timeout);
                 }
                 searchForLeader();
             } catch (RefusedCall e) {
@@ -104,7 +104,7 @@ public final class RemoteGroup {
                 try {
                     while (leader == null && open.getAsBoolean()) {
                         members.get().stream().filter(asked::add).forEach(member -> Thread.startVirtualThread(() -> {
-                            if (leads(member)) {
+                            if (probeIsLeader(member)) {
                                 found.add(member);
                             }
                             asked.remove(member);
@@ -120,9 +120,10 @@ public final class RemoteGroup {
         }
     }
 
-    private boolean leads(NodeAddress member) {
+    private boolean probeIsLeader(NodeAddress member) {
         try {
-            byte[] _ = others.client(member).call("GET", others.path(DirectoryService.READ_INDEX), new byte[0],
+            byte[] _ = others.client(member).call("GET", others.withGroupParameter(DirectoryService.READ_INDEX),
+                    new byte[0],
                     PROBE_TIMEOUT);
             return true;
         } catch (IOException _) {

@@ -30,7 +30,7 @@ final class RemoteSettings {
         this.root = root;
     }
 
-    ContainerSettings recent(int group, ContainerRef bucket) throws IOException {
+    ContainerSettings getCachedOrFetch(int group, ContainerRef bucket) throws IOException {
         CachedSettings known = cache.get(bucket);
         return known != null && known.settings.isPresent() && System.nanoTime() - known.askedAt < TTL_NANOS
                 ? known.settings.get()
@@ -40,14 +40,14 @@ final class RemoteSettings {
     ContainerSettings fetch(int group, ContainerRef bucket) throws IOException {
         long askedAt = System.nanoTime();
         Optional<CachedSettings> known = Optional.ofNullable(cache.get(bucket)).filter(last -> last.group == group);
-        LeaderCalls.Settings answer = root.remote(group).leader().settings(bucket,
+        LeaderCalls.Settings answer = root.remoteGroup(group).leaderCalls().settings(bucket,
                 known.map(CachedSettings::version).orElse(-1L));
         if (!answer.takesInline()) {
             fullAt = System.nanoTime();
         }
         ContainerSettings settings = answer.changed().map(ContainerSettings.Snapshot::parse)
                 .or(() -> known.flatMap(CachedSettings::settings)).orElseThrow();
-        remember(bucket, new CachedSettings(group, answer.version(), askedAt, Optional.of(settings)));
+        putInCache(bucket, new CachedSettings(group, answer.version(), askedAt, Optional.of(settings)));
         return settings;
     }
 
@@ -58,10 +58,10 @@ final class RemoteSettings {
 
     /** Invalidates a bucket's cached settings and any responses in flight, so that the next reader fetches them. */
     void expire(ContainerRef bucket) {
-        remember(bucket, new CachedSettings(-1, -1, System.nanoTime(), Optional.empty()));
+        putInCache(bucket, new CachedSettings(-1, -1, System.nanoTime(), Optional.empty()));
     }
 
-    private void remember(ContainerRef bucket, CachedSettings next) {
+    private void putInCache(ContainerRef bucket, CachedSettings next) {
         if (cache.size() > MAX_CACHE_ENTRIES) {
             cache.values().removeIf(known -> next.askedAt - known.askedAt > TTL_NANOS);
         }

@@ -36,7 +36,7 @@ final class RootCache implements AutoCloseable {
     /** Bounds the calls of one node, however often the root changes. */
     private static final Duration REFRESH_INTERVAL = Duration.ofMillis(200);
     /** Negative, and never repeated in a process, so it differs from every count of a replica or another cache. */
-    private static final AtomicLong REGISTRY_STAMPS = new AtomicLong(-1);
+    private static final AtomicLong REGISTRY_VERSION_COUNTER = new AtomicLong(-1);
 
     private final RemoteGroup root;
     private final Path folder;
@@ -50,14 +50,14 @@ final class RootCache implements AutoCloseable {
     private volatile NamespaceFile file;
     private volatile RootFeed.Update last;
     private volatile long confirmedAt = System.nanoTime();
-    private volatile long registryStamp = REGISTRY_STAMPS.decrementAndGet();
+    private volatile long registryStamp = REGISTRY_VERSION_COUNTER.decrementAndGet();
     private volatile boolean closed;
 
     RootCache(RemoteGroup root, Path folder, Clock clock, LongSupplier ticks) throws IOException {
         this.root = root;
         this.folder = folder;
         this.clock = clock;
-        this.last = root.leader().changes(Long.MAX_VALUE, Duration.ZERO);
+        this.last = root.leaderCalls().changes(Long.MAX_VALUE, Duration.ZERO);
         FileTrees.delete(folder);
         this.file = fetch(last);
         this.time = new GroupTime(clock, ticks, () -> last.time(), last.passed());
@@ -66,7 +66,7 @@ final class RootCache implements AutoCloseable {
 
     private NamespaceFile fetch(RootFeed.Update update) throws IOException {
         Path copy = folder.resolve(UUID.randomUUID() + ".db");
-        root.sources(() -> !closed).fetch(FileTransfer.NAMESPACE, update.applied(), OptionalLong.empty(), copy);
+        root.copySources(() -> !closed).fetch(FileTransfer.NAMESPACE, update.applied(), OptionalLong.empty(), copy);
         return NamespaceFile.open(copy, false, clock);
     }
 
@@ -74,7 +74,7 @@ final class RootCache implements AutoCloseable {
         try {
             long asked = System.nanoTime();
             NamespaceFile before = file;
-            if (apply(before, root.leader().changes(before.appliedIndex(), wait))) {
+            if (apply(before, root.leaderCalls().changes(before.appliedIndex(), wait))) {
                 confirmedAt = asked;
                 return true;
             }
@@ -91,14 +91,14 @@ final class RootCache implements AutoCloseable {
         }
         if (update.entries().isEmpty() || update.generation() > last.generation() || !file.damages().isEmpty()) {
             file = fetch(update);
-            registryStamp = REGISTRY_STAMPS.decrementAndGet();
+            registryStamp = REGISTRY_VERSION_COUNTER.decrementAndGet();
             Thread.startVirtualThread(() -> discard(asked));
         } else {
             for (RootFeed.Entry entry : update.entries().get()) {
                 List<Operation> operations = entry.decoded();
                 List<byte[]> _ = file.apply(entry.position(), operations);
                 if (operations.stream().anyMatch(GroupApplier::changesRegistry)) {
-                    registryStamp = REGISTRY_STAMPS.decrementAndGet();
+                    registryStamp = REGISTRY_VERSION_COUNTER.decrementAndGet();
                 }
             }
         }

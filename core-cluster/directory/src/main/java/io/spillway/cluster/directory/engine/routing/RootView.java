@@ -48,10 +48,10 @@ public final class RootView implements AutoCloseable {
     private final GroupFolders folders;
     private final Clock clock;
     private final LongSupplier ticks;
-    private final Map<Integer, RemoteGroup> remotes = new ConcurrentHashMap<>();
+    private final Map<Integer, RemoteGroup> remoteGroups = new ConcurrentHashMap<>();
     private final Map<Integer, Long> highestTerms = new ConcurrentHashMap<>();
     private volatile Optional<OtherMembers> others;
-    private volatile List<NodeAddress> seeds;
+    private volatile List<NodeAddress> seedAddresses;
     private volatile @Nullable Source source;
     private volatile long confirmedAt = System.nanoTime();
     private volatile boolean closed;
@@ -68,7 +68,7 @@ public final class RootView implements AutoCloseable {
         this.others = others;
         this.clock = clock;
         this.ticks = ticks;
-        this.seeds = others.isPresent() ? folders.seeds() : List.of();
+        this.seedAddresses = others.isPresent() ? folders.seeds() : List.of();
     }
 
     private Source source() {
@@ -82,10 +82,10 @@ public final class RootView implements AutoCloseable {
 
     public void useReplica(DirectoryGroup replica) {
         confirmedAt = System.nanoTime();
-        replace(new Member(replica));
+        replaceSource(new Member(replica));
     }
 
-    private synchronized void replace(Source next) {
+    private synchronized void replaceSource(Source next) {
         Source before = source;
         source = next;
         if ((closed ? next : before) instanceof Cached(RootCache cache)) {
@@ -96,7 +96,7 @@ public final class RootView implements AutoCloseable {
     /** Returns false if the root does not answer, or has no group map. */
     boolean useCache() {
         try {
-            replace(new Cached(new RootCache(remote(GroupMap.ROOT), folders.cache(), clock, ticks)));
+            replaceSource(new Cached(new RootCache(remoteGroup(GroupMap.ROOT), folders.cache(), clock, ticks)));
             return true;
         } catch (IOException e) {
             LOG.debug("The root's metadata cannot be fetched", e);
@@ -109,7 +109,7 @@ public final class RootView implements AutoCloseable {
         long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         for (int attempt = 0; !useCache(); attempt++) {
             if (attempt % 10 == 0) {
-                if (others().isRemoved(seeds)) {
+                if (others().isRemoved(seedAddresses)) {
                     throw new IOException(OtherMembers.REMOVED_MESSAGE);
                 }
                 LOG.info("Waiting for a quorum of the root group's members");
@@ -125,9 +125,9 @@ public final class RootView implements AutoCloseable {
     public void refresh(Optional<DirectoryGroup> hosted) throws IOException {
         GroupMap map = map();
         List<NodeAddress> addresses = map.nodes().stream().map(node -> NodeAddress.parse(node.address())).toList();
-        if (map.exists() && !addresses.equals(seeds)) {
+        if (map.exists() && !addresses.equals(seedAddresses)) {
             folders.writeSeeds(addresses);
-            seeds = addresses;
+            seedAddresses = addresses;
         }
         // Without a map, only a member that hears of no leader can have missed its demotion.
         if (hosted.isEmpty() || !map.exists() && hosted.get().leader().isPresent()) {
@@ -154,14 +154,14 @@ public final class RootView implements AutoCloseable {
         others = Optional.of(node);
     }
 
-    public RemoteGroup remote(int group) {
-        return remotes.computeIfAbsent(group,
-                _ -> new RemoteGroup(group, others(), () -> addresses(group), () -> !closed));
+    public RemoteGroup remoteGroup(int group) {
+        return remoteGroups.computeIfAbsent(group,
+                _ -> new RemoteGroup(group, others(), () -> memberAddresses(group), () -> !closed));
     }
 
-    private List<NodeAddress> addresses(int group) {
+    private List<NodeAddress> memberAddresses(int group) {
         if (source == null) {
-            return seeds;
+            return seedAddresses;
         }
         List<NodeAddress> found = new ArrayList<>();
         map().groups().stream().filter(known -> known.id() == group).flatMap(known -> known.replicas().stream())
@@ -169,7 +169,7 @@ public final class RootView implements AutoCloseable {
         if (group == GroupMap.ROOT) {
             replica().ifPresent(
                     replica -> replica.members().forEach(member -> found.add(GroupMember.addressOf(member))));
-            List<NodeAddress> guesses = new ArrayList<>(seeds);
+            List<NodeAddress> guesses = new ArrayList<>(seedAddresses);
             Collections.shuffle(guesses);
             guesses.stream().limit(EXTRA_PROBED_NODES).forEach(found::add);
         }
@@ -187,8 +187,8 @@ public final class RootView implements AutoCloseable {
         return namespace().groups().map();
     }
 
-    public BucketHome home(ContainerRef bucket) {
-        return namespace().groups().home(bucket);
+    public BucketHome bucketHomeOf(ContainerRef bucket) {
+        return namespace().groups().bucketHomeOf(bucket);
     }
 
     public GroupTime time() {
@@ -240,7 +240,7 @@ public final class RootView implements AutoCloseable {
         Source before = source();
         switch (before) {
             case Member(DirectoryGroup replica) -> {
-                if (map().exists() && replica.leader().isEmpty() && remote(GroupMap.ROOT).isDown()) {
+                if (map().exists() && replica.leader().isEmpty() && remoteGroup(GroupMap.ROOT).isDown()) {
                     throw unreachable();
                 }
                 replica.awaitCurrent(scope);

@@ -45,7 +45,7 @@ public final class RoutedProposal {
     Outcome send(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         do {
-            BucketHome home = router.home(command);
+            BucketHome home = router.bucketHomeOf(command);
             Outcome outcome = sendTo(home.group(), deadline);
             if (!(outcome instanceof Outcome.Refused(Refusal refusal) && isMisrouted(refusal, home))) {
                 return outcome;
@@ -58,7 +58,7 @@ public final class RoutedProposal {
     private boolean isMisrouted(Refusal refusal, BucketHome tried) {
         boolean moved = refusal instanceof Refusal.Moved;
         return (moved || refusal instanceof Refusal.NoSuchContainer && root.map().exists())
-                && (!root.catchUp() || moved || !router.home(command).equals(tried));
+                && (!root.catchUp() || moved || !router.bucketHomeOf(command).equals(tried));
     }
 
     public Outcome sendTo(int group, long deadline) {
@@ -67,7 +67,7 @@ public final class RoutedProposal {
             outcome = attempt(group, Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
             inDoubt |= outcome instanceof Outcome.Unknown;
         } while ((outcome instanceof Outcome.Unknown || outcome instanceof Outcome.Refused(Refusal.Busy _))
-                && root.map().exists() && !isDeposed() && !root.remote(group).isDown()
+                && root.map().exists() && !isDeposed() && !root.remoteGroup(group).isDown()
                 && deadline - System.nanoTime() > 0
                 && DirectoryGroup.pause());
         return inDoubt && outcome instanceof Outcome.Refused(Refusal refusal)
@@ -99,13 +99,14 @@ public final class RoutedProposal {
 
     /** Sends the operation once to a route of the group's leader. */
     public Outcome forward(int group, String route, Duration timeout) {
-        byte[] operation = CommandCodec.encode(root.time().operation(id, origin, command).withLevel(router.level()));
+        byte[] operation = CommandCodec
+                .encode(root.time().newTimestampedOperation(id, origin, command).withLevel(router.level()));
         int limit = router.settings().log().maxEntryBytes();
         if (operation.length > limit) {
             return new Outcome.Refused(new Refusal.TooLarge(operation.length, limit));
         }
         try {
-            return CommandCodec.decodeOutcome(root.remote(group)
+            return CommandCodec.decodeOutcome(root.remoteGroup(group)
                     .call(route + "?patience=" + Math.max(1, timeout.toMillis())
                             + (rootTerm.isPresent() ? "&root-term=" + rootTerm.getAsLong() : ""), operation,
                             timeout.plusSeconds(1)));
