@@ -130,6 +130,7 @@ public final class SpillwayCommand {
         Object command = e.getCommandLine().getCommand();
         return e.getClass() == ParameterException.class && e.getArgSpec() == null
                 && !e.getCommandLine().getSubcommands().isEmpty()
+                && !e.getCommandLine().getParseResult().hasSubcommand()
                 && !(command instanceof Callable<?> || command instanceof Runnable);
     }
 }
