@@ -77,7 +77,7 @@ public record Rule(String name, Predicate when, Action then, @Nullable CapacityT
      * Holds and retention apply to all versions. Other rules apply only to current ones, unless their condition refers
      * to the version's position.
      */
-    public boolean appliesTo(Facts.Place place) {
+    public boolean appliesTo(Facts.Rank place) {
         return place.isCurrent() || isHold() || retains() || when.dependsOnVersionPosition();
     }
 
@@ -86,7 +86,7 @@ public record Rule(String name, Predicate when, Action then, @Nullable CapacityT
      * unknown.
      */
     public Truth matches(MemoryEvaluation object) {
-        Facts.Place place = object.facts().place();
+        Facts.Rank place = object.facts().place();
         Truth truth = appliesTo(place) ? when.accept(object) : Truth.FALSE;
         return truth == Truth.UNKNOWN && place.isCurrent() && when.dependsOn(ElapsedFact.NONCURRENT_AGE)
                 ? Truth.FALSE

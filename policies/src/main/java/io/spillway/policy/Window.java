@@ -8,7 +8,7 @@ import java.time.ZoneOffset;
 import java.util.stream.Stream;
 
 /**
- * When a policy's moves may begin. It does not gate runs, and a move that has begun goes on to its end.
+ * When a policy's moves may begin. It does not gate runs, and a move that has begun continues to its end.
  *
  * @param days on which it opens; if it passes midnight, it closes on the day after
  * @param from when it opens

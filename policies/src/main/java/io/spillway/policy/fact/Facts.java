@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Facts(@Nullable String account, @Nullable String container, @Nullable String key, @Nullable Long size,
         @Nullable Instant created, @Nullable Instant lastRead, @Nullable Map<String, String> tags,
-        @Nullable Instant lockedUntil, Place place, @Nullable Instant mtime, @Nullable Map<String, String> metadata,
+        @Nullable Instant lockedUntil, Rank place, @Nullable Instant mtime, @Nullable Map<String, String> metadata,
         List<Instant> reads, Map<Integer, Folder> folders) {
     /** The number of recent reads that are recorded per version. They fit one row. */
     public static final int MAX_READS = 100;
@@ -48,7 +48,7 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
     /** Facts of a version without counted reads, whose folders are not known. */
     public Facts(@Nullable String account, @Nullable String container, @Nullable String key, @Nullable Long size,
             @Nullable Instant created, @Nullable Instant lastRead, @Nullable Map<String, String> tags,
-            @Nullable Instant lockedUntil, Place place, @Nullable Instant mtime,
+            @Nullable Instant lockedUntil, Rank place, @Nullable Instant mtime,
             @Nullable Map<String, String> metadata) {
         this(account, container, key, size, created, lastRead, tags, lockedUntil, place, mtime, metadata, List.of(),
                 Map.of());
@@ -57,14 +57,14 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
     /** Facts of a version whose user metadata is not known. */
     public Facts(@Nullable String account, @Nullable String container, @Nullable String key, @Nullable Long size,
             @Nullable Instant created, @Nullable Instant lastRead, @Nullable Map<String, String> tags,
-            @Nullable Instant lockedUntil, Place place) {
+            @Nullable Instant lockedUntil, Rank place) {
         this(account, container, key, size, created, lastRead, tags, lockedUntil, place, null, null);
     }
 
     /** Facts of a current version, of whose lock nothing is known. */
     public Facts(@Nullable String account, @Nullable String container, @Nullable String key, @Nullable Long size,
             @Nullable Instant created, @Nullable Instant lastRead, @Nullable Map<String, String> tags) {
-        this(account, container, key, size, created, lastRead, tags, null, Place.CURRENT);
+        this(account, container, key, size, created, lastRead, tags, null, Rank.CURRENT);
     }
 
     /**
@@ -74,10 +74,10 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
      * @param replaced when the next newer one was written; null for the latest
      * @param marker whether it is a delete marker
      */
-    public record Place(long number, @Nullable Instant replaced, boolean marker) {
-        public static final Place CURRENT = new Place(1, null, false);
+    public record Rank(long number, @Nullable Instant replaced, boolean marker) {
+        public static final Rank CURRENT = new Rank(1, null, false);
         /** Describes a delete marker that is the only version of its key. */
-        public static final Place LONE_MARKER = new Place(1, null, true);
+        public static final Rank LONE_MARKER = new Rank(1, null, true);
 
         public boolean isCurrent() {
             return number == 1;
@@ -109,7 +109,7 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
                 reads, folders);
     }
 
-    public Facts withPlace(Place among) {
+    public Facts withRank(Rank among) {
         return new Facts(account, container, key, size, created, lastRead, tags, lockedUntil, among, mtime, metadata,
                 reads, folders);
     }

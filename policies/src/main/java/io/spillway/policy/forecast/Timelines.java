@@ -18,7 +18,7 @@ import io.spillway.policy.due.OutlookCache.ObjectGroup;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
-import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Facts.Rank;
 import io.spillway.policy.forecast.Timeline.Kind;
 import io.spillway.policy.forecast.Timeline.Step;
 import org.jspecify.annotations.Nullable;
@@ -106,8 +106,8 @@ final class Timelines {
         if (judgesOld && steps.getLast().kind() == Kind.HIDES) {
             int hidden = steps.getLast().tick();
             // The marker is written a moment after its run began.
-            Place behind = new Place(2, ticks.at(hidden).plusMillis(1), false);
-            addSteps(version, terms(version, facts.withPlace(behind)), Kind.DELETES, hidden + 1,
+            Rank behind = new Rank(2, ticks.at(hidden).plusMillis(1), false);
+            addSteps(version, terms(version, facts.withRank(behind)), Kind.DELETES, hidden + 1,
                     ticks.count(), steps);
         }
     }
@@ -118,7 +118,7 @@ final class Timelines {
     }
 
     private void noncurrent(Version version, List<Step> steps) {
-        Place now = version.facts().place();
+        Rank now = version.facts().place();
         for (int from = 0; from < ticks.count() && steps.getLast().kind() != Kind.DELETES;) {
             int until = marked > from ? Math.min(marked, ticks.count()) : ticks.count();
             long number = now.number() + (marked <= from ? 1 : 0);
@@ -130,7 +130,7 @@ final class Timelines {
                 number -= other.gone <= from ? 1 : 0;
                 until = other.gone > from ? Math.min(until, other.gone) : until;
             }
-            Facts facts = version.facts().withPlace(new Place(Math.max(2, number), replaced, now.marker()));
+            Facts facts = version.facts().withRank(new Rank(Math.max(2, number), replaced, now.marker()));
             addSteps(version, terms(version, facts), Kind.DELETES, from, until, steps);
             from = until;
         }

@@ -51,7 +51,7 @@ final class TransferQueue {
                 nextFreeAt = nextFreeAt.plusNanos((long) (bytes / speed * 1e9));
                 break;
             }
-            // A single move that has begun goes on after the window closes.
+            // A single move that has begun continues after the window closes.
             nextFreeAt = count <= 1 && bytes > 0 ? next : window.nextOpenTime(next);
             if (nextFreeAt.isAfter(pause)) {
                 count = Math.min(count, Math.floor(sent / size) + 1);

@@ -4,7 +4,7 @@ import java.util.List;
 
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.ElapsedFact;
-import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Facts.Rank;
 import io.spillway.policy.fact.ObjectDate;
 import io.spillway.policy.predicate.Predicate.PredicateVisitor;
 
@@ -80,7 +80,7 @@ public record Pushdown(Predicate candidates, boolean exact) {
 
         @Override
         public Pushdown place(Predicate.VersionPositionIs node) {
-            return decided(node.relation().holds(Long.compare(Place.CURRENT.number(), node.number())));
+            return decided(node.relation().holds(Long.compare(Rank.CURRENT.number(), node.number())));
         }
 
         @Override

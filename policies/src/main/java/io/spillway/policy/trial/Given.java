@@ -16,7 +16,7 @@ import io.spillway.policy.CapacityTrigger;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Rule;
 import io.spillway.policy.fact.Facts;
-import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Facts.Rank;
 import io.spillway.policy.fact.FolderTotals;
 import io.spillway.policy.yaml.Fields;
 import io.spillway.policy.yaml.Problems;
@@ -42,7 +42,7 @@ record Given(Facts facts, Set<String> activeCapacityRules) {
     static Optional<Given> read(Yaml node, Policy policy, Problems problems) {
         return Fields.of("\"given\"", node, KEYS, Set.of(), problems).map(given -> {
             Facts facts = facts(given, PolicyCases.text(given, "bucket").orElse(null), policy, problems);
-            List<Facts> objects = new ArrayList<>(facts.place().equals(Place.CURRENT) ? List.of(facts) : List.of());
+            List<Facts> objects = new ArrayList<>(facts.place().equals(Rank.CURRENT) ? List.of(facts) : List.of());
             for (Yaml item : list(given, "others", OTHERS_REMEDY)) {
                 Fields.of("another object", item, Set.of("key", "size", "created", "read"), Set.of(), problems)
                         .filter(other -> other.required("key", OTHERS_REMEDY).isPresent()
@@ -67,7 +67,7 @@ record Given(Facts facts, Set<String> activeCapacityRules) {
                 given.optional("tags").map(tags -> pairs("tags", tags, problems)).orElse(null))
                 .withMtime(instant(given, "mtime"))
                 .withMetadata(given.optional("metadata").map(all -> pairs("metadata", all, problems)).orElse(null))
-                .withLockedUntil(instant(given, "locked")).withPlace(place(given, problems)).withReads(reads);
+                .withLockedUntil(instant(given, "locked")).withRank(place(given, problems)).withReads(reads);
         return facts.latestRead(1).map(facts::withLastRead).orElse(facts);
     }
 
@@ -112,7 +112,7 @@ record Given(Facts facts, Set<String> activeCapacityRules) {
     }
 
     /** A case that says nothing of versions is about a current one. */
-    private static Place place(Fields given, Problems problems) {
+    private static Rank place(Fields given, Problems problems) {
         String remedy = "write \"versions: 3, replaced: 2026-01-02\" for an old version: its place, newest"
                 + " first, and when"
                 + " the next newer one was written";
@@ -124,7 +124,7 @@ record Given(Facts facts, Set<String> activeCapacityRules) {
                 || given.has("versions") && place > 1 != given.has("replaced")) {
             problems.add(given.at("versions"), "this is not a valid position among versions", remedy);
         }
-        return new Place(place, replaced.orElse(null), given.optionalText("marker", "write \"marker: true\"").filter(
+        return new Rank(place, replaced.orElse(null), given.optionalText("marker", "write \"marker: true\"").filter(
                 text -> text.text().equals("true")).isPresent());
     }
 

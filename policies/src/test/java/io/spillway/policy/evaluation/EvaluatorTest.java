@@ -10,7 +10,7 @@ import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.TestPolicies;
 import io.spillway.policy.fact.Facts;
-import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Facts.Rank;
 import org.junit.jupiter.api.Test;
 
 import static io.spillway.policy.evaluation.Evaluator.evaluate;
@@ -97,12 +97,12 @@ class EvaluatorTest {
                 "object.versions > 5 || object.noncurrentAge > days(90) => { expire: {} }",
                 "!object.isCurrent => { tier: warm }", "tag(\"matter\") != \"\" => { hold: {} }");
         Instant replaced = NOW.minus(Duration.ofDays(80));
-        Facts old = FACTS.withTags(Map.of("matter", "")).withPlace(new Place(5, replaced, false));
+        Facts old = FACTS.withTags(Map.of("matter", "")).withRank(new Rank(5, replaced, false));
 
         assertThat(evaluate(policy, FACTS.withTags(Map.of("matter", "")), NOW)).isEqualTo(new Verdict.Apply("p", 7,
                 List.of(), "r1", new Action.Expire()));
         assertThat(rule(evaluate(policy, old, NOW))).isEqualTo("r3");
-        assertThat(rule(evaluate(policy, old.withPlace(new Place(6, replaced, false)), NOW))).isEqualTo("r2");
+        assertThat(rule(evaluate(policy, old.withRank(new Rank(6, replaced, false)), NOW))).isEqualTo("r2");
         assertThat(rule(evaluate(policy, old, NOW.plus(Duration.ofDays(11))))).isEqualTo("r2");
         assertThat(rule(evaluate(policy, old.withTags(Map.of("matter", "x")), NOW))).isEqualTo("r4");
     }

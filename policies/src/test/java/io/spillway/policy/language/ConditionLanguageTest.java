@@ -58,7 +58,7 @@ class ConditionLanguageTest {
         Predicate predicate = ready(text);
         Pushdown pushdown = Pushdown.of(predicate);
         for (int i = 0; i < 60; i++) {
-            Facts facts = random.facts().withPlace(Facts.Place.CURRENT);
+            Facts facts = random.facts().withRank(Facts.Rank.CURRENT);
             MemoryEvaluation evaluation = new MemoryEvaluation(facts, random.instant());
             boolean matches = predicate.accept(evaluation) == Truth.TRUE;
             boolean selected = pushdown.candidates().accept(evaluation) == Truth.TRUE;

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 import io.spillway.policy.fact.Facts;
-import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Facts.Rank;
 
 /** Conditions over the whole grammar, with facts and instants near their constants, so that both outcomes are frequent. */
 public final class RandomConditions {
@@ -94,8 +94,8 @@ public final class RandomConditions {
                 missing() ? null : tags(),
                 missing() ? null : pick(List.of(Instant.MIN, Instant.MAX, instant(), instant())),
                 random.nextBoolean()
-                        ? Place.CURRENT
-                        : new Place(2 + random.nextInt(3), instant(), random.nextBoolean()),
+                        ? Rank.CURRENT
+                        : new Rank(2 + random.nextInt(3), instant(), random.nextBoolean()),
                 random.nextBoolean() ? null : instant(), missing() ? null : tags());
     }
 

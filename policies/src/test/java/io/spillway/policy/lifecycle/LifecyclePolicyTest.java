@@ -15,7 +15,7 @@ import io.spillway.policy.Rule.Action;
 import io.spillway.policy.TestPolicies;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.fact.Facts;
-import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Facts.Rank;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.policy.scope.Glob;
 import io.spillway.policy.scope.Scope;
@@ -139,11 +139,11 @@ class LifecyclePolicyTest {
                 + "<NewerNoncurrentVersions>2</NewerNoncurrentVersions></NoncurrentVersionExpiration>");
         Instant replaced = Instant.parse("2026-03-10T05:00:00Z");
 
-        assertThat(at("2026-03-13T00:00:00Z", OBJECT.withPlace(new Place(4, replaced, false)), rules))
+        assertThat(at("2026-03-13T00:00:00Z", OBJECT.withRank(new Rank(4, replaced, false)), rules))
                 .isEqualTo("expire");
-        assertThat(at("2026-03-12T23:00:00Z", OBJECT.withPlace(new Place(4, replaced, false)), rules))
+        assertThat(at("2026-03-12T23:00:00Z", OBJECT.withRank(new Rank(4, replaced, false)), rules))
                 .isEqualTo("nothing");
-        assertThat(at("2026-03-13T00:00:00Z", OBJECT.withPlace(new Place(3, replaced, false)), rules))
+        assertThat(at("2026-03-13T00:00:00Z", OBJECT.withRank(new Rank(3, replaced, false)), rules))
                 .as("one newer former version").isEqualTo("nothing");
         assertThat(at("2027-03-13T00:00:00Z", OBJECT, rules)).as("the current version").isEqualTo("nothing");
     }
@@ -153,10 +153,10 @@ class LifecyclePolicyTest {
         String rules = rule(ALL + "<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker>"
                 + "</Expiration>");
 
-        assertThat(at("2026-03-02T00:00:00Z", OBJECT.withSize(0).withPlace(Place.LONE_MARKER), rules))
+        assertThat(at("2026-03-02T00:00:00Z", OBJECT.withSize(0).withRank(Rank.LONE_MARKER), rules))
                 .isEqualTo("expire");
         assertThat(at("2026-03-02T00:00:00Z", OBJECT, rules)).isEqualTo("nothing");
-        assertThat(at("2026-03-02T00:00:00Z", OBJECT.withSize(0).withPlace(Place.LONE_MARKER),
+        assertThat(at("2026-03-02T00:00:00Z", OBJECT.withSize(0).withRank(Rank.LONE_MARKER),
                 rules.replace("true", "false"))).isEqualTo("nothing");
     }
 

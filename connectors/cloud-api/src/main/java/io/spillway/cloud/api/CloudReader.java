@@ -14,7 +14,7 @@ import io.spillway.line.Line;
 public interface CloudReader {
     /**
      * Opens bytes of one object. They are of the generation that was asked for or of none: an object that is
-     * overwritten during the read goes on giving its old bytes or ends with an error, never with mixed bytes.
+     * overwritten during the read keeps giving its old bytes or ends with an error, never with mixed bytes.
      *
      * @throws CloudException.NotFound if there is no such key, or no such version of it
      * @throws CloudException.PreconditionFailed if the key holds an object with another entity tag than

@@ -43,7 +43,7 @@ public interface CloudStore extends CloudReader, CloudRemover, CloudArchive, Clo
      *
      * <p> A source of {@link TargetCapabilities.Parts#resumableFrom} bytes or more is sent in parts: the upload is
      * recorded in the journal before its first part, and cleared once the object stands. A call that finds an upload in
-     * the journal goes on with it: parts that the target holds with the right digest are not sent again. A put that
+     * the journal resumes it: parts that the target holds with the right digest are not sent again. A put that
      * fails may leave its upload, for {@code put} to go on with or for {@link CloudRemover#cancel}. A recorded upload
      * that the target no longer has is replaced by a new one.
      *

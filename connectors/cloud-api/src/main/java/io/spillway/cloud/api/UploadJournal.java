@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where one put keeps the id of its upload, so that a later attempt goes on with it and an abandoned one is cancelled.
+ * Where one put keeps the id of its upload, so that a later attempt resumes it and an abandoned one is cancelled.
  * The caller implements it on something durable; {@link InMemoryUploadJournal} serves where a crash may leave the
  * upload to the sweep.
  */

@@ -189,6 +189,6 @@ public final class Bucket {
         return Optional.of(facts(current.ref().key(), current.attributes().metadata()).withSize(current.size())
                 .withCreated(current.modified()).withTags(current.tags().pairs())
                 .withLockedUntil(current.lock().until())
-                .withPlace(new Facts.Place(2, imported.isBefore(current.modified()) ? now : imported, false)));
+                .withRank(new Facts.Rank(2, imported.isBefore(current.modified()) ? now : imported, false)));
     }
 }

@@ -208,7 +208,7 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
     private Facts listedFacts(int index, Map<String, String> metadata) {
         SourceVersion version = versions().get(index);
         return bucket.facts(key, metadata).withSize(version.size()).withCreated(version.modified())
-                .withPlace(new Facts.Place(versions().size() - index,
+                .withRank(new Facts.Rank(versions().size() - index,
                         index + 1 < versions().size() ? versions().get(index + 1).modified() : null, version.marker()));
     }
 

@@ -215,7 +215,7 @@ final class MetachunkWriter implements AutoCloseable {
         List<ChunkOutput> failed = removeFailed();
         if (!failed.isEmpty()
                 && !node.placement().hasWriteQuorum(security, outputs.stream().map(output -> output.volume).toList())) {
-            // A caller that goes on must fail again, and never seal what is left.
+            // A caller that continues must fail again, and never seal what is left.
             outputs.addAll(failed);
             throw ChunkFailures.toWriteError(failed.getFirst().failure.orElseThrow());
         }

@@ -36,7 +36,7 @@ public interface ContainerRows extends VersionRows {
     /**
      * The chunk files of a metachunk.
      *
-     * @param owner of the metachunk: a version, a part, or a write that goes on
+     * @param owner of the metachunk: a version, a part, or a write that continues
      * @param write that its files belong to
      * @param blocks its checksums
      * @param isRemote whether its bytes are in a target too

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public record BackupsAfterMoves(ContainerBackups containers, BackupMaker maker, Targets targets,
         TargetCircuitBreaker breaker) {
-    /** Balancing goes on for hours, and each round costs a backup of each bucket that it has touched. */
+    /** Balancing continues for hours, and each round costs a backup of each bucket that it has touched. */
     public static final Duration INTERVAL = Duration.ofMinutes(5);
     private static final Logger LOG = LoggerFactory.getLogger(BackupsAfterMoves.class);
 

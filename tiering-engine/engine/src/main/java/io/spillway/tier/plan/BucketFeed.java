@@ -16,7 +16,7 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.policy.Policy;
 import io.spillway.policy.bill.Simulation;
 import io.spillway.policy.fact.Facts;
-import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Facts.Rank;
 import io.spillway.policy.forecast.Version;
 import io.spillway.tier.run.FolderFacts;
 import io.spillway.tier.run.ObjectFacts;
@@ -60,7 +60,7 @@ final class BucketFeed {
             Facts facts = new Facts(container.account().value(), container.name().value(), outline.key(),
                     outline.size(),
                     outline.created(), outline.lastRead().orElse(null), outline.tags().pairs(), outline.lockedUntil(),
-                    Place.CURRENT);
+                    Rank.CURRENT);
             facts = ObjectFacts.withMetadata(outline.reads().isEmpty() ? facts : facts.withReads(outline.reads()),
                     outline.metadata());
             boolean copy = outline.local() && outline.target().isPresent()
@@ -71,7 +71,7 @@ final class BucketFeed {
     }
 
     void add(Candidates.Placed old) throws ObjectStoreException {
-        add(folders.of(old.version()).withPlace(old.place()), old.version(), Optional.empty());
+        add(folders.of(old.version()).withRank(old.place()), old.version(), Optional.empty());
     }
 
     /** @param open the move that is under way */

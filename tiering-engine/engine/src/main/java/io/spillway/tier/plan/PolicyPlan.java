@@ -191,7 +191,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteRep
             for (var page = walk.next(PAGE_SIZE); page.isPresent()
                     && shouldContinue.getAsBoolean(); page = walk.next(PAGE_SIZE)) {
                 for (Placed old : page.get()) {
-                    visitor.visit(folders.of(old.version()).withPlace(old.place()), old.version());
+                    visitor.visit(folders.of(old.version()).withRank(old.place()), old.version());
                 }
             }
         }

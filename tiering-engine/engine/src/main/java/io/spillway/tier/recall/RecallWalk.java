@@ -190,10 +190,10 @@ public final class RecallWalk {
 
     private boolean keepsLocal(Policy.PolicyVersion version, Intent move, Facts facts, Instant now)
             throws ObjectStoreException {
-        Facts.Place place = candidates.versionPosition(move.container(), move.generation().key(),
+        Facts.Rank place = candidates.versionPosition(move.container(), move.generation().key(),
                 move.generation().version())
-                .orElse(Facts.Place.CURRENT);
-        return Evaluator.evaluate(version, facts.withPlace(place), now).action()
+                .orElse(Facts.Rank.CURRENT);
+        return Evaluator.evaluate(version, facts.withRank(place), now).action()
                 .filter(then -> then instanceof Rule.Action.Tier || then instanceof Rule.Action.Expire).isEmpty();
     }
 

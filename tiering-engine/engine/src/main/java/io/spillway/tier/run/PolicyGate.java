@@ -27,7 +27,7 @@ import io.spillway.policy.Rule.Action;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
-import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Facts.Rank;
 import io.spillway.tier.targets.Targets;
 
 /**
@@ -257,13 +257,13 @@ public final class PolicyGate {
     private Optional<String> holdReason(Optional<ContainerEntry> container, Candidate former, Cause.ByRule cause)
             throws ObjectStoreException {
         Optional<PolicyVersion> version = versions.newest(cause.policy());
-        Optional<Place> place = container.isPresent()
+        Optional<Rank> place = container.isPresent()
                 ? candidates.versionPosition(container.get().ref(), former.generation().key(),
                         former.generation().version())
                 : Optional.empty();
         return version.isPresent() && place.isPresent() && Evaluator.evaluateAtCommit(version.get(),
                 new FolderFacts(candidates, container.orElseThrow(), version.get().policy()).of(former)
-                        .withPlace(place.get()),
+                        .withRank(place.get()),
                 clock.instant(),
                 cause.instant())
                 .action().filter(Action.Hold.class::isInstance).isPresent()

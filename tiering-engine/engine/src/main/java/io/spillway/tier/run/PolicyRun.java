@@ -222,7 +222,7 @@ public final class PolicyRun {
             folders.prefetch(page.get().stream().map(Placed::version).toList());
             for (Placed old : page.get()) {
                 objects++;
-                evaluateObject(folders.of(old.version()).withPlace(old.place()), old.version())
+                evaluateObject(folders.of(old.version()).withRank(old.place()), old.version())
                         .ifPresent(wanted::add);
             }
             applyPage(container, wanted);

@@ -31,7 +31,7 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
-import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Facts.Rank;
 import io.spillway.policy.fact.Folder;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.journal.IntentJournal;
@@ -174,7 +174,7 @@ class PolicyRunTest {
         }
 
         @Override
-        public Optional<Place> versionPosition(ContainerRef container, ObjectKey key, VersionId version)
+        public Optional<Rank> versionPosition(ContainerRef container, ObjectKey key, VersionId version)
                 throws ObjectStoreException {
             return directory.versionPosition(container, key, version);
         }

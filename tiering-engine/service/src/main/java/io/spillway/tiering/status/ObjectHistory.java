@@ -46,7 +46,7 @@ import io.spillway.policy.evaluation.Explanation;
 import io.spillway.policy.evaluation.Explanation.Explained;
 import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
-import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Facts.Rank;
 import io.spillway.policy.lifecycle.LifecyclePolicy;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.price.Money;
@@ -240,9 +240,9 @@ public final class ObjectHistory {
         Optional<Candidate> candidate = version.isPresent()
                 ? candidates.findVersion(ref, key, version.get())
                 : candidates.current(ref, key);
-        Optional<Place> place = version.isPresent()
+        Optional<Rank> place = version.isPresent()
                 ? candidates.versionPosition(ref, key, version.get())
-                : Optional.of(Place.CURRENT);
+                : Optional.of(Rank.CURRENT);
         List<Expired> expired = expired(ref, key);
         if (container.isEmpty() || candidate.isEmpty() || place.isEmpty()) {
             Optional<Deletion> deletion = deletion(ref, key, version);
@@ -253,7 +253,7 @@ public final class ObjectHistory {
                     Optional.empty());
         }
         Optional<PolicyVersion> governing = policies.governingPolicy(container.get().account().value(), bucket.value());
-        Facts facts = folders(container.get(), governing).of(candidate.get()).withPlace(place.get());
+        Facts facts = folders(container.get(), governing).of(candidate.get()).withRank(place.get());
         Optional<Intent> latest = transitions.latest(ref, candidate.get().generation());
         Optional<PolicyVersion> capacity = policies.capacityPolicyFor(container.get().account().value(),
                 bucket.value());
@@ -273,7 +273,7 @@ public final class ObjectHistory {
                 capacity.isEmpty()
                         ? Optional.empty()
                         : Optional.of(evaluate(capacity.get(), ref,
-                                folders(container.get(), capacity).of(candidate.get()).withPlace(place.get()),
+                                folders(container.get(), capacity).of(candidate.get()).withRank(place.get()),
                                 candidate.get(), clock.instant())));
     }
 

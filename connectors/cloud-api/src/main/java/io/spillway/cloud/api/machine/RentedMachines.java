@@ -108,7 +108,7 @@ public interface RentedMachines extends AutoCloseable {
     /**
      * Starts a machine that installs the package by itself, and returns before it has.
      *
-     * @param progress is told what is being done
+     * @param progress receives each step
      * @throws CloudException.Refused if the package is for other processors than this type has
      */
     Machine launch(String site, Size size, Contents contents, Consumer<String> progress) throws CloudException;

@@ -63,11 +63,11 @@ public interface FileOperations {
     }
 
     /** Whether an object's data is on local volumes, in a target, or both. */
-    enum Place {
+    enum Residence {
         LOCAL, BOTH, REMOTE
     }
 
-    record Details(ObjectStat stat, Place place) {}
+    record Details(ObjectStat stat, Residence place) {}
 
     /**
      * @param markers the common prefixes that are also the key of an object

@@ -20,7 +20,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Intent.Generation;
-import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Facts.Rank;
 import io.spillway.policy.fact.Folder;
 import io.spillway.policy.predicate.Predicate;
 
@@ -130,10 +130,10 @@ public interface Candidates {
     NoncurrentCursor scanNoncurrent(ContainerRef container);
 
     /** The place of a version among those of its key; empty if it is gone. */
-    Optional<Place> versionPosition(ContainerRef container, ObjectKey key, VersionId version)
+    Optional<Rank> versionPosition(ContainerRef container, ObjectKey key, VersionId version)
             throws ObjectStoreException;
 
-    record Placed(Candidate version, Place place) {}
+    record Placed(Candidate version, Rank place) {}
 
     /** A {@link VersionCursor} that also gives each version's position among the versions of its key. */
     interface NoncurrentCursor {

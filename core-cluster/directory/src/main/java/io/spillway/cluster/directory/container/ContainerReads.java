@@ -68,7 +68,7 @@ import io.spillway.cluster.directory.container.policy.OutlinePart;
 import io.spillway.cluster.directory.container.policy.PlacedVersions;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
 import io.spillway.cluster.directory.container.version.LockedWalk;
-import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Facts.Rank;
 import io.spillway.policy.fact.Folder;
 
 /**
@@ -271,7 +271,7 @@ public interface ContainerReads extends HistoryReads {
     /** Advances a scan of noncurrent versions by one step. */
     List<Placed> placed(PlacedVersions walk, int limit);
 
-    Optional<Place> place(ObjectKey key, VersionId version);
+    Optional<Rank> place(ObjectKey key, VersionId version);
 
     /** Returns the number and size of the expired versions that can still be restored. */
     Expiry.Aside aside();

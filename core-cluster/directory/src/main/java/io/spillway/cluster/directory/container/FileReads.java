@@ -104,7 +104,7 @@ import io.spillway.cluster.directory.container.version.WriteTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.LoggedFile;
 import io.spillway.cluster.directory.sqlite.Row;
-import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Facts.Rank;
 import io.spillway.policy.fact.Folder;
 
 /** The reads of one file; valid only inside the read transaction that {@link ContainerFile#read} opened. */
@@ -577,7 +577,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
     }
 
     @Override
-    public Optional<Place> place(ObjectKey key, VersionId version) {
+    public Optional<Rank> place(ObjectKey key, VersionId version) {
         return PlacedVersions.rankOf(file, key, version);
     }
 

@@ -44,7 +44,7 @@ import io.spillway.cluster.directory.topology.GroupMap;
 
 /**
  * Creation and removal of containers: steps that each commit in one file, so that a crash leaves a state from which
- * {@link #resumePending} goes on.
+ * {@link #resumePending} continues.
  *
  * <pre>
  *   creating --file made--> active --asked--> closing --file closed--> draining --nothing left--> (gone)

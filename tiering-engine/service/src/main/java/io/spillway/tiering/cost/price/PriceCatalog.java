@@ -54,7 +54,7 @@ public final class PriceCatalog implements TargetPrices {
     /**
      * Our price books with the contract's prices.
      *
-     * @throws TierException if the contract is not in order
+     * @throws TierException if the contract is invalid
      */
     public synchronized PriceBooks books() throws TierException {
         if (books == null) {

@@ -35,7 +35,7 @@ public final class FolderScan {
      * What one step has added up.
      *
      * @param finished how many of the prefixes are done
-     * @param resume the key at which the next prefix goes on, if it was begun
+     * @param resume the key at which the next prefix continues, if it was begun
      */
     public record Sums(List<Sum> parts, int finished, Optional<String> resume) {}
 

@@ -17,7 +17,7 @@ import io.spillway.cluster.directory.container.version.NoncurrentTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
-import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Facts.Rank;
 
 /**
  * Scans the noncurrent versions, each with its rank among its key's versions. Only the last position is retained
@@ -41,10 +41,10 @@ public final class PlacedVersions implements RemoteCalls.Cursor {
         over = rows.size() < limit;
         List<Placed> placed = new ArrayList<>();
         Optional<VersionRow> before = Optional.empty();
-        Place place = Place.CURRENT;
+        Rank place = Rank.CURRENT;
         for (VersionRow row : rows) {
             place = before.isPresent() && Arrays.equals(before.get().keyBytes(), row.keyBytes())
-                    ? new Place(place.number() + 1, replacedAt(row, before.get()), row.isMarker())
+                    ? new Rank(place.number() + 1, replacedAt(row, before.get()), row.isMarker())
                     : rankOf(file, row);
             if (place.number() > 1 || NoncurrentTable.findSoleMarker(file, row.key()).isPresent()) {
                 placed.add(new Placed(CandidatePage.toCandidate(file, row, IntentTable.hasOpen(file, row.version())),
@@ -59,11 +59,11 @@ public final class PlacedVersions implements RemoteCalls.Cursor {
         return placed;
     }
 
-    public static Optional<Place> rankOf(Database file, ObjectKey key, VersionId version) {
-        return VersionTable.findRow(file, key, version).map(row -> row.isCurrent() ? Place.CURRENT : rankOf(file, row));
+    public static Optional<Rank> rankOf(Database file, ObjectKey key, VersionId version) {
+        return VersionTable.findRow(file, key, version).map(row -> row.isCurrent() ? Rank.CURRENT : rankOf(file, row));
     }
 
-    private static Place rankOf(Database file, VersionRow row) {
+    private static Rank rankOf(Database file, VersionRow row) {
         Optional<VersionRow> current = VersionTable.findRow(file, row.key(), null);
         long newer = file.queryFirst("SELECT count(*) FROM former WHERE key=? AND stamp>?", found -> found.number(1),
                 row.keyBytes(), row.value().stamp()).orElse(0L);
@@ -73,7 +73,7 @@ public final class PlacedVersions implements RemoteCalls.Cursor {
                         "SELECT " + NoncurrentTable.COLUMNS
                                 + " FROM former v WHERE v.key=? AND v.stamp>? ORDER BY v.stamp LIMIT 1",
                         NoncurrentTable::read, row.keyBytes(), row.value().stamp());
-        return new Place(newer + 1 + (current.isPresent() ? 1 : 0),
+        return new Rank(newer + 1 + (current.isPresent() ? 1 : 0),
                 successor.map(next -> replacedAt(row, next)).orElse(null),
                 row.isMarker());
     }

@@ -212,7 +212,7 @@ public final class VersionTable {
         return listKeyRange(file, low, high, limit, row -> {
             VersionRow versionRow = VersionRow.read(row);
             return new FileOperations.Details(loadVersion(versionRow, row, 10).stat(container),
-                    FileOperations.Place.valueOf(versionRow.value().placement().name()));
+                    FileOperations.Residence.valueOf(versionRow.value().placement().name()));
         }, details -> details.stat().ref().key());
     }
 

@@ -32,7 +32,7 @@ import io.spillway.cluster.directory.container.policy.PlacedVersions;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.engine.routing.MergedWork;
 import io.spillway.policy.fact.Facts.ElapsedFact;
-import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Facts.Rank;
 import io.spillway.policy.fact.Folder;
 import org.jspecify.annotations.Nullable;
 
@@ -187,7 +187,7 @@ public final class DirectoryCandidates implements Candidates {
     }
 
     @Override
-    public Optional<Place> versionPosition(ContainerRef container, ObjectKey key, VersionId version)
+    public Optional<Rank> versionPosition(ContainerRef container, ObjectKey key, VersionId version)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.place(key, version));
     }
