@@ -86,11 +86,12 @@ class WordsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            give them with --target a=P:R:C --target b=P:R:C, or permanently with: spillway target prices set | give them under "Enter prices"
-            it is elsewhere; add --region eu-west-1 | it is elsewhere; enter the region eu-west-1
-            run: spillway target add cold --region x | run: spillway target add cold --region x
-            """)
+    @CsvSource(delimiter = '|',
+            textBlock = """
+                    give them with --target a=P:R:C --target b=P:R:C, or permanently with: spillway target prices set | give them under "Enter prices"
+                    it is elsewhere; add --region eu-west-1 | it is elsewhere; enter the region eu-west-1
+                    run: spillway target add cold --region x | run: spillway target add cold --region x
+                    """)
     void remediesNameFieldsInsteadOfOptions(String message, String shown) {
         assertThat(Remedies.forPage(message)).isEqualTo(shown);
     }

@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
         "Runs a guided tour on real files, in about a minute. It needs no cloud account.",
         "The tour imports a folder, prices a policy at AWS, Azure and B2, tiers the files encrypted through a crash,"
                 + " destroys the node, restores it from the target, and compares every file.",
-        "Each step prints its commands. The node then stays up until Ctrl-C."}, footer = {"%nExamples:",
+        "Each step prints its commands. The node then stays up until Ctrl-C."},
+        footer = {"%nExamples:",
                 "  spillway demo", "  spillway demo --from ~/Pictures", "  spillway demo --sites 2",
                 "  spillway demo --exit --cloud localstack"})
 public final class Demo implements Callable<Integer> {

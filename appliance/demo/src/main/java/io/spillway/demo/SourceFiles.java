@@ -35,8 +35,13 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
 
     /** Why a file or folder is left out. */
     enum Reason {
-        HIDDEN("hidden"), BUILT("build folders"), DATA("data directories"), LINK(
-                "links and special files"), LARGE("too large"), LONG("with overlong names"), UNREADABLE("unreadable");
+        HIDDEN("hidden"),
+        BUILT("build folders"),
+        DATA("data directories"),
+        LINK("links and special files"),
+        LARGE("too large"),
+        LONG("with overlong names"),
+        UNREADABLE("unreadable");
 
         private final String text;
 

@@ -35,7 +35,8 @@ import picocli.CommandLine.Mixin;
         "Checks the installation for problems and suggests remedies.",
         "Checks the configuration, clock, disks, certificates, file permissions, open-file limit, and the"
                 + " alarms of a running appliance. Run it on the node itself, with the same configuration as serve.",
-        "Exit code: 0 healthy, 4 warnings, 1 failures."}, footer = {"%nExamples:",
+        "Exit code: 0 healthy, 4 warnings, 1 failures."},
+        footer = {"%nExamples:",
                 "  spillway node doctor", "  spillway node doctor --config /etc/spillway/spillway.yaml --json"})
 final class DoctorCommand extends ConsoleCommand implements Callable<Integer> {
     @Mixin

@@ -13,7 +13,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "init", description = {"Creates the data directory and the configured volumes.",
-        "Existing ones are left unchanged, so you can run it again to add a disk."}, footer = {"%nExamples:",
+        "Existing ones are left unchanged, so you can run it again to add a disk."},
+        footer = {"%nExamples:",
                 "  spillway node init --config spillway.yaml",
                 "  spillway node init --data /srv/spillway --set volumes=/mnt/a/spillway,/mnt/b/spillway"})
 final class InitCommand extends ConsoleCommand implements Callable<Integer> {

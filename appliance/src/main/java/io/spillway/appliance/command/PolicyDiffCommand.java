@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "diff", description = {
         "Compares two versions of a policy: what each moves in twelve months, and what that costs.",
-        "Changes nothing. \"spillway policy plan\" shows what a change does to the active policy."}, footer = {
+        "Changes nothing. \"spillway policy plan\" shows what a change does to the active policy."},
+        footer = {
                 "%nExamples:", "  spillway policy diff archive.yaml archive-new.yaml",
                 "  spillway policy diff old.yaml new.yaml --inventory objects.csv --target cold=b2:us-west:standard"})
 final class PolicyDiffCommand extends ConsoleCommand implements Callable<Integer> {

@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "simulate", description = {
         "Estimates a policy's cost over the next twelve months, without changing anything.",
-        "Scans all objects, here or in another system's inventory, and itemizes easily overlooked charges."}, footer = {
+        "Scans all objects, here or in another system's inventory, and itemizes easily overlooked charges."},
+        footer = {
                 "%nExamples:", "  spillway policy simulate archive.yaml --local-cost 20",
                 "  spillway policy simulate archive.yaml --target cold=aws:us-east-1:GLACIER_IR --read-rate 5%%",
                 "  spillway policy simulate archive.yaml --inventory objects.csv --target cold=b2:us-west:standard",

@@ -14,7 +14,8 @@ import picocli.CommandLine.Mixin;
 @Command(name = "recover", description = {"Continues from one surviving node after most nodes are permanently lost.",
         "Run it on the stopped survivor, with the configuration of \"serve\". It shows what may be lost and asks for"
                 + " confirmation.",
-        "Volumes of lost nodes can be named here, or join later on machines of their own."}, footer = {"%nExample:",
+        "Volumes of lost nodes can be named here, or join later on machines of their own."},
+        footer = {"%nExample:",
                 "  spillway cluster recover --config spillway.yaml"})
 final class RecoverCommand extends ConsoleCommand implements Callable<Integer> {
     @Mixin

@@ -71,7 +71,8 @@ public final class Doctor {
     public enum Severity {
         OK,
         /** The node works now, but is likely to fail later. */
-        WARNING, FAILURE
+        WARNING,
+        FAILURE
     }
 
     /**

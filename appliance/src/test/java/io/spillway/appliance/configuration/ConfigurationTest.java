@@ -231,38 +231,39 @@ class ConfigurationTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            s3.address=9320                     | --set: s3.address is "9320"; write HOST:PORT
-            s3.address=::1:9320                 | write an IPv6 address in brackets
-            s3.address=localhost:70000          | write HOST:PORT
-            s3.domain=-nonsense                 | write a domain name
-            s3.region=Paris 3                   | write a region's name
-            profile=tiny                        | profile is "tiny"; write auto, small or normal
-            metachunk.size=1                    | metachunk.size is 1 B; choose a multiple of 64 KiB
-            metachunk.size=128MiB               | metachunk.size is 128 MiB; choose
-            metachunk.size=64 MeB               | write a size with its unit
-            store.inline-max=64KiB              | store.inline-max is 64 KiB; choose at most 16 KiB, or 0B for none
-            store.idle-uploads=23h              | store.idle-uploads is 23 hours; choose at least 1d
-            store.max-retention=5h          | store.max-retention is 5 hours; choose at least 1d
-            tier.release-grace=1 hour           | write a duration with its units
-            tier.release-grace=                 | write a duration with its units
-            storage-policies.x=copies(0)        | copies(0) is not legal: use copies(1)
-            storage-policies.x=two              | write copies(N)
-            storage-policies.x=copies(9)        | copies(9) is not legal
-            storage-policies.x=copies(2)        | storage-policies.x is copies(2), and there is 1 volume
-            storage-policies.x y=copies(1)      | storage policy name "x y" is not legal
-            storage-policy.default=gone         | storage-policy.default is gone, which is none of
-            volumes=/a,/a                       | volumes names /a twice
-            data=                               | data is ""; write the path of a folder
-            volumes=/                           | volumes names /, which holds the data directory
-            admin.address=127.0.0.1:9320        | s3.address and admin.address are both 127.0.0.1:9320
-            tier.releasegrace=1h                | there is no key tier.releasegrace, did you mean tier.release-grace?
-            tier.erase-within=1d                | tier.erase-within is 24 hours; choose at least 552, which is a week and twice the sum of tier.garbage-grace and tier.backup-interval, or shorten these
-            tier.parallel-moves=0               | tier.parallel-moves is "0"; write a number from 1 to 256
-            tier.max-upload-time=0s              | tier.max-upload-time is zero
-            tier.busy-rate-limit=1KiB            | tier.busy-rate-limit is 1 KiB, so that a pack would wait for long; write 1 MiB or more, or 0B
-            region                              | --set region: write --set KEY=VALUE
-            """)
+    @CsvSource(delimiter = '|', quoteCharacter = '"',
+            textBlock = """
+                    s3.address=9320                     | --set: s3.address is "9320"; write HOST:PORT
+                    s3.address=::1:9320                 | write an IPv6 address in brackets
+                    s3.address=localhost:70000          | write HOST:PORT
+                    s3.domain=-nonsense                 | write a domain name
+                    s3.region=Paris 3                   | write a region's name
+                    profile=tiny                        | profile is "tiny"; write auto, small or normal
+                    metachunk.size=1                    | metachunk.size is 1 B; choose a multiple of 64 KiB
+                    metachunk.size=128MiB               | metachunk.size is 128 MiB; choose
+                    metachunk.size=64 MeB               | write a size with its unit
+                    store.inline-max=64KiB              | store.inline-max is 64 KiB; choose at most 16 KiB, or 0B for none
+                    store.idle-uploads=23h              | store.idle-uploads is 23 hours; choose at least 1d
+                    store.max-retention=5h          | store.max-retention is 5 hours; choose at least 1d
+                    tier.release-grace=1 hour           | write a duration with its units
+                    tier.release-grace=                 | write a duration with its units
+                    storage-policies.x=copies(0)        | copies(0) is not legal: use copies(1)
+                    storage-policies.x=two              | write copies(N)
+                    storage-policies.x=copies(9)        | copies(9) is not legal
+                    storage-policies.x=copies(2)        | storage-policies.x is copies(2), and there is 1 volume
+                    storage-policies.x y=copies(1)      | storage policy name "x y" is not legal
+                    storage-policy.default=gone         | storage-policy.default is gone, which is none of
+                    volumes=/a,/a                       | volumes names /a twice
+                    data=                               | data is ""; write the path of a folder
+                    volumes=/                           | volumes names /, which holds the data directory
+                    admin.address=127.0.0.1:9320        | s3.address and admin.address are both 127.0.0.1:9320
+                    tier.releasegrace=1h                | there is no key tier.releasegrace, did you mean tier.release-grace?
+                    tier.erase-within=1d                | tier.erase-within is 24 hours; choose at least 552, which is a week and twice the sum of tier.garbage-grace and tier.backup-interval, or shorten these
+                    tier.parallel-moves=0               | tier.parallel-moves is "0"; write a number from 1 to 256
+                    tier.max-upload-time=0s              | tier.max-upload-time is zero
+                    tier.busy-rate-limit=1KiB            | tier.busy-rate-limit is 1 KiB, so that a pack would wait for long; write 1 MiB or more, or 0B
+                    region                              | --set region: write --set KEY=VALUE
+                    """)
     void aWrongValueIsRefusedWithTheKeyAndTheRemedy(String assignment, String message) {
         assertThatExceptionOfType(ConfigurationException.class)
                 .isThrownBy(() -> new Configuration.Builder().set(assignment).build())

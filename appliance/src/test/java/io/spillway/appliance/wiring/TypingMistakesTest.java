@@ -82,31 +82,32 @@ class TypingMistakesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            POST /v1/expired/films/drop         | {'Key':'a'}                                 | did you mean 'key'
-            POST /v1/expired/films/drop         | {'object':'a'}                              | unknown field 'object'
-            POST /v1/expired/films/drop         | {'prefix':''}                               | 'prefix' is empty
-            POST /v1/expired/films/drop         | {'key':null}                                | 'key' is null
-            POST /v1/expired/films/drop         | {} {'key':'a'}                              | text follows
-            POST /v1/expired/films/drop         | ['a']                                       | must be a JSON object
-            POST /v1/site/left-behind/drop      | {'bucket':'films','key':null}               | 'key' is null
-            POST /v1/expired/films/drop?key=a   | {}                                          | belongs in the body
-            POST /v1/keys                       | {'account':'a','read_only':true}            | did you mean 'readOnly'
-            POST /v1/keys                       | {'account':'a','expiry':'1d'}               | did you mean 'expires'
-            POST /v1/keys                       | {'account':'a','bucket':''}                 | 'bucket' is empty
-            POST /v1/keys                       | {'account':'a','readOnly':''}               | 'readOnly' is empty
-            POST /v1/keys                       | {'account':'a','readOnly':'ture'}           | must be true or false
-            POST /v1/keys                       | {'account':'a','namespace':'lab'}           | belongs in the query
-            POST /v1/keys                       | {'account':'a','bucket':'abc','bucket':null}| 'bucket' is given twice
-            POST /v1/keys                       | {'account':'a',}                            | not valid JSON
-            POST /v1/jobs/repair                | {'bytesPerSecond':0.7}                      | must be a whole number
-            POST /v1/cluster/moves              | {'bucket':'films','group':4294967297}       | must be a whole number
-            POST /v1/cluster/moves              | {'bucket':'films','group':1e999999999}      | must be a whole number
-            POST /v1/site/left-behind/drop      | {'bucket':'films','as':'a'}                 | 'as' applies to take only
-            DELETE /v1/targets/cold?lost=ture   | ``                                          | must be true or false
-            DELETE /v1/functions/f?account=     | ``                                          | 'account' is empty
-            GET /v1/expired/films?prefix=a&prefix= | ``                                       | 'prefix' is given twice
-            """)
+    @CsvSource(delimiter = '|', quoteCharacter = '`',
+            textBlock = """
+                    POST /v1/expired/films/drop         | {'Key':'a'}                                 | did you mean 'key'
+                    POST /v1/expired/films/drop         | {'object':'a'}                              | unknown field 'object'
+                    POST /v1/expired/films/drop         | {'prefix':''}                               | 'prefix' is empty
+                    POST /v1/expired/films/drop         | {'key':null}                                | 'key' is null
+                    POST /v1/expired/films/drop         | {} {'key':'a'}                              | text follows
+                    POST /v1/expired/films/drop         | ['a']                                       | must be a JSON object
+                    POST /v1/site/left-behind/drop      | {'bucket':'films','key':null}               | 'key' is null
+                    POST /v1/expired/films/drop?key=a   | {}                                          | belongs in the body
+                    POST /v1/keys                       | {'account':'a','read_only':true}            | did you mean 'readOnly'
+                    POST /v1/keys                       | {'account':'a','expiry':'1d'}               | did you mean 'expires'
+                    POST /v1/keys                       | {'account':'a','bucket':''}                 | 'bucket' is empty
+                    POST /v1/keys                       | {'account':'a','readOnly':''}               | 'readOnly' is empty
+                    POST /v1/keys                       | {'account':'a','readOnly':'ture'}           | must be true or false
+                    POST /v1/keys                       | {'account':'a','namespace':'lab'}           | belongs in the query
+                    POST /v1/keys                       | {'account':'a','bucket':'abc','bucket':null}| 'bucket' is given twice
+                    POST /v1/keys                       | {'account':'a',}                            | not valid JSON
+                    POST /v1/jobs/repair                | {'bytesPerSecond':0.7}                      | must be a whole number
+                    POST /v1/cluster/moves              | {'bucket':'films','group':4294967297}       | must be a whole number
+                    POST /v1/cluster/moves              | {'bucket':'films','group':1e999999999}      | must be a whole number
+                    POST /v1/site/left-behind/drop      | {'bucket':'films','as':'a'}                 | 'as' applies to take only
+                    DELETE /v1/targets/cold?lost=ture   | ``                                          | must be true or false
+                    DELETE /v1/functions/f?account=     | ``                                          | 'account' is empty
+                    GET /v1/expired/films?prefix=a&prefix= | ``                                       | 'prefix' is given twice
+                    """)
     void refuses(String request, String body, String message) throws Exception {
         HttpResponse<String> response = send(request, body);
 

@@ -24,7 +24,8 @@ public record UpgradeAnswer(int level, int newest, State state, List<NodeLevel> 
         /** Some nodes run an older release, or do not answer. */
         WAITING,
         /** All nodes support the newest level; the upgrade can be finished. */
-        READY, FINISHED
+        READY,
+        FINISHED
     }
 
     /**

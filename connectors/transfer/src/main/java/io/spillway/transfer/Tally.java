@@ -27,7 +27,10 @@ public final class Tally {
         /** The plan found that the item must be replaced or updated. */
         CHANGED,
         /** The destination has it already. */
-        UNCHANGED, COPIED, IDENTICAL, DIFFERENT,
+        UNCHANGED,
+        COPIED,
+        IDENTICAL,
+        DIFFERENT,
         /** Absent from the copy because a policy has expired it there. */
         EXPIRED,
         /** Current objects of the bucket whose keys the source has too. */

@@ -9,9 +9,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.Random;
 
 /**
- * The bodies of all objects. Every MiB of every object begins with the object's number in eight bytes and continues with
- * a stretch of one pool of random bytes, from a place that follows from the object and the MiB. So nothing has to be
- * made for a write, a read is checked by comparing memory, and no server gains by compressing or by finding equal
+ * The bodies of all objects. Every MiB of every object begins with the object's number in eight bytes and continues
+ * with a stretch of one pool of random bytes, from a place that follows from the object and the MiB. So nothing has to
+ * be made for a write, a read is checked by comparing memory, and no server gains by compressing or by finding equal
  * blocks.
  */
 final class Body {

@@ -13,10 +13,20 @@ import picocli.CommandLine.Option;
 final class LineOptions {
     /** The measured transfers, in execution order. */
     enum Row {
-        UPLOAD("rclone upload"), DOWNLOAD("rclone download"), LOCAL("local GET"), TIER("tier out"), GET(
-                "GETs in turn"), RANGES("ranges in order"), MOUNT("reads through the mount"), REPEAT(
-                        "repeated GET"), EXPORT("export"), RECALL("recall"), EVACUATE("evacuation"), IMPORT(
-                                "import from S3"), SITE("first sync"), SITE_BACK("first sync, reverse");
+        UPLOAD("rclone upload"),
+        DOWNLOAD("rclone download"),
+        LOCAL("local GET"),
+        TIER("tier out"),
+        GET("GETs in turn"),
+        RANGES("ranges in order"),
+        MOUNT("reads through the mount"),
+        REPEAT("repeated GET"),
+        EXPORT("export"),
+        RECALL("recall"),
+        EVACUATE("evacuation"),
+        IMPORT("import from S3"),
+        SITE("first sync"),
+        SITE_BACK("first sync, reverse");
 
         final String title;
 

@@ -9,8 +9,16 @@ import java.util.Objects;
 
 /** What must level off while as many files expire as arrive. */
 enum SoakGauge {
-    LIVE_HEAP_MIB(1), RSS_MIB(16), THREADS(8), DESCRIPTORS(8), METADATA_MIB(0.25), METADATA_LOGS_MIB(32), VOLUME_MIB(
-            1), TARGET_GARBAGE_MIB(1), TARGET_BACKUPS_MIB(1), TARGET_FILES_AND_FOLDERS(8);
+    LIVE_HEAP_MIB(1),
+    RSS_MIB(16),
+    THREADS(8),
+    DESCRIPTORS(8),
+    METADATA_MIB(0.25),
+    METADATA_LOGS_MIB(32),
+    VOLUME_MIB(1),
+    TARGET_GARBAGE_MIB(1),
+    TARGET_BACKUPS_MIB(1),
+    TARGET_FILES_AND_FOLDERS(8);
 
     /** What grows steadily from zero gains 37% between the last two quarters of a year. */
     private static final double MAX_GROWTH = 1.1;

@@ -27,9 +27,13 @@ record TreeMeter(LongLine line, LongLine.Shape shape, TlsMinio cloud, TreeOption
         /** The share of that which the node took. */
         NODE_CPU("node CPU s"),
         /** The peak resident memory of restic or the node. */
-        PEAK("peak MiB"), UP("MiB up"), DOWN("MiB down"),
+        PEAK("peak MiB"),
+        UP("MiB up"),
+        DOWN("MiB down"),
         /** The requests that MinIO answered. */
-        REQUESTS("requests/object"), COMMANDS("log commands/object"), STATEMENTS("SQL statements/object"),
+        REQUESTS("requests/object"),
+        COMMANDS("log commands/object"),
+        STATEMENTS("SQL statements/object"),
         /** The system calls of restic or the node. */
         SYSTEM_CALLS("system calls/object");
 

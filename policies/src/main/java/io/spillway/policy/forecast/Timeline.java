@@ -15,7 +15,8 @@ record Timeline(List<Step> steps) {
         /** The rule wants to delete the version, and object lock prevents that. */
         LOCKED,
         /** The rule puts a delete marker on top of the version. */
-        HIDES, DELETES
+        HIDES,
+        DELETES
     }
 
     /** @param rule its position in the policy */

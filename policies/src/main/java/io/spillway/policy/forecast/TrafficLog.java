@@ -28,7 +28,9 @@ public final class TrafficLog {
         /** Storage that is billed after a pack's deletion, until its class's minimum duration. */
         MINIMUM,
         /** Verification of moves, health checks and audits. */
-        AUDITS, BACKUPS, COMPACTION
+        AUDITS,
+        BACKUPS,
+        COMPACTION
     }
 
     private final class Series {

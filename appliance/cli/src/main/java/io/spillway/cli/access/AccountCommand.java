@@ -40,14 +40,11 @@ public final class AccountCommand extends ConsoleCommand {
     int quota(@Parameters(paramLabel = "ACCOUNT", description = "The account's name.") String account,
             @Option(names = "--buckets", paramLabel = "N", description = "Buckets.") @Nullable String buckets,
             @Option(names = "--objects", paramLabel = "N",
-                    description = "Objects in all its buckets.")
-            @Nullable String objects,
+                    description = "Objects in all its buckets.") @Nullable String objects,
             @Option(names = "--bytes", paramLabel = "SIZE",
-                    description = "Bytes in all its buckets, such as 5TiB.")
-            @Nullable String bytes,
+                    description = "Bytes in all its buckets, such as 5TiB.") @Nullable String bytes,
             @Option(names = "--uploads", paramLabel = "N",
-                    description = "Open multipart uploads.")
-            @Nullable String uploads,
+                    description = "Open multipart uploads.") @Nullable String uploads,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> limits = QuotaText.parseLimits(spec, objects, bytes);
         if (buckets != null) {

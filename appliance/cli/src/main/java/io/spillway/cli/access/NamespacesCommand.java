@@ -34,17 +34,16 @@ public final class NamespacesCommand extends ConsoleCommand {
                     "%nExample:", "  spillway namespace create lab --region eu-lab-1 --domain s3.lab.example.com"})
     int create(@Parameters(paramLabel = "NAME", description = "1 to 32 of a-z, 0-9 and -") String name,
             @Option(names = "--region", paramLabel = "REGION",
-                    description = "The S3 region that its clients sign for (default: s3.region).")
-            @Nullable String region,
+                    description = "The S3 region that its clients sign for"
+                            + " (default: s3.region).") @Nullable String region,
             @Option(names = "--domain", paramLabel = "HOST",
-                    description = "Its host name, for anonymous requests and websites.")
-            @Nullable String domain,
+                    description = "Its host name, for anonymous requests and websites.") @Nullable String domain,
             @Option(names = "--storage-policy", paramLabel = "NAME",
-                    description = "Its default storage policy (default: the cluster's).")
-            @Nullable String storagePolicy,
+                    description = "Its default storage policy (default: the"
+                            + " cluster's).") @Nullable String storagePolicy,
             @Option(names = "--slots", paramLabel = "SLOT", split = ",",
-                    description = "Allow only storage policies that are confined to these slots.")
-            @Nullable List<String> slots,
+                    description = "Allow only storage policies that are confined"
+                            + " to these slots.") @Nullable List<String> slots,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, @Nullable Object> fields = new HashMap<>();
         fields.put("name", name);

@@ -35,8 +35,7 @@ public final class AlertCommand extends ConsoleCommand {
             @Option(names = "--user", paramLabel = "NAME", defaultValue = "",
                     description = "The SMTP login.") String user,
             @Option(names = "--password-file", paramLabel = "FILE",
-                    description = "A file with the SMTP password, which is stored encrypted.")
-            @Nullable Path password,
+                    description = "A file with the SMTP password, which is stored encrypted.") @Nullable Path password,
             @Option(names = "--allow-private", description = "Allow a private or loopback address.") boolean inside,
             @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {

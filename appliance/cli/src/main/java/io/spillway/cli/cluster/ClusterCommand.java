@@ -110,11 +110,9 @@ public final class ClusterCommand extends ConsoleCommand {
                     "%nExamples:", "  spillway cluster groups", "  spillway cluster groups photos"})
     int groups(
             @Parameters(paramLabel = "BUCKET", arity = "0..1",
-                    description = "Show only this bucket's group.")
-            @Nullable String bucket,
+                    description = "Show only this bucket's group.") @Nullable String bucket,
             @Option(names = "--buckets-of", paramLabel = "GROUP",
-                    description = "List this group's buckets instead.")
-            @Nullable Integer group,
+                    description = "List this group's buckets instead.") @Nullable Integer group,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         if (bucket != null && group != null) {
             throw new ParameterException(spec.commandLine(),

@@ -57,11 +57,9 @@ public final class LeftBehindCommand extends ConsoleCommand {
                     "%nExample:", "  spillway site left-behind list photos --prefix 2026/"})
     int list(
             @Parameters(arity = "0..1", paramLabel = "BUCKET",
-                    description = "Only this bucket.")
-            @Nullable String bucket,
+                    description = "Only this bucket.") @Nullable String bucket,
             @Option(names = "--prefix", paramLabel = "TEXT",
-                    description = "Only keys with this prefix.")
-            @Nullable String prefix,
+                    description = "Only keys with this prefix.") @Nullable String prefix,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             Map<String, String> query = nonNullParameters("bucket", bucket, "prefix", prefix);
@@ -138,8 +136,7 @@ public final class LeftBehindCommand extends ConsoleCommand {
                     "  spillway site left-behind take photos a.jpg --as a-from-the-old-site.jpg"})
     int take(@Mixin Chosen chosen,
             @Option(names = "--as", paramLabel = "KEY",
-                    description = "Restore a single object under this key.")
-            @Nullable String as,
+                    description = "Restore a single object under this key.") @Nullable String as,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> query = chosen.query();
         if (as != null && chosen.key == null) {

@@ -64,8 +64,7 @@ public final class NodeCommand extends ServiceVerbs {
                     description = "The address at which other nodes reach this node; they also use the next port."
                             + " Only the first"
                             + " invitation uses it (default: cluster.address,"
-                            + " or this machine's first address).")
-            @Nullable String address,
+                            + " or this machine's first address).") @Nullable String address,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return printInvitation(address, null, appliance, answer);
     }

@@ -53,8 +53,7 @@ public final class SiteCommand extends ConsoleCommand {
     int invite(
             @Option(names = "--invitation", paramLabel = "TOKEN",
                     description = "Use this token, which the other site knows already;"
-                            + " at least 20 characters.")
-            @Nullable String token,
+                            + " at least 20 characters.") @Nullable String token,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             URI here = advertisedEndpoint(client.call(ClusterCalls.status()).s3());
@@ -100,8 +99,7 @@ public final class SiteCommand extends ConsoleCommand {
             @Option(names = "--buckets", paramLabel = "PATTERN",
                     description = "Buckets to replicate; * matches any text. May be repeated. Default: none of"
                             + " the default"
-                            + " namespace, all of any other.")
-            @Nullable List<String> patterns,
+                            + " namespace, all of any other.") @Nullable List<String> patterns,
             @Mixin SiteSettingsCommand.Consent consent, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -140,24 +138,20 @@ public final class SiteCommand extends ConsoleCommand {
     int replicate(
             @Option(names = "--to", paramLabel = "NAME", description = "The other site's name.") @Nullable String name,
             @Option(names = "--buckets", paramLabel = "PATTERN",
-                    description = "Bucket names; * matches any text. May be repeated.")
-            @Nullable List<String> patterns,
+                    description = "Bucket names; * matches any text. May be repeated.") @Nullable List<String> patterns,
             @Option(names = "--strict", paramLabel = "PATTERN",
                     description = "Selected buckets to replicate in strict order, such as backup repositories whose"
                             + " index files"
                             + " refer to data files. An object that cannot be sent blocks all later changes in"
-                            + " its bucket.")
-            @Nullable List<String> strict,
+                            + " its bucket.") @Nullable List<String> strict,
             @Option(names = "--again", paramLabel = "BUCKET",
                     description = "Replicates this bucket again, after --end or after a policy relied on its copy."
                             + " Objects deleted"
-                            + " here since then are permanently deleted there too.")
-            @Nullable List<String> again,
+                            + " here since then are permanently deleted there too.") @Nullable List<String> again,
             @Option(names = "--end", paramLabel = "BUCKET",
                     description = "Stops replicating this bucket, even if a pattern or policy selects it. The"
                             + " secondary keeps its"
-                            + " copy. May be repeated.")
-            @Nullable List<String> ended,
+                            + " copy. May be repeated.") @Nullable List<String> ended,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {

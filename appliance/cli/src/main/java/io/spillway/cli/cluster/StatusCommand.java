@@ -28,7 +28,8 @@ import picocli.CommandLine.Command;
 import static io.spillway.cluster.api.text.Plural.count;
 
 @Command(name = "status", description = {
-        "Shows alarms, usage, today's moves and pending work."}, footer = {
+        "Shows alarms, usage, today's moves and pending work."},
+        footer = {
                 "%nExamples:", "  spillway status", "  spillway status --data /srv/spillway --json"})
 public final class StatusCommand extends ClientCommand {
     /** The text must fit on one screen; --json prints everything. */

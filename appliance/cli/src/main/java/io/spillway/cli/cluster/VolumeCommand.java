@@ -31,7 +31,8 @@ public final class VolumeCommand extends ServiceVerbs {
     }
 
     @Command(description = {"Lists the volumes with their health scores and the reasons for them.",
-            "100 is best. At 0, a volume gets no new data, or is read only if there is no other replica."}, footer = {
+            "100 is best. At 0, a volume gets no new data, or is read only if there is no other replica."},
+            footer = {
                     "%nExample:", "  spillway volume list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -53,7 +54,8 @@ public final class VolumeCommand extends ServiceVerbs {
     }
 
     @Command(description = {"Declares a volume permanently lost, and starts rebuilding its replicas.",
-            "Data stored only on that volume is lost. Asks for confirmation."}, footer = {"%nExample:",
+            "Data stored only on that volume is lost. Asks for confirmation."},
+            footer = {"%nExample:",
                     "  spillway volume abandon 0b1c7f0e"})
     int abandon(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance) throws Exception {

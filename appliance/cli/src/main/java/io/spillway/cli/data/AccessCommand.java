@@ -31,8 +31,8 @@ public final class AccessCommand extends ConsoleCommand {
             @Option(names = "--as", paramLabel = "ID", defaultValue = "",
                     description = "The caller's access key ID or ARN (default: anonymous).") String caller,
             @Option(names = "--context", paramLabel = "KEY=VALUE",
-                    description = "A condition key, such as aws:SourceIp=192.0.2.7; may be repeated.")
-            @Nullable List<String> context,
+                    description = "A condition key, such as"
+                            + " aws:SourceIp=192.0.2.7; may be repeated.") @Nullable List<String> context,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         String[] parts = path.replaceFirst("^s3://", "").split("/", 2);
         return answer.show(appliance, ObjectCalls.access(parts[0], parts.length > 1 ? parts[1] : "", action, caller,

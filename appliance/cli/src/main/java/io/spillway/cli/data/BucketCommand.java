@@ -65,8 +65,7 @@ public final class BucketCommand extends ConsoleCommand {
     int quota(@Parameters(paramLabel = "BUCKET", description = "The bucket's name.") String bucket,
             @Option(names = "--objects", paramLabel = "N", description = "Objects.") @Nullable String objects,
             @Option(names = "--bytes", paramLabel = "SIZE",
-                    description = "Bytes, such as 500GiB.")
-            @Nullable String bytes,
+                    description = "Bytes, such as 500GiB.") @Nullable String bytes,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> limits = QuotaText.parseLimits(spec, objects, bytes);
         try (AdminClient client = appliance.connect()) {

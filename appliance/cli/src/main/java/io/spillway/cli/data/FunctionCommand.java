@@ -81,34 +81,27 @@ public final class FunctionCommand extends ConsoleCommand {
             @Option(names = "--on", paramLabel = "TRIGGER",
                     description = "EVENT:BUCKET[/PREFIX] with created, removed, expired, tagged, tiered,"
                             + " recalled, get or"
-                            + " put; or schedule:CRON. Repeatable.")
-            @Nullable List<String> on,
+                            + " put; or schedule:CRON. Repeatable.") @Nullable List<String> on,
             @Option(names = "--filter", paramLabel = "CEL",
-                    description = "Run only for objects that match.")
-            @Nullable String filter,
+                    description = "Run only for objects that match.") @Nullable String filter,
             @Option(names = "--role", paramLabel = "ROLE",
                     description = "The IAM role whose permissions it has. Without one, it reaches only its"
-                            + " triggers' buckets.")
-            @Nullable String role,
+                            + " triggers' buckets.") @Nullable String role,
             @Option(names = "--env", paramLabel = "KEY[=VALUE]",
                     description = "An environment variable, stored encrypted. KEY alone takes the value from your"
-                            + " environment. Repeatable.")
-            @Nullable List<String> environment,
+                            + " environment. Repeatable.") @Nullable List<String> environment,
             @Option(names = "--host", paramLabel = "HOST",
-                    description = "A host that it may call, out of functions.allowed-hosts. Repeatable.")
-            @Nullable List<String> hosts,
+                    description = "A host that it may call, out of"
+                            + " functions.allowed-hosts. Repeatable.") @Nullable List<String> hosts,
             @Option(names = "--memory", paramLabel = "SIZE",
-                    description = "Memory limit (default: 64MiB).")
-            @Nullable String memory,
+                    description = "Memory limit (default: 64MiB).") @Nullable String memory,
             @Option(names = "--timeout", paramLabel = "DURATION",
-                    description = "Time limit of a run (default: 10s).")
-            @Nullable String timeout,
+                    description = "Time limit of a run (default: 10s).") @Nullable String timeout,
             @Option(names = "--max-output", paramLabel = "SIZE",
-                    description = "What a run may return and write (default: 64MiB).")
-            @Nullable String maxOutput,
+                    description = "What a run may return and write (default: 64MiB).") @Nullable String maxOutput,
             @Option(names = "--retries", paramLabel = "N",
-                    description = "Retries before an event becomes a dead letter (default: 3).")
-            @Nullable Integer retries,
+                    description = "Retries before an event becomes a dead letter"
+                            + " (default: 3).") @Nullable Integer retries,
             @Mixin Request request) throws Exception {
         byte[] wasm = readModule(file);
         Map<String, String> variables = parseEnvironment(environment == null ? List.of() : environment);
@@ -184,14 +177,11 @@ public final class FunctionCommand extends ConsoleCommand {
                     "%nExample:", "  spillway function test tagger photos/cat.jpg"})
     int test(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
             @Parameters(index = "1", arity = "0..1", paramLabel = "BUCKET/KEY",
-                    description = "Without an object, the function runs as if scheduled.")
-            @Nullable String object,
+                    description = "Without an object, the function runs as if scheduled.") @Nullable String object,
             @Option(names = "--param", paramLabel = "KEY=VALUE",
-                    description = "A parameter of the run. Repeatable.")
-            @Nullable Map<String, String> parameters,
+                    description = "A parameter of the run. Repeatable.") @Nullable Map<String, String> parameters,
             @Option(names = "--output", paramLabel = "FILE",
-                    description = "Save the output, if it has at most 1 MiB.")
-            @Nullable Path output,
+                    description = "Save the output, if it has at most 1 MiB.") @Nullable Path output,
             @Mixin Request request) throws Exception {
         request.put("object", object);
         request.put("parameters", parameters);
@@ -234,8 +224,7 @@ public final class FunctionCommand extends ConsoleCommand {
                     "  spillway function rollback tagger --to 3"})
     int rollback(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
             @Option(names = "--to", paramLabel = "VERSION",
-                    description = "The version (default: the previous one).")
-            @Nullable Integer to,
+                    description = "The version (default: the previous one).") @Nullable Integer to,
             @Mixin Request request) throws Exception {
         request.put("version", to);
         return print(request, FunctionCalls.rollBack(name, request.fields),
@@ -274,14 +263,12 @@ public final class FunctionCommand extends ConsoleCommand {
             "%nExample:", "  spillway function quota --account research --functions 5 --run-time 10s"})
     int quota(
             @Option(names = "--functions", paramLabel = "N",
-                    description = "The number of functions (default: 20).")
-            @Nullable Integer functions,
+                    description = "The number of functions (default: 20).") @Nullable Integer functions,
             @Option(names = "--modules", paramLabel = "SIZE",
-                    description = "The modules of all kept versions (default: 64MiB).")
-            @Nullable String modules,
+                    description = "The modules of all kept versions (default: 64MiB).") @Nullable String modules,
             @Option(names = "--run-time", paramLabel = "DURATION",
-                    description = "Per minute on each node, or none (the default). 0s suspends the functions.")
-            @Nullable String runTime,
+                    description = "Per minute on each node, or none (the"
+                            + " default). 0s suspends the functions.") @Nullable String runTime,
             @Mixin Request request) throws Exception {
         request.put("functions", functions);
         request.put("modules", modules);
@@ -307,8 +294,7 @@ public final class FunctionCommand extends ConsoleCommand {
     int batch(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
             @Parameters(index = "1", paramLabel = "BUCKET[/PREFIX]", description = "The objects.") String path,
             @Option(names = "--filter", paramLabel = "CEL",
-                    description = "Run only for objects that match.")
-            @Nullable String filter,
+                    description = "Run only for objects that match.") @Nullable String filter,
             @Mixin Confirmation confirmation, @Mixin Waiting waiting, @Mixin Request request) throws Exception {
         Map<String, Object> owner = Map.copyOf(request.fields);
         request.put("path", path);
@@ -350,8 +336,7 @@ public final class FunctionCommand extends ConsoleCommand {
                     "  spillway function batches tagger --cancel 5f0c21aa"})
     int batches(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
             @Option(names = "--cancel", paramLabel = "BATCH",
-                    description = "Cancel this batch.")
-            @Nullable String cancel,
+                    description = "Cancel this batch.") @Nullable String cancel,
             @Mixin Request request) throws Exception {
         return cancel == null
                 ? print(request, FunctionTriggerCalls.batches(name, request.fields), FunctionTriggerText::batches)
@@ -364,11 +349,10 @@ public final class FunctionCommand extends ConsoleCommand {
                     "%nExample:", "  spillway function dead-letters tagger --retry all"})
     int deadLetters(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
             @Option(names = "--retry", paramLabel = "ID",
-                    description = "Run this dead letter, or all, once more with the current version.")
-            @Nullable String retry,
+                    description = "Run this dead letter, or all, once more with"
+                            + " the current version.") @Nullable String retry,
             @Option(names = "--drop", paramLabel = "ID",
-                    description = "Delete this dead letter, or all.")
-            @Nullable String drop,
+                    description = "Delete this dead letter, or all.") @Nullable String drop,
             @Mixin Request request) throws Exception {
         if (retry != null && drop != null) {
             throw new ParameterException(spec.commandLine(), "--retry and --drop exclude each other; give one");

@@ -20,8 +20,9 @@ import picocli.CommandLine.Command;
         "All objects of a damaged pack are listed, but most are still readable: recall them.",
         "Their metadata is kept in case the data can be recovered. Delete or re-upload only objects whose GET fails.",
         "Losses in a target are those found by its last audit (spillway target audit). The exit code is 4 if"
-                + " any object is lost."}, footer = {
-                        "%nExamples:", "  spillway object lost", "  spillway object lost --json"})
+                + " any object is lost."},
+        footer = {
+                "%nExamples:", "  spillway object lost", "  spillway object lost --json"})
 public final class LostCommand extends ClientCommand {
     private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
             .withZone(ZoneId.systemDefault());

@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
         "Shows usage by bucket and account. Noncurrent versions and delete markers are counted separately.",
         "Also shows how many of these bytes are stored only in targets.",
         "--recount counts all objects again, and reports and corrects wrong totals.",
-        "Totals that are only out of date are refreshed within about ten seconds, and are not reported."}, footer = {
+        "Totals that are only out of date are refreshed within about ten seconds, and are not reported."},
+        footer = {
                 "%nExamples:", "  spillway bucket usage", "  spillway bucket usage --recount"})
 public final class UsageCommand extends ClientCommand {
     @Option(names = "--recount", description = "Recount all objects, which takes a few seconds per ten million.")

@@ -14,8 +14,9 @@ import picocli.CommandLine.Mixin;
 
 @Command(name = "activity", description = {"Shows the rate, time left and bottleneck of each long transfer.",
         "It covers policy runs, recalls, evacuations, backups, imports, exports and site replication, and shows what"
-                + " the last ones have moved."}, footer = {
-                        "%nExamples:", "  spillway job activity", "  spillway job activity --wait"})
+                + " the last ones have moved."},
+        footer = {
+                "%nExamples:", "  spillway job activity", "  spillway job activity --wait"})
 public final class ActivityCommand extends ClientCommand {
     @Mixin
     private final Waiting waiting = new Waiting();

@@ -48,7 +48,8 @@ public final class RecallsCommand extends ConsoleCommand {
     }
 
     @Command(description = {"Cancels a recall. Objects already recalled stay local.",
-            "Archive retrievals that were already requested are still charged."}, footer = {"%nExamples:",
+            "Archive retrievals that were already requested are still charged."},
+            footer = {"%nExamples:",
                     "  spillway recalls cancel 01a29a3997b489705affba78c1d0782d"})
     int cancel(@Parameters(paramLabel = "RECALL", description = RECALL_HELP) String recall,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {

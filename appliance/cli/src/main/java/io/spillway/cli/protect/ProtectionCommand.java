@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "protection", description = {
         "Shows what each bucket would lose with this site, and how far back it can be rolled.",
-        "A policy turns protection on: \"protect: { target: NAME, every: 60s, history: 7d }\"."}, footer = {
+        "A policy turns protection on: \"protect: { target: NAME, every: 60s, history: 7d }\"."},
+        footer = {
                 "%nExamples:",
                 "  spillway bucket protection", "  spillway bucket protection photos"})
 public final class ProtectionCommand extends ConsoleCommand implements Callable<Integer> {

@@ -18,7 +18,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "branch", description = {"Manages the branches of backups that a clone or a revert has left.",
-        "An abandoned branch is never pruned, and a restore needs --branch while a target has several."}, footer = {
+        "An abandoned branch is never pruned, and a restore needs --branch while a target has several."},
+        footer = {
                 "%nExamples:", "  spillway backup branch list archive"})
 public final class BranchCommand extends ConsoleCommand {
     @Command(description = "Lists the branches of backups in a target.", footer = {"%nExamples:",
@@ -36,7 +37,8 @@ public final class BranchCommand extends ConsoleCommand {
     }
 
     @Command(description = {"Deletes the backups of an abandoned branch.",
-            "Packs that only this branch names stay, and audits report them as orphans."}, footer = {"%nExamples:",
+            "Packs that only this branch names stay, and audits report them as orphans."},
+            footer = {"%nExamples:",
                     "  spillway backup branch delete archive epoch-1"})
     int delete(@Parameters(paramLabel = "TARGET", description = "The target.") String target,
             @Parameters(paramLabel = "BRANCH", description = "The branch.") String branch,

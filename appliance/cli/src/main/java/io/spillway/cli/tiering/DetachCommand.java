@@ -18,7 +18,8 @@ import picocli.CommandLine.Mixin;
 @Command(name = "detach", description = {
         "Makes a cloned appliance a separate one, which only reads its present targets.",
         "The original keeps the targets, and may delete data that this copy lists. Recall what you need, and add"
-                + " a new target."}, footer = {"%nExamples:", "  spillway target detach"})
+                + " a new target."},
+        footer = {"%nExamples:", "  spillway target detach"})
 public final class DetachCommand extends ConsoleCommand implements Callable<Integer> {
     @Mixin
     private final Confirmation confirmation = new Confirmation();

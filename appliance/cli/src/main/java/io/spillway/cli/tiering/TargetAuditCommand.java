@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
         "Checks a target for missing and orphaned objects. Deletes no objects; only aborts unknown incomplete uploads.",
         "Verifies the least recently verified objects, within tier.audit-requests and tier.audit-bytes."
                 + " Audits also run automatically, every tier.audit-every.",
-        "The exit code is 4 if the audit finds damage that it cannot repair, or is incomplete."}, footer = {
+        "The exit code is 4 if the audit finds damage that it cannot repair, or is incomplete."},
+        footer = {
                 "%nExamples:",
                 "  spillway target audit archive", "  spillway target audit archive --json"})
 public final class TargetAuditCommand extends ClientCommand {

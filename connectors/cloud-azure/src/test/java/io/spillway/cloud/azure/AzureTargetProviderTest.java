@@ -37,14 +37,15 @@ class AzureTargetProviderTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            bucket=box | account_name=acme account_key=hush | https://acme.blob.core.windows.net | key of storage account acme
-            endpoint=https://ACME.blob.core.windows.net/box/ | account_key=hush | https://acme.blob.core.windows.net | account acme
-            bucket=box | connection_string=AccountName=acme;AccountKey=hush;EndpointSuffix=core.chinacloudapi.cn | https://acme.blob.core.chinacloudapi.cn | key
-            bucket=box | connection_string=BlobEndpoint=http://127.0.0.1:1/acme;SharedAccessSignature=si=p&sig=hush; | http://127.0.0.1:1/acme | stored access policy
-            prefix=p | sas_token=https://acme.blob.core.windows.net/box?se=2031-02-03T04%3A05Z&sig=hush | https://acme.blob.core.windows.net | 2031-02-03T04:05:00Z
-            bucket=box | account_name=acme managed_identity=system | https://acme.blob.core.windows.net | system-assigned
-            """)
+    @CsvSource(delimiter = '|',
+            textBlock = """
+                    bucket=box | account_name=acme account_key=hush | https://acme.blob.core.windows.net | key of storage account acme
+                    endpoint=https://ACME.blob.core.windows.net/box/ | account_key=hush | https://acme.blob.core.windows.net | account acme
+                    bucket=box | connection_string=AccountName=acme;AccountKey=hush;EndpointSuffix=core.chinacloudapi.cn | https://acme.blob.core.chinacloudapi.cn | key
+                    bucket=box | connection_string=BlobEndpoint=http://127.0.0.1:1/acme;SharedAccessSignature=si=p&sig=hush; | http://127.0.0.1:1/acme | stored access policy
+                    prefix=p | sas_token=https://acme.blob.core.windows.net/box?se=2031-02-03T04%3A05Z&sig=hush | https://acme.blob.core.windows.net | 2031-02-03T04:05:00Z
+                    bucket=box | account_name=acme managed_identity=system | https://acme.blob.core.windows.net | system-assigned
+                    """)
     void thePlaceAndTheLoginAreFound(String given, String credentials, String endpoint, String login) throws Exception {
         TargetOptions options = options(given, credentials);
         Map<String, String> settings = provider.settings(options);
@@ -55,25 +56,26 @@ class AzureTargetProviderTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            bucket=box | account_name=acme | needs --credentials
-            bucket=box | account_key=hush | add --endpoint
-            bucket=box | account_name=hush== account_key=acme | account_name is not valid
-            bucket=box | account_name=acme account_key=hush! | not Base64
-            bucket=box | account_name=acme account_key=hush sas_token=sig=hush | both account_key and sas_token
-            bucket=box | account_name=acme sas_token=se=hush&sig=a | SAS is incomplete
-            bucket=box | account_name=acme client_secret=hush | no tenant_id
-            bucket=box | account_name=acme tenant_id=t client_id=hush client_secret=c | a GUID
-            bucket=box | connection_string=hush | neither AccountKey
-            bucket=box | sas_token=https://acme.blob.core.windows.net/other?sig=hush | container other
-            bucket=box | sas_token=https://acme.dfs.core.windows.net/box?sig=hush | another service
-            bucket=box?sig=hush | account_name=acme account_key=hush | name of a container
-            bucket=box class=Frozen | account_name=acme account_key=hush | Hot, Cool, Cold or Archive
-            endpoint=https://acme.blob.core.windows.net/box?sig=hush | account_key=hush | put secrets
-            endpoint=https://other.blob.core.windows.net/box | account_name=acme account_key=hush | for storage account acme
-            endpoint=http://127.0.0.1:1/acme/box | client_secret=hush | only over TLS
-            endpoint=https://127.0.0.1:1/acme/box | managed_identity=system | own domains
-            """)
+    @CsvSource(delimiter = '|',
+            textBlock = """
+                    bucket=box | account_name=acme | needs --credentials
+                    bucket=box | account_key=hush | add --endpoint
+                    bucket=box | account_name=hush== account_key=acme | account_name is not valid
+                    bucket=box | account_name=acme account_key=hush! | not Base64
+                    bucket=box | account_name=acme account_key=hush sas_token=sig=hush | both account_key and sas_token
+                    bucket=box | account_name=acme sas_token=se=hush&sig=a | SAS is incomplete
+                    bucket=box | account_name=acme client_secret=hush | no tenant_id
+                    bucket=box | account_name=acme tenant_id=t client_id=hush client_secret=c | a GUID
+                    bucket=box | connection_string=hush | neither AccountKey
+                    bucket=box | sas_token=https://acme.blob.core.windows.net/other?sig=hush | container other
+                    bucket=box | sas_token=https://acme.dfs.core.windows.net/box?sig=hush | another service
+                    bucket=box?sig=hush | account_name=acme account_key=hush | name of a container
+                    bucket=box class=Frozen | account_name=acme account_key=hush | Hot, Cool, Cold or Archive
+                    endpoint=https://acme.blob.core.windows.net/box?sig=hush | account_key=hush | put secrets
+                    endpoint=https://other.blob.core.windows.net/box | account_name=acme account_key=hush | for storage account acme
+                    endpoint=http://127.0.0.1:1/acme/box | client_secret=hush | only over TLS
+                    endpoint=https://127.0.0.1:1/acme/box | managed_identity=system | own domains
+                    """)
     void aMistakeIsNamedWithoutTheSecret(String given, String credentials, String message) {
         assertThatThrownBy(() -> provider.settings(options(given, credentials)))
                 .isInstanceOf(InvalidTargetException.class)

@@ -241,26 +241,27 @@ class LifecycleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            "" | InvalidRequest | At least one action needs to be specified in a rule
-            <Expiration/> | MalformedXML | Expiration
-            <Expiration><Days>0</Days></Expiration> | InvalidArgument | 'Days' for Expiration action must be a positive integer
-            <Expiration><Days>x</Days></Expiration> | MalformedXML | whole number
-            <Expiration><Days>1</Days><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration> | MalformedXML | one of
-            <Expiration><Date>2026-01-01T01:00:00Z</Date></Expiration> | InvalidArgument | 'Date' must be at midnight GMT
-            <Expiration><Date>Fri, 01 Jan 2016 00:00:00 GMT</Date></Expiration> | MalformedXML | 2027-01-31T00:00:00Z
-            <Transition><Days>1</Days></Transition> | MalformedXML | StorageClass
-            <Transition><Days>1</Days><StorageClass>STANDARD</StorageClass></Transition> | MalformedXML | STANDARD_IA
-            <Transition><Days>-1</Days><StorageClass>GLACIER</StorageClass></Transition> | InvalidArgument | nonnegative
-            <Transition><StorageClass>GLACIER</StorageClass></Transition> | MalformedXML | needs Days or a Date
-            <Transition><Days>1</Days><StorageClass>GLACIER</StorageClass></Transition><Transition><Days>2</Days><StorageClass>GLACIER</StorageClass></Transition> | InvalidArgument | 'StorageClass' must be different for 'Transition' actions in same 'Rule'
-            <Transition><Days>5</Days><StorageClass>GLACIER</StorageClass></Transition><Expiration><Days>5</Days></Expiration> | InvalidArgument | must be greater than 'Days' in the Transition action
-            <Transition><Days>5</Days><StorageClass>GLACIER</StorageClass></Transition><Expiration><Date>2026-01-01</Date></Expiration> | InvalidRequest | Found mixed 'Date' and 'Days' based Expiration and Transition actions in lifecycle rule
-            <NoncurrentVersionExpiration/> | MalformedXML | NoncurrentDays
-            <NoncurrentVersionExpiration><NoncurrentDays>0</NoncurrentDays></NoncurrentVersionExpiration> | InvalidArgument | 'NoncurrentDays' for NoncurrentVersionExpiration action must be a positive integer
-            <AbortIncompleteMultipartUpload><DaysAfterInitiation>0</DaysAfterInitiation></AbortIncompleteMultipartUpload> | InvalidArgument | 'DaysAfterInitiation' for AbortIncompleteMultipartUpload action must be a positive integer
-            <Expire/> | MalformedXML | unknown element Expire
-            """)
+    @CsvSource(delimiter = '|', quoteCharacter = '"',
+            textBlock = """
+                    "" | InvalidRequest | At least one action needs to be specified in a rule
+                    <Expiration/> | MalformedXML | Expiration
+                    <Expiration><Days>0</Days></Expiration> | InvalidArgument | 'Days' for Expiration action must be a positive integer
+                    <Expiration><Days>x</Days></Expiration> | MalformedXML | whole number
+                    <Expiration><Days>1</Days><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration> | MalformedXML | one of
+                    <Expiration><Date>2026-01-01T01:00:00Z</Date></Expiration> | InvalidArgument | 'Date' must be at midnight GMT
+                    <Expiration><Date>Fri, 01 Jan 2016 00:00:00 GMT</Date></Expiration> | MalformedXML | 2027-01-31T00:00:00Z
+                    <Transition><Days>1</Days></Transition> | MalformedXML | StorageClass
+                    <Transition><Days>1</Days><StorageClass>STANDARD</StorageClass></Transition> | MalformedXML | STANDARD_IA
+                    <Transition><Days>-1</Days><StorageClass>GLACIER</StorageClass></Transition> | InvalidArgument | nonnegative
+                    <Transition><StorageClass>GLACIER</StorageClass></Transition> | MalformedXML | needs Days or a Date
+                    <Transition><Days>1</Days><StorageClass>GLACIER</StorageClass></Transition><Transition><Days>2</Days><StorageClass>GLACIER</StorageClass></Transition> | InvalidArgument | 'StorageClass' must be different for 'Transition' actions in same 'Rule'
+                    <Transition><Days>5</Days><StorageClass>GLACIER</StorageClass></Transition><Expiration><Days>5</Days></Expiration> | InvalidArgument | must be greater than 'Days' in the Transition action
+                    <Transition><Days>5</Days><StorageClass>GLACIER</StorageClass></Transition><Expiration><Date>2026-01-01</Date></Expiration> | InvalidRequest | Found mixed 'Date' and 'Days' based Expiration and Transition actions in lifecycle rule
+                    <NoncurrentVersionExpiration/> | MalformedXML | NoncurrentDays
+                    <NoncurrentVersionExpiration><NoncurrentDays>0</NoncurrentDays></NoncurrentVersionExpiration> | InvalidArgument | 'NoncurrentDays' for NoncurrentVersionExpiration action must be a positive integer
+                    <AbortIncompleteMultipartUpload><DaysAfterInitiation>0</DaysAfterInitiation></AbortIncompleteMultipartUpload> | InvalidArgument | 'DaysAfterInitiation' for AbortIncompleteMultipartUpload action must be a positive integer
+                    <Expire/> | MalformedXML | unknown element Expire
+                    """)
     void actionsAreRefusedAsInS3(String actions, String code, String message) throws IOException {
         assertRefused(document(rule("a", ALL, actions)), code, message);
     }

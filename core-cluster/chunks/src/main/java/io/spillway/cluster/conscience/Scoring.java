@@ -20,9 +20,11 @@ public final class Scoring {
 
     /** The kinds of score, each with its default formula and variables. */
     public enum Score {
-        VOLUME_WRITE("free > 20 * faults ? free - 20 * faults : 1", Scoring.VOLUME_VARIABLES), VOLUME_READ(
-                "faults < 5 ? 100 - 20 * faults : 1", Scoring.VOLUME_VARIABLES), NODE_WRITE("100",
-                        Scoring.NODE_VARIABLES), NODE_READ("100", Scoring.NODE_VARIABLES);
+        VOLUME_WRITE("free > 20 * faults ? free - 20 * faults : 1", Scoring.VOLUME_VARIABLES),
+        VOLUME_READ("faults < 5 ? 100 - 20 * faults : 1", Scoring.VOLUME_VARIABLES),
+        NODE_WRITE("100",
+                Scoring.NODE_VARIABLES),
+        NODE_READ("100", Scoring.NODE_VARIABLES);
 
         private final String defaultFormula;
         @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable

@@ -41,7 +41,8 @@ public final class OrphanSweep {
     }
 
     enum Verdict {
-        OWNED, ORPHAN,
+        OWNED,
+        ORPHAN,
         /** The directory cannot know the chunk's write or its outcome; an operator has to look. */
         UNEXPLAINED,
         /** The next pass must ask again. */

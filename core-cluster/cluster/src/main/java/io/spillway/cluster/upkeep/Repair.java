@@ -274,7 +274,8 @@ public final class Repair implements AutoCloseable {
     enum Replacement {
         MADE,
         /** Other files may be intact, but a rebuild is not possible now. */
-        NOT_NOW, NO_GOOD_COPY
+        NOT_NOW,
+        NO_GOOD_COPY
     }
 
     Replacement replace(ContainerRef container, Copies copies, ChunkReplica bad) throws InterruptedException {

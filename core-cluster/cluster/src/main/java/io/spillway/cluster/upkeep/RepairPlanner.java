@@ -75,7 +75,8 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
 
     /** Classifies the repair work that the metachunks of a holding may need. */
     enum RequiredAction {
-        NOTHING, REBUILD,
+        NOTHING,
+        REBUILD,
         /** Each of the holding's chunks must move. */
         MOVE,
         /** The metachunks have the wrong redundancy scheme, or too many files on one node. */

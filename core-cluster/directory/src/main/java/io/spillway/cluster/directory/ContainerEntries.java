@@ -101,7 +101,8 @@ public interface ContainerEntries {
             /** The container is being created with Object Lock enabled. */
             CREATING_LOCKING,
             /** The container is being created as a site replica. */
-            CREATING_FOLLOWING, ACTIVE,
+            CREATING_FOLLOWING,
+            ACTIVE,
             /** Removal has been asked for; the file decides whether it is empty. */
             CLOSING,
             /** The name is free; the file stays until its garbage and cursors are done. */

@@ -8,14 +8,36 @@ import java.util.stream.Stream;
  * i64.
  */
 public enum HostCall {
-    GET_EVENT("spillway", "ii:i"), GET_RESULT("spillway", "ii:i"), //
-    STAT_OBJECT, LIST_OBJECTS, READ_OBJECT, WRITE_OBJECT, TAG_OBJECT, HTTP_REQUEST, GET_USAGE, LOG_LINE, REJECT,
+    GET_EVENT("spillway", "ii:i"),
+    GET_RESULT("spillway", "ii:i"), //
+    STAT_OBJECT,
+    LIST_OBJECTS,
+    READ_OBJECT,
+    WRITE_OBJECT,
+    TAG_OBJECT,
+    HTTP_REQUEST,
+    GET_USAGE,
+    LOG_LINE,
+    REJECT,
     SET_CONTENT_TYPE,
 
-    ARGS_GET("ii:i"), ARGS_SIZES_GET("ii:i"), ENVIRON_GET("ii:i"), ENVIRON_SIZES_GET("ii:i"), //
-    CLOCK_RES_GET("ii:i"), CLOCK_TIME_GET("iIi:i"), RANDOM_GET("ii:i"), POLL_ONEOFF("iiii:i"), //
-    FD_READ("iiii:i"), FD_WRITE("iiii:i"), FD_CLOSE("i:i"), FD_FDSTAT_GET("ii:i"), FD_FILESTAT_GET("ii:i"), //
-    FD_PRESTAT_GET("ii:i"), FD_SEEK("iIii:i"), PROC_EXIT("i:"), SCHED_YIELD(":i"),
+    ARGS_GET("ii:i"),
+    ARGS_SIZES_GET("ii:i"),
+    ENVIRON_GET("ii:i"),
+    ENVIRON_SIZES_GET("ii:i"), //
+    CLOCK_RES_GET("ii:i"),
+    CLOCK_TIME_GET("iIi:i"),
+    RANDOM_GET("ii:i"),
+    POLL_ONEOFF("iiii:i"), //
+    FD_READ("iiii:i"),
+    FD_WRITE("iiii:i"),
+    FD_CLOSE("i:i"),
+    FD_FDSTAT_GET("ii:i"),
+    FD_FILESTAT_GET("ii:i"), //
+    FD_PRESTAT_GET("ii:i"),
+    FD_SEEK("iIii:i"),
+    PROC_EXIT("i:"),
+    SCHED_YIELD(":i"),
 
     /** WASI's calls for files and sockets. Standard libraries import them, so they link, and return an error. */
     UNSUPPORTED("", ""),

@@ -19,7 +19,13 @@ public record EntityAuthors(Map<Part, Authorship> parts) {
 
     /** The names are stored. */
     public enum Kind {
-        ENTITY, KEY, INLINE, ATTACHED, GROUP, TRUST, DOCUMENT,
+        ENTITY,
+        KEY,
+        INLINE,
+        ATTACHED,
+        GROUP,
+        TRUST,
+        DOCUMENT,
         /**
          * Removed parts, name, tags, the status of keys, and policy versions. All can change access, and none can be
          * undone.

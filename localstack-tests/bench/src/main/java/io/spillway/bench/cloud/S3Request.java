@@ -29,9 +29,20 @@ record S3Request(String method, String key, Map<String, String> query, Map<Strin
 
     /** What requests ask for, by S3's own names. */
     enum Operation {
-        PutObject, UploadPart, CreateMultipartUpload, CompleteMultipartUpload, AbortMultipartUpload, GetObject,
-        HeadObject, DeleteObject, ListObjectsV2, ListMultipartUploads, HeadBucket, GetBucketVersioning,
-        GetBucketLifecycleConfiguration, Unknown
+        PutObject,
+        UploadPart,
+        CreateMultipartUpload,
+        CompleteMultipartUpload,
+        AbortMultipartUpload,
+        GetObject,
+        HeadObject,
+        DeleteObject,
+        ListObjectsV2,
+        ListMultipartUploads,
+        HeadBucket,
+        GetBucketVersioning,
+        GetBucketLifecycleConfiguration,
+        Unknown
     }
 
     /**

@@ -76,8 +76,10 @@ public final class PolicyPasses {
      * folder or count.
      */
     enum Extra {
-        NO_RULE(""), FOLDER_IDLE("folder(2).idle > days(30)"), FOLDER_SIZE("folder(2).size > 1*TiB"), READS(
-                "object.reads(days(30)) >= 3");
+        NO_RULE(""),
+        FOLDER_IDLE("folder(2).idle > days(30)"),
+        FOLDER_SIZE("folder(2).size > 1*TiB"),
+        READS("object.reads(days(30)) >= 3");
 
         private final String when;
 

@@ -21,19 +21,25 @@ public record AuditReport(String target, boolean over, Optional<Instant> began, 
     /** Lists the counters of an audit. */
     public enum Figure {
         /** Calls to the target. */
-        REQUESTS, BYTES_READ,
+        REQUESTS,
+        BYTES_READ,
         /** Remote objects that versions need. */
-        OBJECTS, BYTES,
+        OBJECTS,
+        BYTES,
         /** The referenced objects verified by digest, by a sample read, and by a full read. */
-        DIGESTS, SAMPLES, WHOLE,
+        DIGESTS,
+        SAMPLES,
+        WHOLE,
         /** Objects uploaded again from intact local bytes, because their remote bytes were bad. */
         MOVED_ANEW,
         /** Remote objects that were missing or altered in one target of a pair, and were repaired from the other. */
         REPAIRED,
         /** Remote objects that Spillway once wrote and nothing refers to. */
-        UNOWNED, UNOWNED_BYTES,
+        UNOWNED,
+        UNOWNED_BYTES,
         /** Remote objects that somebody else has put there. */
-        FOREIGN, FOREIGN_BYTES,
+        FOREIGN,
+        FOREIGN_BYTES,
         /** Verified remote objects that the target locks for longer than {@code tier.erase-within}. */
         LOCKED,
         /** Remote objects that nobody needs and that the target refuses to remove, such as locked ones. */

@@ -72,7 +72,8 @@ public final class BackupReader {
     }
 
     enum Result {
-        TAKEN, DAMAGED,
+        TAKEN,
+        DAMAGED,
         /** The backup's key is missing. An older backup must not be used instead. */
         WITHOUT_KEY
     }

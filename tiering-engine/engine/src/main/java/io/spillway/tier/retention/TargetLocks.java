@@ -60,7 +60,8 @@ final class TargetLocks {
 
     enum Outcome {
         /** The lock was set or extended, or this process meets it for the first time. */
-        NEW, UNCHANGED,
+        NEW,
+        UNCHANGED,
         /** The object was replaced meanwhile, or it is missing, which the audit reports. */
         GONE
     }

@@ -12,18 +12,28 @@ import java.util.List;
 public record ProbeStep(Action action, Outcome outcome, Duration took) {
     /** Lists the probe's actions in execution order. */
     public enum Action {
-        INSPECT("inspect its settings"), CAPABILITIES("query its capabilities"), PUT("put an object"), STAT(
-                "read the object's metadata"), READ("read a range of the object"), LIST("list the object"), UPLOADS(
-                        "list unfinished uploads"), CONDITION(
-                                "put only if absent"), DELETE("remove exactly the object"),
+        INSPECT("inspect its settings"),
+        CAPABILITIES("query its capabilities"),
+        PUT("put an object"),
+        STAT("read the object's metadata"),
+        READ("read a range of the object"),
+        LIST("list the object"),
+        UPLOADS("list unfinished uploads"),
+        CONDITION("put only if absent"),
+        DELETE("remove exactly the object"),
         // Only a full probe runs the following steps.
-        LABEL("put objects with an odd name, metadata and no bytes"), EDGES(
-                "read whole objects and their edges"), MISSING("request a missing object"), PAGES(
-                        "list in pages"), REPLACE("put only if unchanged"), INTERRUPT(
-                                "begin an upload in parts and list it"), RESUME("resume the upload"), READ_BACK(
-                                        "read the large object back"), CANCEL("cancel an upload"), RESTORE(
-                                                "restore from an archive class"), LOCK(
-                                                        "lock an object"), DELETE_MANY("remove many objects at once"),
+        LABEL("put objects with an odd name, metadata and no bytes"),
+        EDGES("read whole objects and their edges"),
+        MISSING("request a missing object"),
+        PAGES("list in pages"),
+        REPLACE("put only if unchanged"),
+        INTERRUPT("begin an upload in parts and list it"),
+        RESUME("resume the upload"),
+        READ_BACK("read the large object back"),
+        CANCEL("cancel an upload"),
+        RESTORE("restore from an archive class"),
+        LOCK("lock an object"),
+        DELETE_MANY("remove many objects at once"),
         // The bandwidth measurement runs only on request.
         LINE("measure the line");
 

@@ -49,7 +49,8 @@ public enum S3ErrorCode {
     INVALID_RANGE("InvalidRange", 416), //
     INVALID_REQUEST("InvalidRequest", 400), //
     INVALID_STORAGE_CLASS("InvalidStorageClass", 400), //
-    EXPIRED_TOKEN("ExpiredToken", 400), INVALID_TOKEN("InvalidToken", 400), //
+    EXPIRED_TOKEN("ExpiredToken", 400),
+    INVALID_TOKEN("InvalidToken", 400), //
     INVALID_URI("InvalidURI", 400), //
     KEY_TOO_LONG("KeyTooLongError", 400), //
     MALFORMED_TRAILER("MalformedTrailerError", 400), //

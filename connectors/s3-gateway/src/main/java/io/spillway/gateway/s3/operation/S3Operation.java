@@ -22,8 +22,9 @@ public enum S3Operation {
     GET_BUCKET_POLICY("GET", Level.BUCKET, "policy", "", ""), //
 
     PUT_BUCKET_POLICY("PUT", Level.BUCKET, "policy", "", ParameterGroups.BODY
-            + "x-amz-confirm-remove-self-bucket-access"), DELETE_BUCKET_POLICY("DELETE", Level.BUCKET, "policy", "",
-                    ""), //
+            + "x-amz-confirm-remove-self-bucket-access"),
+    DELETE_BUCKET_POLICY("DELETE", Level.BUCKET, "policy", "",
+            ""), //
     GET_PUBLIC_ACCESS_BLOCK("GET", Level.BUCKET, "publicAccessBlock", "", ""), //
     PUT_PUBLIC_ACCESS_BLOCK("PUT", Level.BUCKET, "publicAccessBlock", "", ParameterGroups.BODY), //
     DELETE_PUBLIC_ACCESS_BLOCK("DELETE", Level.BUCKET, "publicAccessBlock", "", ""), //
@@ -68,10 +69,11 @@ public enum S3Operation {
     LIST_OBJECT_VERSIONS("GET", Level.BUCKET, "versions",
 
             ParameterGroups.LIST + "key-marker version-id-marker " + ParameterGroups.MINIO_LIST,
-            ParameterGroups.LIST_HEADERS), LIST_OBJECTS_V2("GET", Level.BUCKET, "list-type",
-                    ParameterGroups.LIST + "continuation-token start-after fetch-owner spillway-metadata "
-                            + ParameterGroups.MINIO_LIST,
-                    ParameterGroups.LIST_HEADERS), //
+            ParameterGroups.LIST_HEADERS),
+    LIST_OBJECTS_V2("GET", Level.BUCKET, "list-type",
+            ParameterGroups.LIST + "continuation-token start-after fetch-owner spillway-metadata "
+                    + ParameterGroups.MINIO_LIST,
+            ParameterGroups.LIST_HEADERS), //
     LIST_OBJECTS("GET", Level.BUCKET, "", ParameterGroups.LIST + "marker fetch-owner", ParameterGroups.LIST_HEADERS), //
     HEAD_BUCKET("HEAD", Level.BUCKET, "", "", ""), //
     PUT_BUCKET_VERSIONING("PUT", Level.BUCKET, "versioning", "", ParameterGroups.BODY), //
@@ -111,30 +113,36 @@ public enum S3Operation {
             ParameterGroups.PART_COPY + ParameterGroups.REPEATED_UPLOAD_HEADERS + ParameterGroups.NEW_UPLOAD), //
 
     UPLOAD_PART("PUT", Level.KEY, "uploadId partNumber", "", ParameterGroups.BODY
-            + ParameterGroups.REPEATED_UPLOAD_HEADERS + ParameterGroups.NEW_UPLOAD), COPY_OBJECT("PUT", Level.KEY,
-                    ParameterGroups.COPY_SOURCE, "",
+            + ParameterGroups.REPEATED_UPLOAD_HEADERS + ParameterGroups.NEW_UPLOAD),
+    COPY_OBJECT("PUT", Level.KEY,
+            ParameterGroups.COPY_SOURCE, "",
 
-                    ParameterGroups.COPY + ParameterGroups.ATTRIBUTES + ParameterGroups.WRITE_CONDITIONS
-                            + " x-spillway-delete-source"),
+            ParameterGroups.COPY + ParameterGroups.ATTRIBUTES + ParameterGroups.WRITE_CONDITIONS
+                    + " x-spillway-delete-source"),
 
     PUT_OBJECT("PUT", Level.KEY, "", "", ParameterGroups.BODY + ParameterGroups.ATTRIBUTES
-            + ParameterGroups.WRITE_CONDITIONS + ParameterGroups.NEW_UPLOAD), RESTORE_OBJECT("POST", Level.KEY,
-                    "restore", "versionId", ParameterGroups.BODY), //
+            + ParameterGroups.WRITE_CONDITIONS + ParameterGroups.NEW_UPLOAD),
+    RESTORE_OBJECT("POST", Level.KEY,
+            "restore", "versionId", ParameterGroups.BODY), //
 
     CREATE_MULTIPART_UPLOAD("POST", Level.KEY, "uploads", "",
-            ParameterGroups.ATTRIBUTES + ParameterGroups.NEW_UPLOAD), COMPLETE_MULTIPART_UPLOAD("POST", Level.KEY,
-                    "uploadId", "",
+            ParameterGroups.ATTRIBUTES + ParameterGroups.NEW_UPLOAD),
+    COMPLETE_MULTIPART_UPLOAD("POST", Level.KEY,
+            "uploadId", "",
 
-                    ParameterGroups.BODY + ParameterGroups.WRITE_CONDITIONS + ParameterGroups.COMPLETION_HEADERS
-                            + ParameterGroups.REPEATED_UPLOAD_HEADERS
-                            + ParameterGroups.NEW_UPLOAD), ABORT_MULTIPART_UPLOAD("DELETE", Level.KEY, "uploadId", "",
-                                    ""), //
+            ParameterGroups.BODY + ParameterGroups.WRITE_CONDITIONS + ParameterGroups.COMPLETION_HEADERS
+                    + ParameterGroups.REPEATED_UPLOAD_HEADERS
+                    + ParameterGroups.NEW_UPLOAD),
+    ABORT_MULTIPART_UPLOAD("DELETE", Level.KEY, "uploadId", "",
+            ""), //
     DELETE_OBJECT_TAGGING("DELETE", Level.KEY, "tagging", "versionId", ""), //
     DELETE_OBJECT("DELETE", Level.KEY, "", "versionId", "if-match " + ParameterGroups.BYPASS);
 
     /** Classifies the resource that a request path names. */
     private enum Level {
-        SERVICE, BUCKET, KEY,
+        SERVICE,
+        BUCKET,
+        KEY,
         /** The method or host selects the operation, whatever the path. */
         UNROUTED
     }

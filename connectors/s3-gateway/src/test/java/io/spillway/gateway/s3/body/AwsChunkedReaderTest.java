@@ -37,8 +37,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** The three forms of {@code aws-chunked}, whole and spoilt, cut into pieces at every place. */
 class AwsChunkedReaderTest {
     enum Form {
-        SIGNED("STREAMING-AWS4-HMAC-SHA256-PAYLOAD"), SIGNED_WITH_TRAILER(
-                "STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER"), UNSIGNED("STREAMING-UNSIGNED-PAYLOAD-TRAILER");
+        SIGNED("STREAMING-AWS4-HMAC-SHA256-PAYLOAD"),
+        SIGNED_WITH_TRAILER("STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER"),
+        UNSIGNED("STREAMING-UNSIGNED-PAYLOAD-TRAILER");
 
         private final String payload;
 

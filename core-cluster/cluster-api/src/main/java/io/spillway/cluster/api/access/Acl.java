@@ -48,7 +48,12 @@ public record Acl(AccountName owner, List<Grant> grants) {
 
     /** The values of x-amz-acl. */
     public enum Canned implements Request {
-        PRIVATE, PUBLIC_READ, PUBLIC_READ_WRITE, AUTHENTICATED_READ, BUCKET_OWNER_READ, BUCKET_OWNER_FULL_CONTROL,
+        PRIVATE,
+        PUBLIC_READ,
+        PUBLIC_READ_WRITE,
+        AUTHENTICATED_READ,
+        BUCKET_OWNER_READ,
+        BUCKET_OWNER_FULL_CONTROL,
         LOG_DELIVERY_WRITE;
 
         @Override

@@ -24,7 +24,8 @@ public final class IamException extends Exception {
         /** A provider's token fails verification. */
         INVALID_IDENTITY("InvalidIdentityToken", 400),
         /** A limit on a count or a size is exceeded. */
-        LIMIT_EXCEEDED("LimitExceeded", 409), MALFORMED_POLICY("MalformedPolicyDocument", 400),
+        LIMIT_EXCEEDED("LimitExceeded", 409),
+        MALFORMED_POLICY("MalformedPolicyDocument", 400),
         /** The entity does not exist. Only callers with the permission learn that. */
         NO_SUCH_ENTITY("NoSuchEntity", 404),
         /** The session token would not fit a request. */

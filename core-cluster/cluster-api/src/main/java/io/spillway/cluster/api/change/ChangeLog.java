@@ -112,7 +112,9 @@ public interface ChangeLog {
             /** A version or a delete marker was deleted permanently. */
             DELETE,
             /** A client deleted an object that was not here, while a lost site may have had it. */
-            MISSED, ATTRIBUTES, TAGS,
+            MISSED,
+            ATTRIBUTES,
+            TAGS,
             /** All tags were deleted. */
             UNTAGGED,
             /** A version's retention or legal hold changed. */
@@ -120,7 +122,9 @@ public interface ChangeLog {
             /**
              * A copy in a target was committed; the local copy was deleted; the data was brought back from the target.
              */
-            TIERED, RELEASED, RECALLED,
+            TIERED,
+            RELEASED,
+            RECALLED,
             /** A version's storage policy, exemption or time of last read changed. */
             STORED,
             /** The container's tags, quotas, versioning, Object Lock or notifications changed. */
@@ -130,7 +134,8 @@ public interface ChangeLog {
             /**
              * A RestoreObject request was accepted, or is complete. From format level 25, for notification rules only.
              */
-            RESTORING, RESTORED
+            RESTORING,
+            RESTORED
         }
     }
 

@@ -5,17 +5,23 @@ import java.util.List;
 
 /** Lists the object event types, named as in S3's event notifications. */
 public enum ObjectEvent {
-    PUT("ObjectCreated:Put"), POST("ObjectCreated:Post"), COPY("ObjectCreated:Copy"), COMPLETE(
-            "ObjectCreated:CompleteMultipartUpload"),
+    PUT("ObjectCreated:Put"),
+    POST("ObjectCreated:Post"),
+    COPY("ObjectCreated:Copy"),
+    COMPLETE("ObjectCreated:CompleteMultipartUpload"),
     /** A version or a delete marker was deleted permanently. */
-    DELETE("ObjectRemoved:Delete"), MARKER("ObjectRemoved:DeleteMarkerCreated"), TAGS("ObjectTagging:Put"), UNTAGGED(
-            "ObjectTagging:Delete"),
+    DELETE("ObjectRemoved:Delete"),
+    MARKER("ObjectRemoved:DeleteMarkerCreated"),
+    TAGS("ObjectTagging:Put"),
+    UNTAGGED("ObjectTagging:Delete"),
     /** The object was recalled to the local volumes. */
     BACK("ObjectRestore:Completed"),
     /** A client asked for an archived object, and it has become readable. */
-    RESTORING("ObjectRestore:Post"), RESTORED("ObjectRestore:Completed"),
+    RESTORING("ObjectRestore:Post"),
+    RESTORED("ObjectRestore:Completed"),
     /** A rule expired the object. */
-    EXPIRED("LifecycleExpiration:Delete"), EXPIRED_MARKER("LifecycleExpiration:DeleteMarkerCreated"),
+    EXPIRED("LifecycleExpiration:Delete"),
+    EXPIRED_MARKER("LifecycleExpiration:DeleteMarkerCreated"),
     /** The object was moved to a target. */
     MOVED("LifecycleTransition");
 

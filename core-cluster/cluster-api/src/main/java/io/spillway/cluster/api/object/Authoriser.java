@@ -49,10 +49,28 @@ public interface Authoriser {
      * Each part of an upload is a {@link #WRITE_OBJECT}. Its completion is not, since it adds no bytes.
      */
     enum Action {
-        CREATE_CONTAINER, DELETE_CONTAINER, TAG_CONTAINER, SET_VERSIONING, SET_NOTIFICATIONS, SET_LIFECYCLE,
-        CONFIGURE_CONTAINER, LOCK_CONTAINER, STAT_CONTAINER, LIST_CONTAINERS, LIST_OBJECTS, READ_OBJECT, WRITE_OBJECT,
-        TAG_OBJECT, LOCK_OBJECT, BYPASS_GOVERNANCE, RESTORE_OBJECT, DELETE_OBJECT, BEGIN_UPLOAD, COMPLETE_UPLOAD,
-        ABORT_UPLOAD, LIST_UPLOADS;
+        CREATE_CONTAINER,
+        DELETE_CONTAINER,
+        TAG_CONTAINER,
+        SET_VERSIONING,
+        SET_NOTIFICATIONS,
+        SET_LIFECYCLE,
+        CONFIGURE_CONTAINER,
+        LOCK_CONTAINER,
+        STAT_CONTAINER,
+        LIST_CONTAINERS,
+        LIST_OBJECTS,
+        READ_OBJECT,
+        WRITE_OBJECT,
+        TAG_OBJECT,
+        LOCK_OBJECT,
+        BYPASS_GOVERNANCE,
+        RESTORE_OBJECT,
+        DELETE_OBJECT,
+        BEGIN_UPLOAD,
+        COMPLETE_UPLOAD,
+        ABORT_UPLOAD,
+        LIST_UPLOADS;
 
         /** Whether the action changes nothing. */
         public boolean isRead() {

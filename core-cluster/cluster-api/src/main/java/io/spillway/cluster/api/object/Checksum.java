@@ -32,8 +32,16 @@ public record Checksum(ChecksumAlgorithm algorithm, String value, Kind kind) {
 
     /** The checksums that a client may give and get. MD5 is computed for every object, since it is the ETag. */
     public enum ChecksumAlgorithm {
-        MD5(16), CRC32(4), CRC32C(4), CRC64NVME(8), SHA1(20), SHA256(32), SHA512(64), XXHASH64(8), XXHASH3(
-                8), XXHASH128(16);
+        MD5(16),
+        CRC32(4),
+        CRC32C(4),
+        CRC64NVME(8),
+        SHA1(20),
+        SHA256(32),
+        SHA512(64),
+        XXHASH64(8),
+        XXHASH3(8),
+        XXHASH128(16);
 
         private final int length;
 

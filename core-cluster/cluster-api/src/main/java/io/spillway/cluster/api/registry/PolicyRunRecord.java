@@ -22,14 +22,17 @@ public record PolicyRunRecord(String policy, long number, Trigger trigger, State
         Optional<String> problem) {
     /** What started the run. */
     public enum Trigger {
-        CLOCK, PERSON,
+        CLOCK,
+        PERSON,
         /** The pool has crossed a mark of a capacity policy. From format level 25 on. */
         CAPACITY
     }
 
     public enum State {
         /** The run is queued behind others. */
-        WAITING, RUNNING, DONE,
+        WAITING,
+        RUNNING,
+        DONE,
         /** The run ended early. The moves that it had already planned still execute. */
         FAILED;
 

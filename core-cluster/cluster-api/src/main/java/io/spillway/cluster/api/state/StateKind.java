@@ -219,7 +219,8 @@ public enum StateKind {
          * The state is reset, because it describes the lost nodes or their logs, or an old backup would grant revoked
          * access.
          */
-        RESET, NOT_BACKED_UP
+        RESET,
+        NOT_BACKED_UP
     }
 
     /** How site replication treats a kind of state. */

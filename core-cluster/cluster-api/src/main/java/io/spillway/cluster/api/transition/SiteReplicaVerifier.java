@@ -43,10 +43,11 @@ public interface SiteReplicaVerifier {
     /** The state of one version's site replica. */
     enum Copy {
         /** Every byte was read there, and is what this site has. */
-        WHOLE("holds this version"), MISSING("does not hold this version"), CHANGED(
-                "holds this version as it was before its metadata were replaced here"), UNREADABLE(
-                        "cannot read its copy of this version whole"), IN_TARGET(
-                                "has this version in a target only, where it may be deleted with the object here");
+        WHOLE("holds this version"),
+        MISSING("does not hold this version"),
+        CHANGED("holds this version as it was before its metadata were replaced here"),
+        UNREADABLE("cannot read its copy of this version whole"),
+        IN_TARGET("has this version in a target only, where it may be deleted with the object here");
 
         private final String finding;
 

@@ -28,7 +28,9 @@ public final class Header {
     public enum State {
         OPEN,
         /** The container is a site replica. */
-        FOLLOWING, CLOSED, DROPPED
+        FOLLOWING,
+        CLOSED,
+        DROPPED
     }
 
     public final ContainerRef ref;

@@ -57,7 +57,8 @@ public final class HistoryBatches {
 
     /** The location of a batch's data, stored by ordinal in the column {@code released}. */
     private enum BatchLocation {
-        LOCAL, RELEASED,
+        LOCAL,
+        RELEASED,
         /** The batch's volumes were missing at a restore, and its rows have yet to be released. */
         LEFT_BEHIND
     }

@@ -163,7 +163,8 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
         /** The same log entry hit a bad row on every member. */
         SAME_GAP,
         /** The file was abandoned. A member that joined later learns this from the others. */
-        ABANDONED, UNKNOWN
+        ABANDONED,
+        UNKNOWN
     }
 
     /** This member's answer to a survey. */
