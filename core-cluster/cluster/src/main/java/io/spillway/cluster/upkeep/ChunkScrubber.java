@@ -71,6 +71,7 @@ public final class ChunkScrubber {
     private final NodeGeneration generation;
     private final Duration period;
     private final InstantSource clock;
+        private final UnlistedDamage unlisted;
     final Job job;
     /** Two replacements in one metachunk would conflict. */
     private final Object replaceLock = new Object();
@@ -86,6 +87,7 @@ public final class ChunkScrubber {
         this.generation = generation;
         this.period = period;
         this.clock = clock;
+                this.unlisted = new UnlistedDamage(directory, self);
         this.job = new Job(NAME, directory, self, clock);
     }
 
@@ -104,15 +106,24 @@ public final class ChunkScrubber {
         Job.Progress last = job.currentProgress();
         // Leave a fifth of the period as slack for slow runs.
         Duration between = period.multipliedBy(4).dividedBy(5);
-        if (last.ended().isPresent() && last.reason().equals(REGULAR_REASON)
+                boolean canListMore = unlisted.foundAt().isPresent() && !isDamageListFull();
+        if (!canListMore && last.ended().isPresent() && last.reason().equals(REGULAR_REASON)
                 && clock.instant().isBefore(last.begun().plus(between))) {
             return;
         }
         long bytes = directory.usages().stream().map(BucketUsage::usage).mapToLong(usage -> usage.bytes()).sum();
         job.setDefaultRateLimit(Math.max(MIN_RATE, 2 * bytes / Math.max(1, between.toSeconds())));
         try (Scrub scrub = new Scrub(Optional.empty())) {
-            boolean _ = job.run(REGULAR_REASON, scrub);
+            if (job.run(REGULAR_REASON, scrub)) {
+                unlisted.clearAfter(job.currentProgress());
+            }
+        } catch (ObjectStoreException e) {
+            LOG.debug("cannot clear the record of unlisted damage; the next run retries", e);
         }
+    }
+
+    private boolean isDamageListFull() {
+        return ROWS.in(directory.stateStore()).ids().size() >= MAX_DAMAGE_RECORDS;
     }
 
     /** Opens each chunk file without reading it, and rebuilds the missing ones at full speed. */
@@ -404,9 +415,11 @@ public final class ChunkScrubber {
 
     private void recordDamage(ContainerRef container, String owner, int index, String what) {
         try {
-            if (ROWS.in(directory.stateStore()).ids().size() < MAX_DAMAGE_RECORDS) {
+            if (!isDamageListFull()) {
                 ROWS.in(directory.stateStore()).put(damageRowName(container, owner, index),
                         Map.entry(objectName(container, owner), new Loss(clock.instant(), what)));
+            } else if (!ROWS.in(directory.stateStore()).contains(damageRowName(container, owner, index))) {
+                unlisted.record(clock.instant(), job.currentProgress().begun());
             }
         } catch (ObjectStoreException e) {
             LOG.warn("this finding was not saved; the next scrub will report it again: {}", e.getMessage());

@@ -49,6 +49,7 @@ import io.spillway.cluster.placement.StoragePolicy;
 import io.spillway.cluster.salvage.SalvageStatus;
 import io.spillway.cluster.upkeep.ChunkScrubber;
 import io.spillway.cluster.upkeep.NodeGeneration;
+import io.spillway.cluster.upkeep.UnlistedDamage;
 import io.spillway.cluster.upkeep.Repair;
 
 /** The cluster as one of its nodes sees it. */
@@ -119,7 +120,8 @@ public final class NodeView implements ClusterView {
                 standstill.or(directory::writeBlockerOnAnyNode).stream().map(stands -> report("the directory", stands)),
                 stoppedGroups(), stoppedWrites().stream(),
                 conscience.volumes().stream().map(volume -> volume.node()).distinct()
-                        .flatMap(node -> NodeGeneration.report(directory, node).stream()),
+                        .flatMap(node -> Stream.concat(NodeGeneration.report(directory, node).stream(),
+                                UnlistedDamage.report(directory, node).stream())),
                 directory.clockSkewWarning().stream().map(wrong -> report("the clock", wrong)),
                 directory.namespaceDamages().stream().map(damage -> report("the directory", damage)),
                 ChunkScrubber.damage(directory).entrySet().stream()

@@ -613,4 +613,29 @@ class MendingTest {
                 .containsEntry(ChunkScrubber.EXAMINED, 10L).containsEntry(ChunkScrubber.DAMAGED, 1L);
     }
 
+
+    @Test
+    void damageBeyondTheLengthOfTheListIsReportedUntilItIsListed() throws Exception {
+        for (int i = 0; i < 101; i++) {
+            put("key" + i, NodeOnDisk.SINGLE);
+        }
+        for (Copies row : node.directory().copies(node.directory().findContainer(BUCKET).orElseThrow().ref(), "", -1,
+                101)) {
+            damage(row.replicas().getFirst());
+        }
+        node.directory().stateStore().save("job/" + ChunkScrubber.NAME, "running 1000000000");
+        node.verification().runIfDue();
+        for (String name : ChunkScrubber.damage(node.directory()).keySet()) {
+            node.store().delete(CONTEXT, ObjectRef.current(BUCKET, new ObjectKey(name.substring("bucket/".length()))),
+                    WriteCondition.ALWAYS);
+        }
+        node.verification().clearStaleDamage();
+        var self = node.conscience().localVolumes().getFirst().node();
+        assertThat(UnlistedDamage.report(node.directory(), self)).isPresent();
+
+        node.verification().runIfDue();
+
+        assertThat(ChunkScrubber.damage(node.directory())).hasSize(1);
+        assertThat(UnlistedDamage.report(node.directory(), self)).isEmpty();
+    }
 }

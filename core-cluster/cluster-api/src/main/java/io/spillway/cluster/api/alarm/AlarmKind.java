@@ -39,7 +39,7 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
                     "writes fail: too many nodes or volumes are locked or draining", "Unlock one of them"),
             new AlarmKind(CRITICAL, "unavailable objects", "/nodes",
                     "some objects cannot be read: too many disks or nodes are down", "Bring one of them back"),
-            new AlarmKind(CRITICAL, "lost objects|objects without a copy", "/nodes",
+            new AlarmKind(CRITICAL, "lost objects|objects without a copy|unlisted damage on node .+", "/nodes",
                     "objects are lost: no copy is left", "Bring the old disks back, or upload the objects again"),
             new AlarmKind(CRITICAL, "bucket .+", "/nodes",
                     "$0 has damaged metadata: requests may fail",

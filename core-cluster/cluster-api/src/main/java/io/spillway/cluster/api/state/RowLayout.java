@@ -35,6 +35,7 @@ public enum RowLayout {
     SWEEP("sweep/VOLUME", Notation.WORDS, "full from next cursor?"),
     SERVICE_MARK("service/ID", Notation.VALUE),
     DAMAGE("damaged/BUCKET/OWNER/INDEX", Notation.LINES, "since object text*"),
+        UNLISTED_DAMAGE("unlisted-damage/NODE", Notation.VALUE),
     PROTECTED_BUCKET("protected/BUCKET", Notation.WORDS, "protection copies-since?"),
     ARCHIVE_RESTORE("restore/OBJECT", Notation.WORDS, "begun days asked speed end"),
     RESTORE_EVENT("restore-event/NAME/BUCKET/VERSION", Notation.WORDS, "requested key*"),
