@@ -52,7 +52,7 @@ public final class AdminServer implements AutoCloseable {
      * @param timeout the time allowed to receive a whole request
      */
     public record ConnectionRules(Duration timeout, Optional<CertificateFiles> certificate,
-            Optional<SslContext> buildSslContext) implements AutoCloseable {
+            Optional<SslContext> tls) implements AutoCloseable {
         /** Loads the certificate, if there is one, and reloads it on change until closed. */
         public static ConnectionRules of(AdminConfiguration configuration, Duration timeout)
                 throws CertificateException {

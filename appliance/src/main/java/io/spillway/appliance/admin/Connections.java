@@ -155,7 +155,7 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
                 return;
             }
             var _ = channel.closeFuture().addListener(_ -> removeConnection(connection));
-            rules.buildSslContext().ifPresent(
+            rules.tls().ifPresent(
                     tls -> channel.pipeline().addFirst("tls", tls.newHandler(channel.alloc())));
             // Micronaut cannot be told to bound the number of header lines.
             channel.pipeline().replace(ChannelPipelineCustomizer.HANDLER_HTTP_SERVER_CODEC,

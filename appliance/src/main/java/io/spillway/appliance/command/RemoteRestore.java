@@ -22,7 +22,7 @@ import picocli.CommandLine.ParseResult;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** A restore to run on a cloud instance, validated locally before any charge is incurred. */
-record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder toRestoreOrder) {
+record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder order) {
     private static final Set<String> FILE_OPTIONS = Set.of("--credentials", "--recovery-key", "--former-recovery-key",
             "--master-key", "--ca");
     /** The other options describe this machine, or leave nothing to serve. */

@@ -204,7 +204,7 @@ final class RentedSiteCommands {
                             ? ""
                             : " It takes over all targets of cluster " + wanted.cluster()
                                     + ": a node of that cluster that still runs can no longer write there."));
-                    instance.launch(size, from, file, wanted.toRestoreOrder());
+                    instance.launch(size, from, file, wanted.order());
                 }
                 endpoint = instance.awaitRestore();
             } catch (CloudException | ProvisioningException e) {

@@ -68,7 +68,7 @@ final class PackedBatch implements ObjectImports.Batch {
     public void add(PutRequest request, SourceHistory history, ObjectSource source)
             throws ObjectStoreException, IOException {
         if (!request.container().equals(container.name()) || !request.condition().equals(WriteCondition.IF_ABSENT)
-                || !request.changeLock().equals(ObjectLock.NONE) || !request.checksums().isEmpty()
+                || !request.lock().equals(ObjectLock.NONE) || !request.checksums().isEmpty()
                 || !history.partSizes().isEmpty() || !source.expectedChecksums().isEmpty()) {
             throw new IllegalArgumentException("a pack takes new keys of one bucket without locks, parts or checksums");
         }

@@ -85,7 +85,7 @@ final class Uploads implements MultipartUploads {
                 request.key());
         filters.get().requireUnfiltered(context, container.account(), request, OptionalLong.empty());
         StoragePolicies.NamedPolicy policy = node.choosePolicy(container, request.storagePolicy());
-        node.requireRetentionWithinLimit(request.changeLock().retention());
+        node.requireRetentionWithinLimit(request.lock().retention());
         node.requireStorable(request.checksums());
         UploadId id = new UploadId(node.newVersion().value());
         ObjectAttributes attributes = Envelope.replace(
@@ -96,7 +96,7 @@ final class Uploads implements MultipartUploads {
             attributes = attributes.withSystem(Initiator.NAME, Optional.of(Initiator.of(caller).encode()));
         }
         UploadHead head = new UploadHead(request.key(), attributes, request.tags(),
-                checksum(request, kind), kind, policy.name(), request.condition(), request.changeLock());
+                checksum(request, kind), kind, policy.name(), request.condition(), request.lock());
         node.proposals().apply(context, new ObjectCommand.BeginUpload(container.ref(), id, head),
                 CommandSubject.of(request.container(), request.key(), WriteCondition.ALWAYS));
         return id;

@@ -81,10 +81,10 @@ final class VersionImports implements ObjectImports {
             SourceHistory history, ObjectSource source) throws ObjectStoreException, IOException {
         ContainerEntry container = write.container();
         StoragePolicies.NamedPolicy policy = node.choosePolicy(container, request.storagePolicy());
-        if (!request.changeLock().equals(ObjectLock.NONE) && directory.objectLockSettings(container.ref()).isEmpty()) {
+        if (!request.lock().equals(ObjectLock.NONE) && directory.objectLockSettings(container.ref()).isEmpty()) {
             throw new ObjectStoreException.NotLocking();
         }
-        node.requireRetentionWithinLimit(request.changeLock().retention());
+        node.requireRetentionWithinLimit(request.lock().retention());
         var options = new BodyWriter.WriteOptions(policy, 0, request.checksums(), SourceHistory.MAX_BYTES,
                 Provenance.of(version), encryption.newKey(container, context.encryption()));
         BodyWriter.StoredBody body = bodies.write(context, source, options, write);
@@ -96,7 +96,7 @@ final class VersionImports implements ObjectImports {
         }
         ObjectHead head = new ObjectHead(request.key(), body.length(), history.etag().orElse(body.etag()),
                 options.withEnvelope(request.attributes()), request.tags(), body.checksums(), policy.name(),
-                history.partSizes(), request.changeLock());
+                history.partSizes(), request.lock());
         return new UncommittedVersion(write, version, head, request.condition(), history);
     }
 

@@ -79,8 +79,8 @@ final class VersionWrites {
             throws ObjectStoreException, IOException {
         StoragePolicies.NamedPolicy policy = node.choosePolicy(container, request.storagePolicy());
         ObjectAttributes attributes = access.stored(container).ofNewObject(context, request.attributes());
-        requireLockable(directory, container, request.changeLock(), source);
-        node.requireRetentionWithinLimit(request.changeLock().retention());
+        requireLockable(directory, container, request.lock(), source);
+        node.requireRetentionWithinLimit(request.lock().retention());
         VersionId version = node.newVersion();
         try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key())) {
             var options = new BodyWriter.WriteOptions(policy, 0, request.checksums(), ObjectWriter.MAX_PUT_BYTES,
@@ -89,7 +89,7 @@ final class VersionWrites {
             BodyWriter.StoredBody body = bodies.write(context, source, options, write);
             ObjectHead head = new ObjectHead(request.key(), body.length(), body.etag(),
                     options.withEnvelope(attributes),
-                    request.tags(), body.checksums(), policy.name(), List.of(), request.changeLock());
+                    request.tags(), body.checksums(), policy.name(), List.of(), request.lock());
             return commit(write, way, version, head, JoinedETags.translate(reads, context,
                     ObjectRef.current(container.name(), request.key()), request.condition()), commit -> commit);
         }
@@ -131,7 +131,7 @@ final class VersionWrites {
         ContainerEntry to = access.resolveAndAuthorise(context, Action.WRITE_OBJECT, request.container(),
                 request.key());
         StoragePolicies.NamedPolicy policy = node.choosePolicy(to, request.storagePolicy());
-        node.requireRetentionWithinLimit(request.changeLock().retention());
+        node.requireRetentionWithinLimit(request.lock().retention());
         ObjectVersion source = reads.resolve(origin, request.source());
         if (request.tags().isEmpty()) {
             access.authoriseTagCopy(context, request, source.head().tags());
@@ -142,7 +142,7 @@ final class VersionWrites {
                         request.condition()),
                 OptionalLong.of(source.head().size()));
         if (from.ref().equals(to.ref()) && request.source().key().equals(request.key())
-                && request.checksums().isEmpty() && request.changeLock().equals(ObjectLock.NONE)
+                && request.checksums().isEmpty() && request.lock().equals(ObjectLock.NONE)
                 && policy.name().equals(source.head().storagePolicy())
                 && !copiesJoinedContent(context, source) && !reads.filters().isExpired(source.stat(from.name()))
                 && encryption.canKeepStoredBytes(to, source.head().attributes(), context.encryption())
@@ -203,7 +203,7 @@ final class VersionWrites {
                     copiesJoinedContent(context, source) ? content.stat().etag() : source.head().etag(),
                     options.withEnvelope(attributes), request.tags().orElse(source.head().tags()),
                     request.checksums().isEmpty() ? source.head().checksums() : body.checksums(), policy.name(),
-                    source.head().partSizes(), request.changeLock());
+                    source.head().partSizes(), request.lock());
             return commit(write, Origin.Way.COPY, version, head, JoinedETags.translate(reads, context,
                     ObjectRef.current(to.name(), request.key()), request.condition()), command);
         }

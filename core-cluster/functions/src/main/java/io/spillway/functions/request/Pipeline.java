@@ -84,7 +84,7 @@ final class Pipeline {
             }
             return store.put(
                     new PutRequest(request.container(), request.key(), typed(request.attributes()), request.tags(),
-                            request.checksums(), request.storagePolicy(), request.condition(), request.changeLock()),
+                            request.checksums(), request.storagePolicy(), request.condition(), request.lock()),
                     new Accepted(Channels.newChannel(body.stream()), OptionalLong.of(body.size()), sent.hasChecksum(),
                             sent.announcedAlgorithm()));
         } finally {

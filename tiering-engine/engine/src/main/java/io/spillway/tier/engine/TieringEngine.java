@@ -490,7 +490,7 @@ public final class TieringEngine implements AutoCloseable {
                 .preview(new RunRequest(version, instant, RunRequest.Reach.EVERYTHING),
                         engines::undeletedBytesOnOtherNodes);
         if (version.policy().rules().stream().anyMatch(rule -> rule.pressure() != null)) {
-            notes.accept(pressed.describeShortfall().map("it cannot reach its low mark: "::concat)
+            notes.accept(pressed.shortfall().map("it cannot reach its low mark: "::concat)
                     .orElseGet(() -> "the pool is %.0f%% full, counting the volumes' reserve"
                             .formatted(100 * ports.store().pool().use().get().used())));
         }

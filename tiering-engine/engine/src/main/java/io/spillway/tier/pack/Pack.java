@@ -25,7 +25,7 @@ public final class Pack implements CloudSource {
     }
 
     private static Pack of(PackLayout layout, PackDigest digest, PackContent content) {
-        return new Pack(layout, digest.crc32c(), new BlockCrcTables(layout, content, digest.computeTables()), content);
+        return new Pack(layout, digest.crc32c(), new BlockCrcTables(layout, content, digest.tables()), content);
     }
 
     /**

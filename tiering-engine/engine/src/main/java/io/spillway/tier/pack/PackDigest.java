@@ -14,10 +14,10 @@ import java.util.zip.CheckedInputStream;
 /**
  * The checksums of a pack, computed in a first pass because a target needs them before the upload.
  *
- * @param computeTables each entry's encoded table of block CRCs
+ * @param tables each entry's encoded table of block CRCs
  * @param crc32c the whole pack's CRC-32C in lower-case hex; empty if not requested
  */
-record PackDigest(List<byte[]> computeTables, Optional<String> crc32c) {
+record PackDigest(List<byte[]> tables, Optional<String> crc32c) {
     /** Computes the block CRCs and the whole pack's checksum. */
     static PackDigest of(PackLayout layout, PackContent content) throws IOException {
         var pack = new CRC32C();

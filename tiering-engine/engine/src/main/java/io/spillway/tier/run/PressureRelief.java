@@ -106,16 +106,16 @@ public final class PressureRelief {
     /**
      * A run with its active capacity rules.
      *
-     * @param describeShortfall why they cannot reach their low watermark
+     * @param shortfall why they cannot reach their low watermark
      */
-    public record AdjustedRun(RunRequest request, Optional<String> describeShortfall) {
+    public record AdjustedRun(RunRequest request, Optional<String> shortfall) {
         /** Returns the shortfall, including moves that a budget or target prevented. */
         public Optional<String> describeShortfall(RunReport report) {
             Set<String> rules = capacityTriggersByRule(request.policy().policy()).keySet();
             return report.problems().stream().map(RunReport.Problem::text).findFirst()
                     .filter(_ -> report.rules().stream()
                             .anyMatch(rule -> rules.contains(rule.rule()) && rule.planned() < rule.matched()))
-                    .or(() -> describeShortfall);
+                    .or(() -> shortfall);
         }
     }
 

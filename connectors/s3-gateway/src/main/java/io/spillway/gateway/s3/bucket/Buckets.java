@@ -51,10 +51,10 @@ public final class Buckets {
         return create(call.withConditionKeys(wanted::addKeys), wanted.tags());
     }
 
-    private record NewBucket(String getLocation, Tags tags) {
+    private record NewBucket(String location, Tags tags) {
         void addKeys(ConditionKeys keys) {
-            if (!getLocation.isEmpty()) {
-                keys.add("s3:LocationConstraint", getLocation);
+            if (!location.isEmpty()) {
+                keys.add("s3:LocationConstraint", location);
             }
             tags.pairs().forEach((name, value) -> {
                 keys.add("aws:RequestTag/" + name, value);

@@ -88,11 +88,11 @@ public interface ObjectWriter {
      * @param replacement new attributes; without them the source's are kept
      * @param tags new ones; without them the source's are kept
      * @param checksums to compute and keep; where empty, those of the source are kept
-     * @param changeLock of the copy, which never has that of its source
+     * @param lock of the copy, which never has that of its source
      */
     public record CopyRequest(ObjectRef source, ContainerName container, ObjectKey key,
             Optional<ObjectAttributes> replacement, Optional<Tags> tags, Set<ChecksumAlgorithm> checksums,
-            Optional<StoragePolicyName> storagePolicy, WriteCondition condition, ObjectLock changeLock) {
+            Optional<StoragePolicyName> storagePolicy, WriteCondition condition, ObjectLock lock) {
         public CopyRequest {
             checksums = Set.copyOf(checksums);
         }
@@ -122,11 +122,11 @@ public interface ObjectWriter {
      *
      * @param checksums to compute and keep beside the MD5, whether or not the source expects a value of them
      * @param storagePolicy of this object; without it the container's, else the namespace's
-     * @param changeLock of this version; a retention that it leaves out is the container's
+     * @param lock of this version; a retention that it leaves out is the container's
      */
     record PutRequest(ContainerName container, ObjectKey key, ObjectAttributes attributes, Tags tags,
             Set<ChecksumAlgorithm> checksums, Optional<StoragePolicyName> storagePolicy, WriteCondition condition,
-            ObjectLock changeLock) {
+            ObjectLock lock) {
         public PutRequest {
             checksums = Set.copyOf(checksums);
         }

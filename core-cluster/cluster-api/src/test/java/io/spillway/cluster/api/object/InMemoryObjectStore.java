@@ -314,7 +314,7 @@ public final class InMemoryObjectStore implements ObjectStore {
         synchronized (this) {
             enter(context, Action.WRITE_OBJECT, request.container(), request.key());
             requirePolicy(request.storagePolicy());
-            requireLockable(request.container(), request.changeLock(), source.hasChecksum());
+            requireLockable(request.container(), request.lock(), source.hasChecksum());
         }
         ReceivedBody body = ReceivedBody.receive(source, request.checksums());
         synchronized (this) {
@@ -338,8 +338,8 @@ public final class InMemoryObjectStore implements ObjectStore {
         PutRequest written = new PutRequest(request.container(), request.key(),
                 request.replacement().orElse(source.stat().attributes()),
                 request.tags().orElse(source.stat().tags()), request.checksums(),
-                request.storagePolicy(), request.condition(), request.changeLock());
-        requireLockable(request.container(), request.changeLock(), true);
+                request.storagePolicy(), request.condition(), request.lock());
+        requireLockable(request.container(), request.lock(), true);
         ObjectStat stat = describe(written, source.stat().size(), source.stat().etag(), checksums,
                 source.stat().partSizes());
         return commit(request.condition(),
@@ -397,7 +397,7 @@ public final class InMemoryObjectStore implements ObjectStore {
             throws ObjectStoreException {
         InMemoryContainer container = enter(context, Action.BEGIN_UPLOAD, request.container(), request.key());
         requirePolicy(request.storagePolicy());
-        requireLockable(request.container(), request.changeLock(), true);
+        requireLockable(request.container(), request.lock(), true);
         UploadId id = new UploadId(VersionId.next(clock.millis(), random).value());
         container.uploads.put(id.value(), new InMemoryUpload(id, request, kind, now()));
         return id;
@@ -410,7 +410,7 @@ public final class InMemoryObjectStore implements ObjectStore {
         synchronized (this) {
             PutRequest begun = enter(context, Action.WRITE_OBJECT, ref.container(), ref.key()).find(ref).request();
             asked = begun.checksums();
-            requireLockable(ref.container(), begun.changeLock(), source.hasChecksum());
+            requireLockable(ref.container(), begun.lock(), source.hasChecksum());
         }
         ReceivedBody body = ReceivedBody.receive(source, asked);
         synchronized (this) {
@@ -563,7 +563,7 @@ public final class InMemoryObjectStore implements ObjectStore {
         return new ObjectStat(ref, Optional.empty(), size, etag, now(), request.attributes(), request.tags(), checksums,
                 policy,
                 ObjectStat.STANDARD,
-                partSizes, request.changeLock());
+                partSizes, request.lock());
     }
 
     private void requirePolicy(Optional<StoragePolicyName> policy) throws ObjectStoreException {

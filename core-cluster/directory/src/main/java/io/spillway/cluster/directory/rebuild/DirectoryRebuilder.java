@@ -100,7 +100,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
      * @param volumes the former node's volumes that are available
      * @param graces the grace periods for the garbage of deleted containers
      */
-    public record Settings(Path folder, Set<VolumeId> volumes, Graces graces, Secrets verifyOrDropSecrets) {
+    public record Settings(Path folder, Set<VolumeId> volumes, Graces graces, Secrets secrets) {
         public Settings {
             folder = folder.toAbsolutePath();
             volumes = Set.copyOf(volumes);
@@ -290,7 +290,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     }
 
     private RebuildResult.Dropped verifyOrDropSecrets(NamespaceRestore namespace) throws IOException {
-        return switch (settings.verifyOrDropSecrets()) {
+        return switch (settings.secrets()) {
             case Secrets.Kept(var opener) -> {
                 opener.open(namespace.keys(), namespace.targets());
                 namespace.fence();

@@ -44,7 +44,7 @@ public final class ExpiryBrake {
         this.tx = tx;
         this.command = command;
         stored = findBrake(tx.file(), command.rule().policy())
-                .filter(row -> row.heldPolicies.version() == command.rule().version());
+                .filter(row -> row.held.version() == command.rule().version());
         before = lately.current + lately.old;
         Header header = tx.header();
         int part = command.rule().brake();
@@ -103,7 +103,7 @@ public final class ExpiryBrake {
      *
      * @param lifted until when an operator has released the brake; null while it is engaged
      */
-    private record BrakeRow(Held heldPolicies, @Nullable Long lifted) {
+    private record BrakeRow(Held held, @Nullable Long lifted) {
         static BrakeRow read(Row row) throws SQLException {
             row.startChecksum();
             Held held = new Held(row.text(1), row.number(2), Instant.ofEpochMilli(row.number(3)));
@@ -113,9 +113,9 @@ public final class ExpiryBrake {
         }
 
         void store(Transaction tx) {
-            tx.file().updateChecked("REPLACE INTO brake VALUES (?,?,?,?,?)", heldPolicies.policy(),
-                    heldPolicies.version(),
-                    heldPolicies.since().toEpochMilli(), lifted);
+            tx.file().updateChecked("REPLACE INTO brake VALUES (?,?,?,?,?)", held.policy(),
+                    held.version(),
+                    held.since().toEpochMilli(), lifted);
         }
     }
 
@@ -127,7 +127,7 @@ public final class ExpiryBrake {
         return file.queryAll(SELECT_BRAKE + "ORDER BY policy", BrakeRow::read).stream()
                 .filter(row -> row.lifted == null)
                 .map(
-                        BrakeRow::heldPolicies)
+                        BrakeRow::held)
                 .toList();
     }
 
