@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.location.PackedWalk;
+import io.spillway.cluster.directory.engine.routing.LeaderCalls;
+import io.spillway.cluster.directory.engine.routing.NodeCalls;
+import io.spillway.cluster.directory.group.WorkQueries;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -88,5 +91,13 @@ class RemoteCallsTest {
                 unfit.add(path + ": " + plain);
             }
         }
+    }
+
+    /** The proxy of a public interface lives in a module of its own, and fails on a result that it cannot access. */
+    @Test
+    void publicCallsReturnPublicTypes() {
+        assertThat(Stream.of(ContainerReads.class, LeaderCalls.class, NodeCalls.class, WorkQueries.class)
+                .flatMap(calls -> Stream.of(calls.getMethods())))
+                .allMatch(call -> Modifier.isPublic(call.getReturnType().getModifiers()));
     }
 }

@@ -34,7 +34,7 @@ public final class RootFeed {
     }
 
     /** @param entries empty if the caller is too far behind */
-    record Update(String leader, long term, int generation, long applied, long time, long passed,
+    public record Update(String leader, long term, int generation, long applied, long time, long passed,
             Optional<List<Entry>> entries) {}
 
     public RootFeed(long floor) {
