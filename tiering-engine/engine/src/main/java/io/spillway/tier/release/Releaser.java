@@ -162,8 +162,8 @@ public final class Releaser {
         ReleaseCount count = ReleaseCount.NONE;
         List<Intent> releasable = new ArrayList<>();
         try {
-            // One rule moved all objects of the pack, so checking the first is enough.
-            boolean mayStay = gate.mayKeepLocal(pack.getFirst());
+
+            boolean mayStay = gate.mayKeepLocal(pack);
             for (Intent intent : pack) {
                 if (mayStay && gate.findKeepLocalReason(intent).isPresent()) {
                     count = count.plus(releaseOne(target, intent));

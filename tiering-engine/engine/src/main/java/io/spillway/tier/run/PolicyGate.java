@@ -130,13 +130,13 @@ public final class PolicyGate {
     }
 
     /**
-     * Returns whether {@link #findKeepLocalReason} can apply to moves with this cause. Most policies have no rule that
-     * keeps objects local.
+     * Returns whether {@link #findKeepLocalReason} can apply to any of these moves of one container. Most policies have
+     * no rule that keeps objects local.
      */
-    public boolean mayKeepLocal(Intent moved) throws ObjectStoreException {
+    public boolean mayKeepLocal(List<Intent> moves) throws ObjectStoreException {
         peers.awaitRoot();
-        return candidates.container(moved.container()).flatMap(entry -> policyWithKeepRules(entry, moved.cause()))
-                .isPresent();
+        return candidates.container(moves.getFirst().container()).filter(entry -> moves.stream().map(Intent::cause)
+                .distinct().anyMatch(cause -> policyWithKeepRules(entry, cause).isPresent())).isPresent();
     }
 
     /** The policy that governs the object now, if it has a rule that keeps or brings back anything. */

@@ -131,4 +131,30 @@ class CopiesAndMovesTest extends ProtectedScenario {
         assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         assertThat(node.candidate("k").local()).isFalse();
     }
+
+    @Test
+    void aNewHoldIsSeenInAPackWhoseFirstMoveNoRulePlanned() throws Exception {
+        protect(BOTH);
+        node.put("a", bytes(1, SMALL));
+        node.put("held", bytes(2, SMALL));
+        node.put("z", bytes(3, SMALL));
+        PolicyVersion policy = protect(BOTH, ALL.replace("cold", "cold, keep: { local: 1d }"));
+        Intent.Generation deleted = node.candidate("a").generation();
+        node.delete("a");
+        assertThat(node.directory().transitions().plan(bucket,
+                new Intent.Cause.ByRequest(Intent.Cause.ByRequest.HISTORY, now()),
+                new Intent.Movement.Tier("cold", node.cloud().identity().fingerprint(),
+                        TestNode.Setup.plain().storageClass(), Duration.ofDays(1)),
+                Map.of(new Intent.IntentId("0".repeat(31) + "1"), deleted))).hasSize(1);
+        RunReport _ = node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.EVERYTHING));
+        assertThat(node.settle(now())).isTrue();
+        assertThat(files("target", ".pack.object")).hasSize(1);
+        assertThat(node.candidate("held").local()).isTrue();
+
+        protect(BOTH, "{ name: held, when: 'object.key == \"held\"', then: { hold: {} } }", ALL);
+        node.engine().releaseEarly(bucket, "");
+
+        assertThat(node.candidate("z").local()).isFalse();
+        assertThat(node.candidate("held").local()).isTrue();
+    }
 }
