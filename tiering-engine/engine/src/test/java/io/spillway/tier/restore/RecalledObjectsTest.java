@@ -10,6 +10,7 @@ import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.TierTotals;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.node.FaultyCloud;
 import io.spillway.tier.node.FolderTarget;
@@ -48,6 +49,11 @@ class RecalledObjectsTest extends RestoreScenario {
             assertThat(node.read("large")).isEqualTo(bytes(1, LARGE));
             assertThat(node.read("small")).isEqualTo(bytes(2, 700));
             assertThat(stats(node, "large", "small")).as("also their class, as before the recall").isEqualTo(before);
+            assertThat(node.directory().transitions().totals(node.bucket().ref()).orElseThrow().moves().stream()
+                    .filter(moves -> moves.group().stage() == TierTotals.Stage.RELEASED)
+                    .mapToLong(TierTotals.Moves::bytes).sum()).as("bytes that status counts as tiered")
+                    .isEqualTo(LARGE + 700);
+
             clock.advance(TestNode.GARBAGE_GRACE.plusDays(2));
             node.engine().collect();
             node.engine().collect();

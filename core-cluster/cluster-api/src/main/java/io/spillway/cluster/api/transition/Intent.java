@@ -41,6 +41,9 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
             public static final String HISTORY = "history";
             /** Replaces lost or damaged local bytes from their remote copy, which stays. */
             public static final String REFETCH = "refetch";
+            /** Points a recalled version, whose local bytes a restore lacks, back at its pack. */
+            public static final String RESTORE = "restore";
+
         }
 
         default boolean isRequest(String request) {

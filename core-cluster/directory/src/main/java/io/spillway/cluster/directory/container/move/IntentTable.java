@@ -2,6 +2,7 @@ package io.spillway.cluster.directory.container.move;
 
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,6 +21,7 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
@@ -163,6 +165,7 @@ public final class IntentTable {
             endedIntents.clear();
         }
 
+        /** The version and the planning time must not change, since the statement does not write them. */
         private void update(IntentRow former, Intent intent) {
             subtractFromCounts(former);
             write(UPDATE, intent, former.change);
@@ -332,6 +335,22 @@ public final class IntentTable {
     public static void store(Transaction tx, Intent intent) {
         try (Writer writer = new Writer(tx)) {
             writer.load(intent.id()).ifPresent(former -> writer.store(former, intent));
+        }
+    }
+
+    /** Turns a version's finished recall into a released move, by which reports count it as tiered again. */
+    static void revertRecall(Transaction tx, byte[] version, RemoteObjects.Held pack, String storageClass) {
+        RemoteObject remote = pack.object();
+        var movement = new Movement.Tier(remote.target(), remote.fingerprint(), storageClass, Duration.ZERO);
+        try (Writer writer = new Writer(tx)) {
+            for (IntentRow stored : writer.of(version)) {
+                Intent recall = stored.intent;
+                if (recall.state() instanceof TransitionState.Recalled) {
+                    writer.store(stored, new Intent(recall.id(), recall.container(), recall.generation(),
+                            new Intent.Cause.ByRequest(Intent.Cause.ByRequest.RESTORE, tx.instant()), movement,
+                            recall.planned(), new TransitionState.Released(remote, pack.first())));
+                }
+            }
         }
     }
 

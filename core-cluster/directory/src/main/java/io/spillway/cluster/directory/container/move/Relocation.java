@@ -28,6 +28,7 @@ import io.spillway.cluster.directory.container.location.GarbageTable;
 import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.container.location.PackTable;
 import io.spillway.cluster.directory.container.location.PackTable.Share;
+import io.spillway.cluster.directory.container.location.VerificationTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
 import io.spillway.cluster.directory.container.version.VersionTable;
@@ -118,6 +119,9 @@ public final class Relocation {
         MetachunkTable.setRemote(tx, version.rawId(), pack, wayBack.entries());
         // One of two mirrors may have moved to another target since.
         releaseLocal(tx, version, PackTable.get(tx.file(), pack).object().target(), wayBack.storageClass());
+        VerificationTable.findByVersion(tx.file(), version.rawId())
+                .ifPresent(held -> IntentTable.revertRecall(tx, version.rawId(), held, wayBack.storageClass()));
+
     }
 
     private static void releaseLocal(Transaction tx, VersionRow version, String target, String storageClass) {
