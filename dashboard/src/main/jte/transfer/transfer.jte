@@ -48,6 +48,9 @@
 @endif
 </dl>
 @if(job.kind().equals("import"))
+@if(job.progress().unchanged().objects() > 0)
+<p>Unchanged objects were compared by their metadata; their stored data was not read. If they are tiered, <a href="/targets">audit the target</a> before you delete the source.</p>
+@endif
 <div class="deeds"><a class="button main" href="/policies">Choose a policy</a><a class="button" href="/insights">Show insights</a></div>
 @endif
 </section>

@@ -52,7 +52,7 @@ public class TargetAuditController {
                 TargetRecords.members(target).size() > 1
                         ? target + " is a pair of targets; each has an audit of its own, so name one of them"
                         : "there is no target \"" + target + "\" that is in service here; spillway target list shows"
-                                + " why. A read-only target belongs to another site: audit it there")));
+                                + " all targets. If it is read-only here, audit it at the site that owns it")));
     }
 
     private static TargetAuditAnswer toAnswer(AuditReport report) {

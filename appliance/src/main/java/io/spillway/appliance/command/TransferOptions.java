@@ -67,7 +67,8 @@ final class TransferOptions {
     private boolean overwrite;
 
     @Option(names = "--checksum",
-            description = "Read the folder's files to compare their contents, not only sizes and times. From S3,"
+            description = "Read the folder's files to compare their contents, not only sizes and times, with the"
+                    + " checksums in the bucket's metadata. From S3,"
                     + " download twice what has no usable ETag or checksum.")
     private boolean checksum;
 

@@ -106,7 +106,7 @@ final class Settings {
         Optional<String> meant = Suggestion.nearest(setting.key(), Keys.ALL.stream().map(Key::name).toList());
         return "%s: there is no key %s%s; docs/reference/configuration.md lists all".formatted(setting.origin(),
                 setting.key(),
-                meant.map(key -> ", did you mean " + key + "?").orElse(""));
+                meant.map(key -> " (did you mean " + key + "?)").orElse(""));
     }
 
     /**

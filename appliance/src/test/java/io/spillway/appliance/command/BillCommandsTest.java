@@ -127,7 +127,7 @@ class BillCommandsTest {
         assertThat(run.out().replaceAll("\n +", " ")).contains("Of 5,001 objects", "old",
                 "tier to cold (aws:us-east-1:STANDARD_IA)",
                 "moving pays after a month", "by month: ", "azure:eastus:Archive", "within 15 h",
-                "What is due now has moved by", "the given",
+                "What is due now will have moved by", "the given",
                 "AWS price list for S3, 2026-10-15");
         assertThat(run.out().lines()).allSatisfy(line -> assertThat(line.length()).isLessThanOrEqualTo(80));
     }

@@ -74,7 +74,7 @@ class InitCommandTest {
         CommandRun run = CommandRun.of("init", "--data", folder.resolve("data"), "--set", "volume=/a");
 
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).startsWith("spillway: --set: there is no key volume, did you mean volumes?");
+        assertThat(run.err()).startsWith("spillway: --set: there is no key volume (did you mean volumes?)");
         try (Stream<Path> made = Files.list(folder)) {
             assertThat(made).isEmpty();
         }

@@ -210,7 +210,7 @@ class ConfigurationTest {
 
         assertThatExceptionOfType(ConfigurationException.class)
                 .isThrownBy(() -> new Configuration.Builder().file(file).build())
-                .withMessageContaining(file + " line 3: there is no key s3.adress, did you mean s3.address?");
+                .withMessageContaining(file + " line 3: there is no key s3.adress (did you mean s3.address?)");
     }
 
     @Test
@@ -257,7 +257,7 @@ class ConfigurationTest {
                     data=                               | data is ""; write the path of a folder
                     volumes=/                           | volumes names /, which holds the data directory
                     admin.address=127.0.0.1:9320        | s3.address and admin.address are both 127.0.0.1:9320
-                    tier.releasegrace=1h                | there is no key tier.releasegrace, did you mean tier.release-grace?
+                    tier.releasegrace=1h                | there is no key tier.releasegrace (did you mean tier.release-grace?)
                     tier.erase-within=1d                | tier.erase-within is 24 hours; choose at least 552, which is a week and twice the sum of tier.garbage-grace and tier.backup-interval, or shorten these
                     tier.parallel-moves=0               | tier.parallel-moves is "0"; write a number from 1 to 256
                     tier.max-upload-time=0s              | tier.max-upload-time is zero

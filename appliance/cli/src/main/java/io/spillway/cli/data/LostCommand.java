@@ -50,7 +50,7 @@ public final class LostCommand extends ClientCommand {
                                 : "lost with a former node or volume"
                         : "%s in target %s, found %s".formatted(
                                 lost.cause().equals("altered")
-                                        ? "its remote object is damaged and may hold it still"
+                                        ? "may be unreadable: its remote object is damaged"
                                         : lost.cause(),
                                 lost.target(),
                                 TIME_FORMAT.format(lost.since())),

@@ -79,7 +79,7 @@ public record BillReport(BillAnswer bill) {
     /** One statement of the estimate, with its assumptions. */
     record Figure(String sentence, List<String> caveats) {
         static Figure finish(@Nullable Instant at, List<Caveat> all) {
-            return new Figure(at == null ? "" : "What is due now has moved by " + MONTH.format(at) + ".",
+            return new Figure(at == null ? "" : "What is due now will have moved by " + MONTH.format(at) + ".",
                     Caveat.about("finish", all));
         }
 

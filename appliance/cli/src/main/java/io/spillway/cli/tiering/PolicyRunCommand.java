@@ -159,11 +159,11 @@ public final class PolicyRunCommand extends ClientCommand {
                 run.run(),
                 run.at().truncatedTo(ChronoUnit.SECONDS))
                 + (run.passed() == 0
-                        ? "%s in %s, %d stay"
+                        ? "%s in %s, %d left in place"
                                 .formatted(Plural.count(run.objects(), "object"),
                                         Plural.count(run.containers(), "bucket"), run.staying())
                         : ("scanned %d of %s in %s; the others have not changed or become due since the last run. Of"
-                                + " those scanned, %d stay")
+                                + " those scanned, %d left in place")
                                 .formatted(run.looked(), Plural.count(run.objects(), "object"),
                                         Plural.count(run.containers(), "bucket"), run.staying()))))
                 .append('\n');

@@ -71,7 +71,7 @@ public final class ChunkScrubber {
     private final NodeGeneration generation;
     private final Duration period;
     private final InstantSource clock;
-        private final UnlistedDamage unlisted;
+    private final UnlistedDamage unlisted;
     final Job job;
     /** Two replacements in one metachunk would conflict. */
     private final Object replaceLock = new Object();
@@ -87,7 +87,7 @@ public final class ChunkScrubber {
         this.generation = generation;
         this.period = period;
         this.clock = clock;
-                this.unlisted = new UnlistedDamage(directory, self);
+        this.unlisted = new UnlistedDamage(directory, self);
         this.job = new Job(NAME, directory, self, clock);
     }
 
@@ -106,7 +106,7 @@ public final class ChunkScrubber {
         Job.Progress last = job.currentProgress();
         // Leave a fifth of the period as slack for slow runs.
         Duration between = period.multipliedBy(4).dividedBy(5);
-                boolean canListMore = unlisted.foundAt().isPresent() && !isDamageListFull();
+        boolean canListMore = unlisted.foundAt().isPresent() && !isDamageListFull();
         if (!canListMore && last.ended().isPresent() && last.reason().equals(REGULAR_REASON)
                 && clock.instant().isBefore(last.begun().plus(between))) {
             return;

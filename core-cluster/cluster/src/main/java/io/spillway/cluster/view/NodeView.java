@@ -49,8 +49,8 @@ import io.spillway.cluster.placement.StoragePolicy;
 import io.spillway.cluster.salvage.SalvageStatus;
 import io.spillway.cluster.upkeep.ChunkScrubber;
 import io.spillway.cluster.upkeep.NodeGeneration;
-import io.spillway.cluster.upkeep.UnlistedDamage;
 import io.spillway.cluster.upkeep.Repair;
+import io.spillway.cluster.upkeep.UnlistedDamage;
 
 /** The cluster as one of its nodes sees it. */
 public final class NodeView implements ClusterView {

@@ -613,7 +613,6 @@ class MendingTest {
                 .containsEntry(ChunkScrubber.EXAMINED, 10L).containsEntry(ChunkScrubber.DAMAGED, 1L);
     }
 
-
     @Test
     void damageBeyondTheLengthOfTheListIsReportedUntilItIsListed() throws Exception {
         for (int i = 0; i < 101; i++) {

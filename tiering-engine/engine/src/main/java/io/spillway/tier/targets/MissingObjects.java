@@ -151,12 +151,13 @@ final class MissingObjects {
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt e) {
             missing.put(missed, new FailedRead(subject, known.read()));
             alarms.raise(alarm,
-                    ("is missing or was replaced, so that reads of %s fail; put it back (%s), try spillway target"
-                            + " extract, or delete that")
+                    ("is missing or was replaced, so that reads of %s fail; put it back (%s), or try spillway target"
+                            + " extract.")
                             .formatted(subject.map(found -> found.name() + "/" + found.generation().key())
                                     .map(name -> isShared(missed) ? name + " and the other objects in this pack" : name)
                                     .orElse("an object"), e.getMessage())
-                            + " object if you do not need it. Spillway keeps the pointer"
+                            + " Delete only objects whose GET still fails: after they are replaced, this alarm can"
+                            + " last another day"
                             + undeleteAdvice(target.get(), missed.ref().key()));
         } catch (CloudException e) {
             breaker.recordFailure(target.get(), e);
