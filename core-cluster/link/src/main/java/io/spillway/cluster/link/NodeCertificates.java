@@ -180,7 +180,7 @@ public final class NodeCertificates {
 
     /** Returns a key manager that presents this node's current certificate. */
     public X509ExtendedKeyManager keyManager() {
-        return new ReloadingKeyManager();
+        return new ReloadedCertificate();
     }
 
     /** Trusts the nodes of this cluster, and nobody else. */
@@ -272,7 +272,7 @@ public final class NodeCertificates {
     }
 
     /** Asks for the certificate at each handshake, so that a new one needs no restart. */
-    private final class ReloadingKeyManager extends X509ExtendedKeyManager {
+    private final class ReloadedCertificate extends X509ExtendedKeyManager {
         @Override
         public String[] getClientAliases(String type, Principal[] issuers) {
             return keys.own.getClientAliases(type, issuers);

@@ -83,7 +83,7 @@ public final class CertificateFiles implements AutoCloseable {
 
     /** Returns a key manager that gives each handshake the latest certificate, for {@code SSLContext.init} or Netty. */
     public X509ExtendedKeyManager keyManager() {
-        return new ReloadingKeyManager();
+        return new ReloadedCertificate();
     }
 
     @Override
@@ -165,7 +165,7 @@ public final class CertificateFiles implements AutoCloseable {
     }
 
     /** Looks pairs up by alias, so that a handshake never mixes one pair's certificate with another's key. */
-    private final class ReloadingKeyManager extends X509ExtendedKeyManager {
+    private final class ReloadedCertificate extends X509ExtendedKeyManager {
         private @Nullable CertificateAndKey findByAlias(String name) {
             return Stream.of(pair, previous).filter(each -> each.name().equals(name)).findFirst().orElse(null);
         }
