@@ -624,10 +624,9 @@ class PairOfTargetsTest extends EngineScenario {
         });
         node.emptyInto("far");
 
-        assertThat(node.engine().evacuate()).isFalse();
+        assertThat(node.engine().evacuate()).as("the pass that finds the empty copy plans its replacement").isTrue();
         assertThat(target()).contains(TestNode.PAIR);
         node.clock().advance(Duration.ofMinutes(10));
-        assertThat(node.engine().evacuate()).isTrue();
         node.workUntil(() -> target().equals(Optional.of(TestNode.OTHER_PAIR)));
 
         assertThat(((Location.Remote) location()).copy().key()).isNotEqualTo(emptied);
