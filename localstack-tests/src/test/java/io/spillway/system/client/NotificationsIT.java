@@ -46,7 +46,7 @@ class NotificationsIT {
             Path data = appliance.credentialsFile().getParent();
             CommandProcess refused = CommandProcess.within("webhook", "add", "hook", url, "--data", data);
             assertThat(refused.code()).isEqualTo(1);
-            assertThat(refused.err()).contains("inside the network", "--inside");
+            assertThat(refused.err()).contains("inside the network", "--allow-private");
             CommandProcess added = CommandProcess.within("webhook", "add", "hook", url, "--inside", "--data", data);
             assertThat(added.out()).as(added.err()).contains("arn:spillway:sqs:::hook");
             assertThat(CommandProcess.within("webhook", "test", "hook", "--data", data).code()).isZero();
