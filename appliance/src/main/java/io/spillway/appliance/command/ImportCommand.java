@@ -44,7 +44,7 @@ final class ImportCommand extends ConsoleCommand implements Callable<Integer> {
 
     @Option(names = "--all-folders",
             description = "Store an object for every folder, so that export restores its owner, mode and time. By"
-                    + "  default only empty or more restrictive folders get one.")
+                    + " default only empty or more restrictive folders get one.")
     private boolean allFolders;
 
     @Option(names = "--endpoint", paramLabel = "URL", description = "The S3 service of the source, if it is not AWS.")

@@ -15,7 +15,7 @@ import io.spillway.bench.Nodes.Node;
 
 /**
  * Three nodes with three copies of everything, beside one node with one copy, all on this machine: they share its cores
- * and its disk. Then what clients notice when the node that leads is killed.
+ * and its disk. Then what clients notice when the leader is killed.
  *
  * @param time of each load
  */

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.Writer;
 
 /**
- * Shows control characters as {@code ?}: whoever names an object must not control the terminal that prints the name.
+ * Shows control characters as {@code ?}: an object's name must not control the terminal that prints it.
  */
 public final class PrintableWriter extends FilterWriter {
     public PrintableWriter(Writer terminal) {
