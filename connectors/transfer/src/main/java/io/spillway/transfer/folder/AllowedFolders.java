@@ -116,7 +116,7 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
     }
 
     /** The folder of a job, if this node allows it and still sees the one that was planned. */
-    Path open(Folder folder) throws TransferException {
+    public Path open(Folder folder) throws TransferException {
         Path path = FileNames.path(folder.path());
         requireAllowed(path, folder.granted());
         String trouble;
@@ -133,7 +133,7 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
     }
 
     /** The appliance's own folders, without symbolic links. */
-    Set<Path> ownFolders() {
+    public Set<Path> ownFolders() {
         Set<Path> folders = new HashSet<>();
         own.get().forEach(folder -> folders.add(resolved(folder)));
         return folders;

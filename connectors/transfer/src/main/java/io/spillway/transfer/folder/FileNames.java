@@ -47,7 +47,7 @@ public final class FileNames {
     }
 
     /** The text of the last element of an absolute path. */
-    static String name(Path path) {
+    public static String name(Path path) {
         String name = String.valueOf(path.getFileName());
         if (isAscii(name)) {
             return name;
@@ -57,7 +57,7 @@ public final class FileNames {
     }
 
     /** The entry of a folder that has this name. */
-    static Path resolve(Path folder, String name) {
+    public static Path resolve(Path folder, String name) {
         return isAscii(name)
                 ? folder.resolve(name)
                 : folder.resolve(Objects.requireNonNull(path("/" + name).getFileName()));
@@ -68,7 +68,7 @@ public final class FileNames {
     }
 
     /** The bytes of an absolute path. */
-    static byte[] bytes(Path path) {
+    public static byte[] bytes(Path path) {
         String usual = path.toString();
         if (isAscii(usual)) {
             return usual.getBytes(UTF_8);

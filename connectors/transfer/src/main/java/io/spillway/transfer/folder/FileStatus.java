@@ -15,27 +15,27 @@ import java.util.Objects;
  * @param mode type and permissions, as in {@code st_mode}
  */
 public record FileStatus(int mode, int uid, int gid, long size, Instant modified, Instant accessed, Instant changed,
-        int links) {
+        int links, long device, long inode) {
     public static final int TYPE = 0170000;
     public static final int FILE = 0100000;
     public static final int FOLDER = 0040000;
     public static final int LINK = 0120000;
 
     public FileStatus(int mode, int uid, int gid, long size, Instant modified, Instant accessed, Instant changed) {
-        this(mode, uid, gid, size, modified, accessed, changed, 1);
+        this(mode, uid, gid, size, modified, accessed, changed, 1, 0, 0);
     }
 
     /** Reads a file's status without following a symbolic link. */
-    static FileStatus of(Path path) throws IOException {
+    public static FileStatus of(Path path) throws IOException {
         return read(path, LinkOption.NOFOLLOW_LINKS);
     }
 
-    static FileStatus read(Path path, LinkOption... options) throws IOException {
+    public static FileStatus read(Path path, LinkOption... options) throws IOException {
         Map<String, Object> all = Files.readAttributes(path,
-                "unix:mode,uid,gid,size,lastModifiedTime,lastAccessTime,ctime,nlink", options);
+                "unix:mode,uid,gid,size,lastModifiedTime,lastAccessTime,ctime,nlink,dev,ino", options);
         return new FileStatus((int) get(all, "mode"), (int) get(all, "uid"), (int) get(all, "gid"),
                 (long) get(all, "size"), time(all, "lastModifiedTime"), time(all, "lastAccessTime"),
-                time(all, "ctime"), (int) get(all, "nlink"));
+                time(all, "ctime"), (int) get(all, "nlink"), (long) get(all, "dev"), (long) get(all, "ino"));
     }
 
     private static Object get(Map<String, Object> all, String name) {
@@ -51,12 +51,12 @@ public record FileStatus(int mode, int uid, int gid, long size, Instant modified
     }
 
     /** The bytes of its object: a folder has none, and a link has its target. */
-    long length() {
+    public long length() {
         return type() == FOLDER ? 0 : size;
     }
 
     /** The change time also reveals a writer that restores the modification time. */
-    boolean isUnchanged(FileStatus later) {
+    public boolean isUnchanged(FileStatus later) {
         return mode == later.mode && size == later.size && modified.equals(later.modified)
                 && changed.equals(later.changed);
     }

@@ -31,9 +31,9 @@ import io.spillway.transfer.Finding.Kind;
  * <p>Each call to a share takes a round trip. So whenever the next entry is unknown, the walk examines all unknown
  * entries of a window in parallel. The contents of the folders among them join the window for the next round.
  */
-final class FolderWalk {
+public final class FolderWalk {
     /** About 10 MB while a batch is selected. */
-    static final int BATCH = 100_000;
+    public static final int BATCH = 100_000;
     private static final int WINDOW = 2048;
     /** The names that one round may read from folders ahead; about 2 MB for each level of the tree. */
     private static final int NAMES_AHEAD = 20_000;
@@ -51,7 +51,7 @@ final class FolderWalk {
     private sealed interface Step permits Visit, Level {}
 
     /** The name of an entry is relative to the root, and ends in a slash for a folder. */
-    sealed interface Entry {
+    public sealed interface Entry {
         String name();
 
         /** A file, a link or a folder. */
@@ -66,14 +66,14 @@ final class FolderWalk {
      * @param after the name of an entry of an earlier walk; empty for the beginning
      * @param own folders not to enter
      */
-    FolderWalk(Path root, String after, Excludes excludes, Set<Path> own, int batch) throws IOException {
+    public FolderWalk(Path root, String after, Excludes excludes, Set<Path> own, int batch) throws IOException {
         this.excludes = excludes;
         this.own = own;
         this.batch = batch;
         steps.push(new Level(root, "", after, () -> true));
     }
 
-    Optional<Entry> next() {
+    public Optional<Entry> next() {
         while (!steps.isEmpty()) {
             switch (steps.element()) {
                 case Visit visit when visit.examined -> {

@@ -3,8 +3,6 @@ package io.spillway.transfer.folder;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout.PathElement;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
@@ -15,6 +13,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
+import static io.spillway.transfer.folder.Libc.call;
+import static io.spillway.transfer.folder.Libc.function;
+import static io.spillway.transfer.folder.Libc.string;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
@@ -25,7 +26,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * The calls of Linux that Java's file API lacks: opening a file without updating its access time or blocking on a pipe,
  * link targets as bytes, extended attributes of all namespaces, and exact times before 1970.
  */
-final class Posix {
+public final class Posix {
     /** These values are the same on x86-64 and AArch64. */
     private static final int O_NONBLOCK = 0x800;
     private static final int O_NOATIME = 0x40000;
@@ -33,14 +34,10 @@ final class Posix {
     private static final int AT_FDCWD = -100;
     private static final int AT_SYMLINK_NOFOLLOW = 0x100;
     private static final int EPERM = 1;
-    private static final int ENOENT = 2;
-    private static final int EINTR = 4;
-    private static final int EACCES = 13;
     private static final int EOPNOTSUPP = 95;
     /** Including the terminating zero. */
     static final int PATH_MAX = 4096;
 
-    private static final long ERRNO = Linker.Option.captureStateLayout().byteOffset(PathElement.groupElement("errno"));
     private static final MethodHandle OPEN = function("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
     private static final MethodHandle READ = function("read",
             FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
@@ -55,16 +52,8 @@ final class Posix {
     private static final MethodHandle SYNCFS = function("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
     private static final MethodHandle LCHOWN = function("lchown",
             FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
-    private static final MethodHandle STRERROR = function("strerror", FunctionDescriptor.of(ADDRESS, JAVA_INT));
 
     private Posix() {}
-
-    @SuppressWarnings("restricted")
-    private static MethodHandle function(String name, FunctionDescriptor signature) {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature,
-                Linker.Option.captureCallState("errno"));
-    }
 
     /**
      * Opens a file for reading. Only its owner and root may keep its access time; for others the mount options decide.
@@ -74,7 +63,7 @@ final class Posix {
             MemorySegment name = string(arena, FileNames.bytes(file));
             return (int) call(arena, file, state -> {
                 int descriptor = (int) OPEN.invokeExact(state, name, O_NONBLOCK | O_CLOEXEC | O_NOATIME);
-                return descriptor < 0 && state.get(JAVA_INT, ERRNO) == EPERM
+                return descriptor < 0 && Libc.errno(state) == EPERM
                         ? (int) OPEN.invokeExact(state, name, O_NONBLOCK | O_CLOEXEC)
                         : descriptor;
             });
@@ -127,7 +116,7 @@ final class Posix {
             MemorySegment name = string(arena, FileNames.bytes(file));
             long size = call(arena, file, state -> {
                 long needed = (long) LLISTXATTR.invokeExact(state, name, MemorySegment.NULL, 0L);
-                return needed < 0 && state.get(JAVA_INT, ERRNO) == EOPNOTSUPP ? 0 : needed;
+                return needed < 0 && Libc.errno(state) == EOPNOTSUPP ? 0 : needed;
             });
             if (size == 0) {
                 return List.of();
@@ -164,41 +153,8 @@ final class Posix {
         }
     }
 
-    private static MemorySegment string(Arena arena, byte[] bytes) {
-        return arena.allocate(bytes.length + 1L).copyFrom(MemorySegment.ofArray(bytes));
-    }
-
-    private interface Call {
-        long invoke(MemorySegment state) throws Throwable;
-    }
-
-    @SuppressWarnings("restricted")
-    private static long call(Arena arena, Path file, Call call) throws IOException {
-        MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
-        try {
-            long result = call.invoke(state);
-            while (result < 0 && state.get(JAVA_INT, ERRNO) == EINTR) {
-                result = call.invoke(state);
-            }
-            if (result >= 0) {
-                return result;
-            }
-            int errno = state.get(JAVA_INT, ERRNO);
-            throw switch (errno) {
-                case ENOENT -> new NoSuchFileException(file.toString());
-                case EACCES -> new AccessDeniedException(file.toString());
-                default -> new FileSystemException(file.toString(), null,
-                        ((MemorySegment) STRERROR.invokeExact(state, errno)).reinterpret(PATH_MAX).getString(0));
-            };
-        } catch (IOException | RuntimeException | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new IllegalStateException("a C function cannot throw a checked exception", e);
-        }
-    }
-
     /** The cause of a failure, without the path. */
-    static String reason(IOException e) {
+    public static String reason(IOException e) {
         return switch (e) {
             case AccessDeniedException _ -> "Permission denied";
             case NoSuchFileException _ -> "No such file or directory";

@@ -1,0 +1,24 @@
+package io.spillway.transfer;
+
+import java.util.Set;
+
+/** The names on a share that are not its users' files. Each method takes one segment of a path. */
+public final class ShareNames {
+    /** The folder in which freed files wait for their deletion. */
+    public static final String QUARANTINE = ".spillway-quarantine";
+    /** The file that tells the users of a folder which files were freed. */
+    public static final String NOTE = "ARCHIVED-BY-SPILLWAY.txt";
+    /** These are the names of NetApp, Isilon, Snapper, CephFS, ZFS, Synology and QNAP. */
+    private static final Set<String> SNAPSHOT_FOLDERS = Set.of(".snapshot", "~snapshot", ".snapshots", ".snap", ".zfs",
+            "#snapshot", "@Recently-Snapshot");
+
+    private ShareNames() {}
+
+    public static boolean isSnapshotFolder(String segment) {
+        return SNAPSHOT_FOLDERS.contains(segment);
+    }
+
+    public static boolean isWrittenBySpillway(String segment) {
+        return segment.equals(QUARANTINE) || segment.equals(NOTE);
+    }
+}
