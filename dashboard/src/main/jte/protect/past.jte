@@ -10,7 +10,7 @@
 @param ProtectionAnswer.Listing page
 @template.layout(visit = visit, title = bucket + ": history", command = "spillway bucket history list " + Shell.quote(bucket) + " --as-of " + folder.asOf() + (folder.prefix().isEmpty() ? "" : " --prefix " + Shell.quote(folder.prefix())), content = @`
 <p class="path"><a href="/protection">Protection</a> / <a href="${folder.home()}">${bucket}</a> /</p>
-<div class="title"><h1 class="key">${bucket} as of ${PastFolder.exact(folder.asOf())}</h1>
+<div class="title"><h1 class="key">${bucket} as of ${PastFolder.formatExactTime(folder.asOf())}</h1>
 <form class="deeds" hx-post="${folder.rollbackUrl(folder.prefix(), false)}" hx-target="#answer">@template.part.deed(visit = visit, needs = "operator", label = folder.prefix().isEmpty() ? "Restore the whole bucket…" : "Restore this folder…", look = "main")</form></div>
 <div class="answer" id="answer" aria-live="polite"></div>
 <section>

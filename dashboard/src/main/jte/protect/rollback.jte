@@ -13,7 +13,7 @@
 <div id="now" hx-get="${self}?refresh" hx-trigger="every ${busy ? "1s" : "300s"}" hx-select="#now" hx-swap="outerHTML" hx-disinherit="*">
 <p class="path"><a href="/protection">Protection</a> / <a href="${home}">${job.bucket()}</a> /</p>
 <h1>Rollback</h1>
-<p class="key"><span class="badge ${job.state().equals("done") ? "good" : job.state().equals("failed") ? "bad" : ""}">${Words.capitalize(job.state())}</span> @if(job.prefix().isEmpty())The whole bucket@else${job.exact() ? "Key" : "Folder"} <code>${job.prefix()}</code>@endif to ${PastFolder.exact(job.to())}</p>
+<p class="key"><span class="badge ${job.state().equals("done") ? "good" : job.state().equals("failed") ? "bad" : ""}">${Words.capitalize(job.state())}</span> @if(job.prefix().isEmpty())The whole bucket@else${job.exact() ? "Key" : "Folder"} <code>${job.prefix()}</code>@endif to ${PastFolder.formatExactTime(job.to())}</p>
 @if(job.problem() != null)<p class="notice bad">${Words.capitalize(job.problem())}.</p>@endif
 @if(job.undo() != null)
 <section>
@@ -23,7 +23,7 @@
 @template.protect.keys(keys = done, count = done.gone(), action = "gone", label = "Not changed", meaning = "the earlier content no longer exists")
 @template.protect.keys(keys = done, count = done.skipped(), action = "skipped", label = "Not changed", meaning = "written again since the plan")
 </dl>
-<p>To undo it, roll back to ${PastFolder.exact(job.undo())}, just before it began.</p>
+<p>To undo it, roll back to ${PastFolder.formatExactTime(job.undo())}, just before it began.</p>
 @if(over)<form class="deeds" hx-post="${new PastFolder(home, job.undo(), "").rollbackUrl(job.prefix(), job.exact())}" hx-target="#answer">@template.part.deed(visit = visit, needs = "operator", label = "Undo…")</form>@endif
 </section>
 @endif

@@ -8,7 +8,7 @@
 @param String problem
 @template.layout(visit = visit, title = bucket + ": history", command = "spillway bucket protection " + Shell.quote(bucket), content = @`
 <p class="path"><a href="/protection">Protection</a> / <a href="${folder.home()}">${bucket}</a> /</p>
-<h1 class="key">${bucket} as of ${PastFolder.exact(folder.asOf())}</h1>
+<h1 class="key">${bucket} as of ${PastFolder.formatExactTime(folder.asOf())}</h1>
 <section>
 <p class="alarm" role="alert">${Words.capitalize(problem)}</p>
 @template.protect.moment(home = folder.home(), at = folder.asOf(), prefix = folder.prefix())

@@ -43,7 +43,7 @@ class LoginPages {
     private static final Logger LOG = LoggerFactory.getLogger(LoginPages.class);
 
     /** Malformed tokens are rejected early, so that a mistyped secret never reaches logs or headers. */
-    private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_-]{1,200}");
+    private static final Pattern TOKEN_PATTERN = Pattern.compile("[A-Za-z0-9_-]{1,200}");
     private static final Pattern KEY_PART = Pattern.compile("[!-~]{1,200}");
 
     private final Sessions sessions;
@@ -138,7 +138,7 @@ class LoginPages {
     private HttpResponse<?> openSession(HttpRequest<?> request, String token) throws UnreachableException {
         InetAddress client = request.getRemoteAddress().getAddress();
         try {
-            if (!TOKEN.matcher(token).matches()) {
+            if (!TOKEN_PATTERN.matcher(token).matches()) {
                 throw new RefusedException("it is not a token", HttpStatus.UNAUTHORIZED.getCode());
             }
             AdminKeyAnswer key = api.client(token, client).call(AccessCalls.self());

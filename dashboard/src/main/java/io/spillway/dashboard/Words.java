@@ -24,9 +24,10 @@ public final class Words {
             .compile("(?<!--to )\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?Z");
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT);
     private static final DateTimeFormatter SECOND = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
-    private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("d MMMM", Locale.ENGLISH);
+    private static final DateTimeFormatter DAY_FORMAT = DateTimeFormatter.ofPattern("d MMMM", Locale.ENGLISH);
     private static final DateTimeFormatter SHORT_DAY = DateTimeFormatter.ofPattern("d MMM", Locale.ENGLISH);
-    private static final DateTimeFormatter YEAR = DateTimeFormatter.ofPattern("d MMMM yyyy", Locale.ENGLISH);
+    private static final DateTimeFormatter DAY_AND_YEAR_FORMAT = DateTimeFormatter.ofPattern("d MMMM yyyy",
+            Locale.ENGLISH);
 
     private Words() {}
 
@@ -79,8 +80,8 @@ public final class Words {
             return "yesterday " + CLOCK.format(there);
         }
         return day.getYear() == today.getYear()
-                ? DAY.format(there) + ", " + CLOCK.format(there)
-                : YEAR.format(there);
+                ? DAY_FORMAT.format(there) + ", " + CLOCK.format(there)
+                : DAY_AND_YEAR_FORMAT.format(there);
     }
 
     /** Formats a time, with seconds if it is today. */

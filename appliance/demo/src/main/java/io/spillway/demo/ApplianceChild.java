@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class ApplianceChild implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     /** The S3 port of each node; its admin port is the next one. Tests name others, to leave these to the user. */
-    private static final List<Integer> PORTS = Stream
+    private static final List<Integer> S3_PORTS_BY_NODE = Stream
             .of(System.getProperty("spillway.demo.ports", "9320,9330,9340,9350,9360,9370").split(",", -1))
             .map(Integer::valueOf).toList();
     static final String ANY_PORT = HOST + ":0";
@@ -73,7 +73,7 @@ final class ApplianceChild implements AutoCloseable {
 
         /** On the ports of the node with this number, counted from 1, or on any if those are taken. */
         static Launch ofNode(int number, Path data, Path log, Path credentials) {
-            int port = PORTS.get(number - 1);
+            int port = S3_PORTS_BY_NODE.get(number - 1);
             boolean free = isPortFree(port) && isPortFree(port + 1);
             return new Launch(data, log, credentials, free ? HOST + ":" + port : ANY_PORT,
                     free ? HOST + ":" + (port + 1) : ANY_PORT, List.of());

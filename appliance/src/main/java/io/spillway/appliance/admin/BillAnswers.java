@@ -35,17 +35,17 @@ public final class BillAnswers {
 
     /** Converts a finished estimate. */
     public static BillAnswer of(Bill bill, BillingTerms terms, long unreadRows) {
-        return of(new Stage(null, "done", null, bill.objects()), bill, terms, null, unreadRows);
+        return of(new Progress(null, "done", null, bill.objects()), bill, terms, null, unreadRows);
     }
 
     /** How far a bill is that is made in the background. */
-    record Stage(@Nullable String id, String state, @Nullable String problem, long looked) {}
+    record Progress(@Nullable String id, String state, @Nullable String problem, long looked) {}
 
-    static BillAnswer of(Stage stage, Bill bill, BillingTerms terms, BillAnswer.@Nullable Room room) {
+    static BillAnswer of(Progress stage, Bill bill, BillingTerms terms, BillAnswer.@Nullable Room room) {
         return of(stage, bill, terms, room, 0);
     }
 
-    private static BillAnswer of(Stage stage, Bill bill, BillingTerms terms, BillAnswer.@Nullable Room room,
+    private static BillAnswer of(Progress stage, Bill bill, BillingTerms terms, BillAnswer.@Nullable Room room,
             long unreadRows) {
         List<Tariff> tariffs = Stream.concat(terms.targets().values().stream(), terms.sourceTariff().stream()).toList();
         return new BillAnswer(stage.id(), stage.state(), stage.problem(), stage.looked(), bill.objects(), bill.bytes(),

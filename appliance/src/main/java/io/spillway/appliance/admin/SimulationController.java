@@ -19,7 +19,7 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.BillAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
-import io.spillway.appliance.admin.BillAnswers.Stage;
+import io.spillway.appliance.admin.BillAnswers.Progress;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.BillingTerms;
@@ -70,7 +70,7 @@ public class SimulationController {
             return toAnswer(made);
         }
         DiskFullForecast room = bills.capacityForecast(made, bill);
-        return BillAnswers.of(new Stage(made.id(), "done", null, bill.objects()), bill, made.subject().terms(),
+        return BillAnswers.of(new Progress(made.id(), "done", null, bill.objects()), bill, made.subject().terms(),
                 new BillAnswer.Room(room.weeklyIngestBytes(), room.fullWithoutMoves().orElse(null),
                         room.fullWithMoves().orElse(null)));
     }
@@ -80,11 +80,12 @@ public class SimulationController {
         BillingTerms terms = made.subject().terms();
         return switch (made.state()) {
             case State.Done<Bill>(Bill bill) ->
-                BillAnswers.of(new Stage(made.id(), "done", null, bill.objects()), bill, terms, null);
+                BillAnswers.of(new Progress(made.id(), "done", null, bill.objects()), bill, terms, null);
             case State.Running<Bill>(long objects, Optional<Bill> estimate) ->
-                BillAnswers.of(new Stage(made.id(), "running", null, objects), estimate.orElse(nothing), terms, null);
+                BillAnswers.of(new Progress(made.id(), "running", null, objects), estimate.orElse(nothing), terms,
+                        null);
             case State.Failed<Bill>(String reason) ->
-                BillAnswers.of(new Stage(made.id(), "failed", reason, 0), nothing, terms, null);
+                BillAnswers.of(new Progress(made.id(), "failed", reason, 0), nothing, terms, null);
         };
     }
 

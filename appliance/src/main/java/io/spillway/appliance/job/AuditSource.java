@@ -56,7 +56,7 @@ record AuditSource(TieringEngine engine, BeanProvider<ClusterNode> node) impleme
     }
 
     @Override
-    public List<JobView> unreadable() {
+    public List<JobView> listUnreadableJobs() {
         return JobView.forUnreadableRows(engine.auditor().jobs(), "audit");
     }
 }

@@ -127,7 +127,7 @@ class BackgroundJobController {
         NamespaceName namespace = RequestNamespace.current();
         List<JobView> jobs = new ArrayList<>(source.listOrFailure(namespace));
         if (namespace.isDefault()) {
-            jobs.addAll(source.unreadable());
+            jobs.addAll(source.listUnreadableJobs());
         }
         return jobs;
     }

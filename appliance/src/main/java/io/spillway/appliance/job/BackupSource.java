@@ -34,7 +34,7 @@ record BackupSource(BackupScheduler backups) implements JobSource {
     }
 
     @Override
-    public List<JobView> unreadable() {
+    public List<JobView> listUnreadableJobs() {
         return JobView.forUnreadableRows(backups, "backup");
     }
 }

@@ -34,7 +34,7 @@ record BatchSource(FunctionTriggers triggers) implements JobSource {
     }
 
     @Override
-    public List<JobView> unreadable() {
+    public List<JobView> listUnreadableJobs() {
         return triggers.all().stream()
                 .flatMap(function -> JobView.forUnreadableRows(function.batches(), "batch").stream())
                 .toList();

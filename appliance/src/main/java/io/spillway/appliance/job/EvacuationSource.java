@@ -29,7 +29,7 @@ record EvacuationSource(EvacuationJobs jobs) implements JobSource {
     }
 
     @Override
-    public List<JobView> unreadable() {
+    public List<JobView> listUnreadableJobs() {
         return JobView.forUnreadableRows(jobs, "evacuation");
     }
 }

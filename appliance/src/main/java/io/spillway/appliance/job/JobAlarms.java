@@ -60,7 +60,7 @@ public final class JobAlarms {
             }
         }
         if (namespaces.contains(NamespaceName.DEFAULT)) {
-            allSources.forEach(source -> source.unreadable().forEach(job -> gone.remove(raiseUnreadable(job))));
+            allSources.forEach(source -> source.listUnreadableJobs().forEach(job -> gone.remove(raiseUnreadable(job))));
         }
         gone.forEach(alarms::clear);
         lastHealthy.keySet().removeAll(gone);

@@ -35,7 +35,7 @@ interface JobSource {
     }
 
     /** Lists the jobs whose rows cannot be decoded. Their namespace is unknown, so the default namespace shows them. */
-    default List<JobView> unreadable() {
+    default List<JobView> listUnreadableJobs() {
         return List.of();
     }
 }

@@ -62,7 +62,7 @@ record ProtectionSource(RollbackJobs rollbacks, TieringEngine engine) implements
     }
 
     @Override
-    public List<JobView> unreadable() {
+    public List<JobView> listUnreadableJobs() {
         return Stream.concat(JobView.forUnreadableRows(rollbacks, "rollback").stream(),
                 JobView.forUnreadableRows(engine.protector().copyJobs(), "refetch").stream()).toList();
     }

@@ -39,7 +39,7 @@ record RecallSource(Recalls recalls) implements JobSource {
     }
 
     @Override
-    public List<JobView> unreadable() {
+    public List<JobView> listUnreadableJobs() {
         return JobView.forUnreadableRows(recalls.jobs(), "recall");
     }
 }

@@ -40,7 +40,7 @@ record SalvageSource(ClusterMembership nodes) implements JobSource {
     }
 
     @Override
-    public List<JobView> unreadable() {
+    public List<JobView> listUnreadableJobs() {
         return JobView.forUnreadableRows(nodes.cluster().salvages(), "salvage");
     }
 }

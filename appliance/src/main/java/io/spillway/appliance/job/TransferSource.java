@@ -46,7 +46,7 @@ record TransferSource(TransferRequests requests) implements JobSource {
     }
 
     @Override
-    public List<JobView> unreadable() {
+    public List<JobView> listUnreadableJobs() {
         return JobView.forUnreadableRows(requests.jobs(), "import");
     }
 }

@@ -98,7 +98,7 @@ record UpkeepSource(ClusterMembership nodes) implements JobSource {
     }
 
     @Override
-    public List<JobView> unreadable() {
+    public List<JobView> listUnreadableJobs() {
         return JobView.forUnreadableRows(nodes.cluster().upkeep(), "upkeep");
     }
 }

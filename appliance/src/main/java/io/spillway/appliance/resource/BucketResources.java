@@ -39,7 +39,7 @@ record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, Ad
         Clock clock) implements ResourceKind {
     private static final Map<String, Use> KEYS = ResourceKind
             .buildKeyTable(Map.of(Use.FIXED, "account storage-policy", Use.KEPT, "versioning object-lock",
-                    Use.OPTIONAL, "max-objects max-bytes inventory-ID " + S3Documents.SMALL_OBJECTS + " "
+                    Use.OPTIONAL, "max-objects max-bytes inventory-ID " + S3Documents.MINIMUM_SIZE_KEY + " "
                             + String.join(" ", S3Documents.NAMES.subList(2, S3Documents.NAMES.size()))));
 
     @Override

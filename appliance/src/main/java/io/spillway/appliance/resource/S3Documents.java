@@ -32,7 +32,7 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
     static final String VERSIONING = "versioning";
     static final String OBJECT_LOCK = "object-lock";
     static final String LIFECYCLE = "lifecycle";
-    static final String SMALL_OBJECTS = "lifecycle-minimum-size";
+    static final String MINIMUM_SIZE_KEY = "lifecycle-minimum-size";
     static final String INVENTORY = "inventory-";
     private static final String POLICY = "policy";
     /** The settings in dependency order. */
@@ -53,7 +53,7 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
             if (!document.equals(blank.get(subresourceQuery(key)))) {
                 settings.put(key, document.map(found -> toSettingValue(key, found.text())).orElse(DELETED));
                 document.map(found -> found.headers().get(SMALL_HEADER)).filter(size -> !size.equals(SMALL_DEFAULT))
-                        .ifPresent(size -> settings.put(SMALL_OBJECTS, size));
+                        .ifPresent(size -> settings.put(MINIMUM_SIZE_KEY, size));
             }
         }
         return settings;
@@ -65,14 +65,16 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
         Map<String, String> wanted = withLifecycleAsXml(given);
         String stored = before.getOrDefault(POLICY, "");
         wanted.computeIfPresent(POLICY, (_, policy) -> PolicyJson.areEquivalent(policy, stored) ? stored : policy);
-        if (wanted.containsKey(SMALL_OBJECTS) && !wanted.containsKey(LIFECYCLE) && !before.containsKey(SMALL_OBJECTS)) {
-            throw new InvalidSetting(SMALL_OBJECTS, "it needs a lifecycle; add one, or leave it out");
+        if (wanted.containsKey(MINIMUM_SIZE_KEY) && !wanted.containsKey(LIFECYCLE)
+                && !before.containsKey(MINIMUM_SIZE_KEY)) {
+            throw new InvalidSetting(MINIMUM_SIZE_KEY, "it needs a lifecycle; add one, or leave it out");
         }
         List<String> refused = new ArrayList<>();
         for (String key : Stream.of(NAMES, before.keySet(), wanted.keySet()).flatMap(Collection::stream).distinct()
                 .filter(key -> NAMES.contains(key) || key.startsWith(INVENTORY)).toList()) {
             if (!Objects.equals(before.get(key), wanted.get(key))
-                    || key.equals(LIFECYCLE) && !Objects.equals(before.get(SMALL_OBJECTS), wanted.get(SMALL_OBJECTS))) {
+                    || key.equals(LIFECYCLE)
+                            && !Objects.equals(before.get(MINIMUM_SIZE_KEY), wanted.get(MINIMUM_SIZE_KEY))) {
                 try {
                     set(key, wanted);
                 } catch (InvalidSetting _) {
@@ -93,7 +95,7 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
             try {
                 LifecycleJson.Request request = LifecycleJson.toRequest(rules);
                 settings.put(LIFECYCLE, request.xml());
-                request.minimumSize().ifPresent(size -> settings.putIfAbsent(SMALL_OBJECTS, size));
+                request.minimumSize().ifPresent(size -> settings.putIfAbsent(MINIMUM_SIZE_KEY, size));
             } catch (LifecycleException e) {
                 throw new InvalidSetting(LIFECYCLE,
                         String.valueOf(e.getMessage()).replaceFirst("^The XML", "The JSON"));
@@ -120,7 +122,7 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
                                     + "</VersioningConfiguration>"
                             : value,
                     key.equals(LIFECYCLE)
-                            ? Map.of(SMALL_HEADER, wanted.getOrDefault(SMALL_OBJECTS, SMALL_DEFAULT))
+                            ? Map.of(SMALL_HEADER, wanted.getOrDefault(MINIMUM_SIZE_KEY, SMALL_DEFAULT))
                             : Map.of()));
             draft.putOrDeleteSetting(subresourceQuery(key), document);
             Optional<Document> first = draft.get(subresourceQuery(key));

@@ -32,7 +32,7 @@ import jakarta.inject.Singleton;
 /** Assembles the triggers of functions, and their dispatch over the nodes. */
 @Factory
 final class FunctionTriggerFactory {
-    private static final String INVOKE = "/function-invocations";
+    private static final String INVOCATION_PATH = "/function-invocations";
 
     @Singleton
     FunctionTriggers triggers(Deployments deployments, Invoker invoker, ClusterNode cluster,
@@ -44,7 +44,7 @@ final class FunctionTriggerFactory {
         var triggers = shutdown.add("function triggers", new FunctionTriggers(deployments,
                 new FunctionTriggers.Ports(site, directory.changeLog(), directory.candidates(), directory.stateStore(),
                         dispatcher, clock)));
-        membership.routes().register(INVOKE, dispatcher::serve);
+        membership.routes().register(INVOCATION_PATH, dispatcher::serve);
         membership.onHeartbeat(triggers::wake);
         return triggers;
     }
@@ -136,7 +136,7 @@ final class FunctionTriggerFactory {
 
         @Override
         public byte[] call(NodeId node, byte[] request, Duration timeout) throws IOException {
-            return membership.routes().call(node, INVOKE, request, timeout);
+            return membership.routes().call(node, INVOCATION_PATH, request, timeout);
         }
     }
 }

@@ -56,7 +56,7 @@ class JobAlarmsTest implements JobSource {
     }
 
     @Override
-    public List<JobView> unreadable() {
+    public List<JobView> listUnreadableJobs() {
         return JobView.forUnreadableRows(runner, "upkeep");
     }
 
@@ -100,7 +100,7 @@ class JobAlarmsTest implements JobSource {
                 "spillway job cancel unreadable:job:repair");
         assertThat(alarmsAfter(Duration.ofDays(30))).hasSize(1);
 
-        unreadable().getFirst().perform(JobAction.CANCEL);
+        listUnreadableJobs().getFirst().perform(JobAction.CANCEL);
 
         assertThat(rows.list("")).isEmpty();
         assertThat(alarmsAfter(Duration.ZERO)).isEmpty();

@@ -20,7 +20,7 @@ public record PastFolder(String home, Instant asOf, String prefix) {
             Locale.ROOT);
 
     /** Formats a time to the second, the precision at which a rollback's time is chosen. */
-    public static String exact(Instant at) {
+    public static String formatExactTime(Instant at) {
         return EXACT.format(at.atZone(ZoneId.systemDefault()));
     }
 

@@ -30,7 +30,7 @@ final class FieldFilter implements Ordered {
     @RequestFilter
     @ExecuteOn(TaskExecutors.BLOCKING)
     @Nullable
-    HttpResponse<?> check(HttpRequest<?> request, @Body byte @Nullable [] body) {
+    HttpResponse<?> checkRequestFields(HttpRequest<?> request, @Body byte @Nullable [] body) {
         if (!(RouteAttributes.getRouteInfo(request).orElse(null) instanceof UriRouteInfo<?, ?> route)
                 || !route.getUriMatchTemplate().toString().startsWith("/v1/")) {
             return null;

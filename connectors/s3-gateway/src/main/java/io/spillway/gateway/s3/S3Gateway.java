@@ -30,15 +30,15 @@ public final class S3Gateway implements AutoCloseable {
     private final GatewayServer server;
     private final Optional<CertificateFiles> certificates;
 
-    private final Drafts drafts;
+    private final Drafts bucketDraftFactory;
 
     /** Makes drafts of bucket settings, which this gateway's operations check. */
     public interface Drafts {
         BucketDraft of(RequestContext owner, ContainerName bucket, BucketDraft.Expected expected);
     }
 
-    private S3Gateway(GatewayServer server, Optional<CertificateFiles> certificates, Drafts drafts) {
-        this.drafts = drafts;
+    private S3Gateway(GatewayServer server, Optional<CertificateFiles> certificates, Drafts bucketDraftFactory) {
+        this.bucketDraftFactory = bucketDraftFactory;
         this.server = server;
         this.certificates = certificates;
     }
@@ -87,7 +87,7 @@ public final class S3Gateway implements AutoCloseable {
     }
 
     public Drafts drafts() {
-        return drafts;
+        return bucketDraftFactory;
     }
 
     /** Returns the bound address, with the actual port. */

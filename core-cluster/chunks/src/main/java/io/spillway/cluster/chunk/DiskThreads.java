@@ -16,7 +16,7 @@ import java.util.concurrent.Semaphore;
 final class DiskThreads {
     /** The queue depth of a SATA disk. Further callers wait without a carrier. */
     private static final int THREADS = 32;
-    private static final Semaphore CARRIERS = new Semaphore(Runtime.getRuntime().availableProcessors() / 2);
+    private static final Semaphore CARRIER_PERMITS = new Semaphore(Runtime.getRuntime().availableProcessors() / 2);
     private static final Executor POOL = Executors
             .newCachedThreadPool(Thread.ofPlatform().name("chunk-io-", 0).daemon().factory());
 
@@ -34,13 +34,13 @@ final class DiskThreads {
             return call.run();
         }
         if (inline.tryAcquire()) {
-            boolean hasCarrier = CARRIERS.tryAcquire();
+            boolean hasCarrier = CARRIER_PERMITS.tryAcquire();
             try {
                 if (hasCarrier) {
                     return call.run();
                 }
             } finally {
-                CARRIERS.release(hasCarrier ? 1 : 0);
+                CARRIER_PERMITS.release(hasCarrier ? 1 : 0);
                 inline.release();
             }
         }

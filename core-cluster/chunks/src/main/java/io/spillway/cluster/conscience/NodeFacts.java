@@ -41,7 +41,7 @@ public record NodeFacts(int cpu, String location, Map<String, String> tags, Map<
     public static final String NAME_PATTERN = "[a-z0-9][a-z0-9_-]{0,31}";
     /** The placeholder for an empty field. */
     private static final String NONE = "-";
-    private static final String ABSENT = "absent";
+    private static final String ABSENT_FOLDER_TAG = "absent";
 
     public static final NodeFacts UNKNOWN = new NodeFacts(0, "", Map.of(), Map.of(), Map.of(), Map.of());
 
@@ -83,7 +83,8 @@ public record NodeFacts(int cpu, String location, Map<String, String> tags, Map<
                     case State.ReadOnly(String reason) -> "read-only " + reason;
                     case State.Fenced(String reason) -> "fenced " + reason;
                 }));
-        absent.forEach(folder -> lines.add(ABSENT + " " + URLEncoder.encode(folder, StandardCharsets.UTF_8)));
+        absent.forEach(
+                folder -> lines.add(ABSENT_FOLDER_TAG + " " + URLEncoder.encode(folder, StandardCharsets.UTF_8)));
         return String.join("\n", lines);
     }
 
@@ -104,7 +105,7 @@ public record NodeFacts(int cpu, String location, Map<String, String> tags, Map<
         List<String> absent = new ArrayList<>();
         for (String line : lines.subList(1, lines.size())) {
             String[] words = line.split(" ", 7);
-            if (words[0].equals(ABSENT)) {
+            if (words[0].equals(ABSENT_FOLDER_TAG)) {
                 absent.add(URLDecoder.decode(words[1], StandardCharsets.UTF_8));
                 continue;
             }

@@ -151,7 +151,7 @@ public record SourceReader(VersionStore versions, Targets targets, TargetCircuit
                 byte[] bytes = local.get(version);
                 items.add(downloaded != null
                         ? downloaded
-                        : bytes != null ? inMemory(batch, version, bytes) : readAsClient(batch, version));
+                        : bytes != null ? toInMemoryItem(batch, version, bytes) : readAsClient(batch, version));
             } catch (IOException e) {
                 batch.failures.put(version, e);
             }
@@ -186,7 +186,7 @@ public record SourceReader(VersionStore versions, Targets targets, TargetCircuit
                 return new Batch.Item(version, identities.getFirst(), content);
             }
             try (InputStream in = content.open(0)) {
-                return inMemory(batch, version, in.readAllBytes());
+                return toInMemoryItem(batch, version, in.readAllBytes());
             }
         } catch (ObjectStoreException | RuntimeException e) {
             // One bad object must not stop its batch. It is moved singly afterwards, which reports the fault.
@@ -194,7 +194,7 @@ public record SourceReader(VersionStore versions, Targets targets, TargetCircuit
         }
     }
 
-    private Batch.Item inMemory(Batch batch, Generation version, byte[] bytes) {
+    private Batch.Item toInMemoryItem(Batch batch, Generation version, byte[] bytes) {
         return new Batch.Item(version, versions.packIdentityOf(batch.container, version, bytes.length),
                 offset -> new ByteArrayInputStream(bytes, (int) offset, bytes.length));
     }

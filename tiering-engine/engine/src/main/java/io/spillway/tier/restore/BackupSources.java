@@ -35,7 +35,7 @@ import io.spillway.tier.restore.RestoreReport.UnusableBackup;
  */
 final class BackupSources {
     /** A few listings suffice: the owner prunes once per backup, and downloads rarely take that long repeatedly. */
-    private static final int MAX_LISTINGS = 5;
+    private static final int MAX_LISTING_ATTEMPTS = 5;
 
     private final String namedTarget;
     private final Instant asOf;
@@ -166,13 +166,13 @@ final class BackupSources {
                 .equals(NamespaceName.of(namedTarget))
                         ? target.backupsOf(cluster).namespace()
                         : List.of());
-        return Stream.concat(found.stream().filter(this::isInTime),
-                found.reversed().stream().filter(backup -> !isInTime(backup))).toList();
+        return Stream.concat(found.stream().filter(this::existedAtRestorePoint),
+                found.reversed().stream().filter(backup -> !existedAtRestorePoint(backup))).toList();
     }
 
     List<LocatedBackup> backupsOf(ClusterId cluster, ContainerRef container) {
         return newestFirst(target -> target.backupsOf(cluster).containers().getOrDefault(container, List.of())).stream()
-                .filter(this::isInTime).toList();
+                .filter(this::existedAtRestorePoint).toList();
     }
 
     /** Returns, for each bucket, the backup that follows the chosen one, if a fast clock has dated it. */
@@ -182,11 +182,12 @@ final class BackupSources {
                 .flatMap(
                         bucket -> newestFirst(target -> target.backupsOf(cluster).containers().getOrDefault(bucket,
                                 List.of()))
-                                .stream().takeWhile(backup -> !isInTime(backup)).reduce((_, older) -> older).stream())
+                                .stream().takeWhile(backup -> !existedAtRestorePoint(backup))
+                                .reduce((_, older) -> older).stream())
                 .filter(backup -> backup.copy().name().isMisdated(now)).toList();
     }
 
-    private boolean isInTime(LocatedBackup backup) {
+    private boolean existedAtRestorePoint(LocatedBackup backup) {
         return !backup.copy().name().createdAt().isAfter(asOf);
     }
 
@@ -227,7 +228,7 @@ final class BackupSources {
     Optional<LocatedBackup> readFirstUsableWithRelist(Supplier<List<LocatedBackup>> backups,
             BackupReader.BackupConsumer consumer,
             Consumer<UnusableBackup> unusable) throws RestoreException, CloudException, IOException {
-        for (int listed = 1; listed < MAX_LISTINGS && !backups.get().isEmpty(); listed++) {
+        for (int listed = 1; listed < MAX_LISTING_ATTEMPTS && !backups.get().isEmpty(); listed++) {
             LocatedBackup wanted = backups.get().getFirst();
             Optional<LocatedBackup> taken = readFirstUsable(List.of(wanted), consumer, _ -> {});
             if (taken.isPresent()) {

@@ -29,7 +29,7 @@ public final class Retainer {
     private final BooleanSupplier inForce;
     private final Map<RuleTally, List<Expiry.Retaining>> pendingByRule = new LinkedHashMap<>();
     private boolean lockable = true;
-    private long missed;
+    private long versionsNotLocked;
     private long conflicts;
 
     /** @param time the real clock; locks are irreversible, so a run as of a future time sets none early */
@@ -89,7 +89,7 @@ public final class Retainer {
                     : OptionalLong.of(0);
             lockable &= locked.isPresent();
             due.getKey().addPlanned(locked.orElse(0));
-            missed += due.getValue().size() - locked.orElse(0);
+            versionsNotLocked += due.getValue().size() - locked.orElse(0);
         }
         pendingByRule.clear();
     }
@@ -99,11 +99,11 @@ public final class Retainer {
         List<Problem> problems = new ArrayList<>();
         if (!lockable) {
             problems.add(new Problem(Problem.Kind.HINDERS, noObjectLockMessage(container.name().value())));
-        } else if (missed > 0) {
+        } else if (versionsNotLocked > 0) {
             problems.add(new Problem(Problem.Kind.WAITS,
                     ("bucket %s: %,d of its versions are not locked yet, because they or the policy changed during the"
                             + " run; the next run tries again")
-                            .formatted(container.name(), missed)));
+                            .formatted(container.name(), versionsNotLocked)));
         }
         if (conflicts > 0) {
             problems.add(new Problem(Problem.Kind.HINDERS,

@@ -110,7 +110,7 @@ final class IncomingBody implements BodyReader {
     }
 
     /** Turns read-ahead on or off, from the reading thread. Without it, the body buffers one small piece at a time. */
-    void readAhead(boolean allowed) {
+    void setReadAheadAllowed(boolean allowed) {
         readsAhead = allowed;
     }
 

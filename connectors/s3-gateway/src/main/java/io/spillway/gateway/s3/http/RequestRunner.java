@@ -157,7 +157,7 @@ final class RequestRunner {
             }
             RequestHead head = exchange.parseRequestHead(exchange.request().uri());
             // Forms and IAM calls are read before they have a request slot.
-            exchange.body().readAhead(false);
+            exchange.body().setReadAheadAllowed(false);
             if (IamEndpoint.isIamRequest(head)) {
                 return serveIam(head);
             }
@@ -176,7 +176,7 @@ final class RequestRunner {
         }
 
         private boolean perform(Frontend api, RequestHead head) throws S3Exception, ObjectStoreException, IOException {
-            exchange.body().readAhead(false);
+            exchange.body().setReadAheadAllowed(false);
             Frontend.Routed routed = api.route(head, id, (InetSocketAddress) exchange.channel().localAddress(),
                     exchange.connection().client().getAddress());
             AccountName account = routed.caller().account();
@@ -189,7 +189,7 @@ final class RequestRunner {
                     .map(operation -> new RoutedRequest(account, operation, routed.bucket(), routed.key(), head));
             if (target.isPresent()) {
                 acquireSlot(slots, account);
-                exchange.body().readAhead(true);
+                exchange.body().setReadAheadAllowed(true);
                 exchange.connection().markBusy();
             }
             try (HeapBudget.Share heap = heapBudget.new Share(account)) {
@@ -236,7 +236,7 @@ final class RequestRunner {
             target = Optional.of(new RoutedRequest(routed.account(), routed.operation(), routed.path().bucketName(),
                     routed.path().objectKey(), routed.request().head()));
             acquireSlot(slots, routed.account());
-            exchange.body().readAhead(true);
+            exchange.body().setReadAheadAllowed(true);
             exchange.connection().markBusy();
             try {
                 return routed.operation().isLongRunning() ? executeWithKeepAlive(routed) : send(executeCall(routed));

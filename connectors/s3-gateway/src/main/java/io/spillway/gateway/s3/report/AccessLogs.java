@@ -75,7 +75,7 @@ public final class AccessLogs implements RequestObserver {
         if (request.operation().orElseThrow() == S3Operation.PUT_BUCKET_LOGGING) {
             sources.invalidate(request.bucket().get());
         }
-        sources.get(request.bucket().get(), this::findLoggingSource).ifPresent(source -> {
+        sources.get(request.bucket().get(), this::findLoggingSettings).ifPresent(source -> {
             Instant received = clock.instant().minus(request.duration());
             append(new Partition(source, received.truncatedTo(ChronoUnit.DAYS)),
                     AccessLogRecord.format(request, source.owner, received));
@@ -91,7 +91,7 @@ public final class AccessLogs implements RequestObserver {
         removeDueBatches(Instant.MAX).forEach(this::deliver);
     }
 
-    private Optional<Source> findLoggingSource(ContainerName bucket) {
+    private Optional<Source> findLoggingSettings(ContainerName bucket) {
         try {
             return buckets.find(bucket)
                     .flatMap(found -> BucketLogging.DOCUMENT.findIn(found.documents())

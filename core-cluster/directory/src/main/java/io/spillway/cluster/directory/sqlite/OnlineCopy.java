@@ -30,7 +30,7 @@ public final class OnlineCopy {
     private final LoggedFile file;
     private final Database reader;
     private final String changes = "copy" + COPIES.incrementAndGet();
-    private final int version;
+    private final int schemaVersion;
     private final List<Table> tables;
     private final Deque<Table> remaining;
     /** The last key that was copied of the first remaining table. */
@@ -55,7 +55,7 @@ public final class OnlineCopy {
     private OnlineCopy(LoggedFile file, Database reader, Content content) {
         this.file = file;
         this.reader = reader;
-        this.version = reader.version();
+        this.schemaVersion = reader.version();
         this.tables = Table.allOf(reader).stream().flatMap(table -> content.rowsOf(table).stream()).toList();
         this.remaining = new ArrayDeque<>(tables);
     }
@@ -104,7 +104,7 @@ public final class OnlineCopy {
     private boolean run(Content content) {
         copySchemaObjects("table", content);
         copySchemaObjects("index", content);
-        reader.execute("PRAGMA copy.user_version=" + version);
+        reader.execute("PRAGMA copy.user_version=" + schemaVersion);
         if (readPragma(reader, "page_count") * readPragma(reader, "page_size") <= SMALL_BYTES) {
             return file.runReadStep(reader, _ -> true, _ -> {
                 tables.forEach(table -> reader.execute(table.copyWhere("true")));
@@ -138,7 +138,7 @@ public final class OnlineCopy {
 
     /** Triggers come last, or the copied rows would fire them. */
     private boolean finish(Content content) {
-        boolean sameSchema = reader.version() == version;
+        boolean sameSchema = reader.version() == schemaVersion;
         if (sameSchema) {
             copySchemaObjects("trigger", content);
         }

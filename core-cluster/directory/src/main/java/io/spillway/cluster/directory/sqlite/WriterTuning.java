@@ -17,7 +17,7 @@ final class WriterTuning {
     /** Limits the number of tuned files, which bounds the process's memory. */
     private static final Semaphore SLOTS = new Semaphore(Hardware.detect().poolSize(4, 32, 256));
     /** An idle file keeps its slot for this many flushes. */
-    private static final int GRACE_FLUSHES = 15;
+    private static final int IDLE_FLUSHES_UNTIL_RELEASE = 15;
 
     private volatile int flushesLeft;
 
@@ -35,7 +35,7 @@ final class WriterTuning {
         int kept = Math.clamp(2 * pages * 4096, Database.WAL_SIZE_LIMIT_BYTES, WAL_PAGES * 4096);
         int left = flushesLeft;
         if (left > 0) {
-            flushesLeft = busy ? GRACE_FLUSHES : left - 1;
+            flushesLeft = busy ? IDLE_FLUSHES_UNTIL_RELEASE : left - 1;
             if (!isBoosted()) {
                 SLOTS.release();
                 applyPragmas(writer, Database.CACHE_KIB, Database.AUTOCHECKPOINT_PAGES, Database.WAL_SIZE_LIMIT_BYTES);
@@ -45,7 +45,7 @@ final class WriterTuning {
             }
         } else if (busy && writer.queryFirst("PRAGMA page_count", row -> row.number(1)).orElse(0L) >= LARGE_PAGES
                 && SLOTS.tryAcquire()) {
-            flushesLeft = GRACE_FLUSHES;
+            flushesLeft = IDLE_FLUSHES_UNTIL_RELEASE;
             applyPragmas(writer, CACHE_KIB, WAL_PAGES, kept);
         }
     }

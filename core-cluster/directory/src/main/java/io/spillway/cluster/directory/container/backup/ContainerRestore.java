@@ -207,7 +207,7 @@ public final class ContainerRestore {
         IntentCommands.abandonRecallsKeepingChunks(tx);
         List<UploadId> lost = UploadTable.listOpen(tx.file()).stream()
                 .filter(upload -> UploadTable.listParts(tx.file(), upload).stream()
-                        .anyMatch(part -> isLost(tx.file(), part.write(), volumes)))
+                        .anyMatch(part -> hasLostMetachunk(tx.file(), part.write(), volumes)))
                 .toList();
         lost.forEach(upload -> UploadCommands.discardKeepingChunks(tx, upload));
         return lost.size();
@@ -256,7 +256,7 @@ public final class ContainerRestore {
         for (GarbageNote.WayBack wayBack : note.previousLocations()) {
             Optional<VersionRow> lost = IntentCommands.findGeneration(tx, wayBack.generation())
                     .filter(version -> version.value().placement() == Placement.LOCAL
-                            && isLost(tx.file(), version.rawId(), volumes));
+                            && hasLostMetachunk(tx.file(), version.rawId(), volumes));
             if (lost.isPresent()) {
                 long pack = GarbageTable.packIdOf(tx.file(), note);
                 IntentCommands.abandonMove(tx, lost.get().version());
@@ -269,7 +269,7 @@ public final class ContainerRestore {
         }
     }
 
-    static boolean isLost(Database file, byte[] owner, AvailableVolumes volumes) {
+    static boolean hasLostMetachunk(Database file, byte[] owner, AvailableVolumes volumes) {
         return MetachunkTable.of(file, owner).stream().map(Metachunk::location).anyMatch(volumes::isLost);
     }
 

@@ -170,7 +170,7 @@ public final class ContainerSurvey implements AutoCloseable {
             throws IOException {
         for (VersionRow version : page) {
             if (version.value().placement() == VersionRow.Placement.LOCAL
-                    && ContainerRestore.isLost(file, version.rawId(), volumes)) {
+                    && ContainerRestore.hasLostMetachunk(file, version.rawId(), volumes)) {
                 listener.onLost(new LostObject(container, version.key(), version.version(), version.size()));
             }
         }

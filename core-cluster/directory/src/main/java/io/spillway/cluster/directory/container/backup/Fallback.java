@@ -73,7 +73,8 @@ final class Fallback {
     }
 
     private boolean isLost(VersionRow row) {
-        return row.value().placement() == Placement.LOCAL && ContainerRestore.isLost(tx.file(), row.rawId(), volumes);
+        return row.value().placement() == Placement.LOCAL
+                && ContainerRestore.hasLostMetachunk(tx.file(), row.rawId(), volumes);
     }
 
     /** Returns the time of the first write that is lost, apart from those before the protection. */

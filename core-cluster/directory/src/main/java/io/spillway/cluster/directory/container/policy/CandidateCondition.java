@@ -237,7 +237,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
                 since - VersionTable.LAST_READ_GRANULARITY.toMillis());
         String last = node.count() == 1 ? comparisonSql("v.last_read", Relation.GREATER, since) + " OR " : "";
         boundValues.add(ReadTable.encodeTime(Math.max(0, since)));
-        return "(" + lately + " AND (" + last + ReadTable.isAfter(node.count()) + "))";
+        return "(" + lately + " AND (" + last + ReadTable.readAfterSql(node.count()) + "))";
     }
 
     @Override

@@ -50,7 +50,7 @@ public final class ReadTable {
      * SQL for whether a read of version {@code v}, the latest being 1, came after a {@link #encodeTime} that is bound
      * to it.
      */
-    static String isAfter(int rank) {
+    static String readAfterSql(int rank) {
         return "EXISTS (SELECT 1 FROM heat WHERE version=v.version AND substr(times," + ((rank - 1) * Long.BYTES + 1)
                 + ",8)>?)";
     }

@@ -69,7 +69,7 @@ public final class OtherMembers implements AutoCloseable {
 
     public NodeCalls nodeCallsTo(String address, Duration timeout) {
         return RemoteCalls.createProxy(NodeCalls.class,
-                request -> client(NodeAddress.parse(address)).call("POST", GroupService.NODE, request, timeout));
+                request -> client(NodeAddress.parse(address)).call("POST", GroupService.NODE_PATH, request, timeout));
     }
 
     public GroupMember self() {

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * {@link DirectoryService}.
  */
 public final class GroupService implements NodeCall.Service, NodeCalls {
-    public static final String NODE = DirectoryService.PATH + "node";
+    public static final String NODE_PATH = DirectoryService.PATH + "node";
     public static final String LEADER = DirectoryService.PATH + "leader";
     static final String READ = DirectoryService.PATH + "read";
     static final String SCAN = DirectoryService.PATH + "scan";
@@ -75,7 +75,7 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
         int id = call.parameter("group").map(Integer::parseInt).orElse(GroupMap.ROOT);
         try {
             switch (call.path()) {
-                case NODE -> answer(call, request -> RemoteCalls.serve(NodeCalls.class, this, request));
+                case NODE_PATH -> answer(call, request -> RemoteCalls.serve(NodeCalls.class, this, request));
                 case LEADER, WORK, READ, SCAN ->
                     answer(call, request -> serveAsLeader(call, request, requireReplica(id)));
                 default -> new DirectoryService(requireReplica(id), containers, groups).serve(call);
