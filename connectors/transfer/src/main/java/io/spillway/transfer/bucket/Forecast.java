@@ -81,9 +81,12 @@ public record Forecast(List<PolicyVersion> policies, InstantSource clock, Import
                         rule -> (rule.isHold() || rule.retains()) && rule.when().folderDepths().findAny().isPresent());
     }
 
-    /** An expiry wins over a move. */
     Optional<Effect> effectOf(Facts facts) {
-        Instant now = clock.instant();
+        return effectOf(policies, facts, clock.instant());
+    }
+
+    /** Returns what the policies would do with an object. An expiry wins over a move. */
+    public static Optional<Effect> effectOf(List<PolicyVersion> policies, Facts facts, Instant now) {
         Optional<Effect> move = Optional.empty();
         for (PolicyVersion policy : policies) {
             if (Evaluator.evaluate(policy, facts, now) instanceof Verdict.Apply verdict) {

@@ -1,0 +1,8 @@
+/**
+ * Offloads, which copy only the files of a share that a policy would tier, and end when those are safe in a target.
+ * {@code DueFiles} selects the files, {@code FolderOffload} copies them, and {@code OffloadedShares} remembers the shares.
+ */
+@NullMarked
+package io.spillway.transfer.offload;
+
+import org.jspecify.annotations.NullMarked;
