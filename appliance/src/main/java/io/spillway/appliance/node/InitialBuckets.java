@@ -13,13 +13,15 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.cluster.api.registry.StateStore;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Creates each configured bucket once in the life of a cluster, so a bucket that a client deletes stays deleted. */
 final class InitialBuckets {
     private static final Logger LOG = LoggerFactory.getLogger(InitialBuckets.class);
-    private static final String MARKER = "initial-bucket/";
+    private static final RowCodec<String> MARKERS = RowLayout.INITIAL_BUCKET.ofText();
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private InitialBuckets() {}
@@ -27,9 +29,9 @@ final class InitialBuckets {
     static void create(List<ContainerName> buckets, ObjectStore store, StateStore markers, Clock clock) {
         for (ContainerName bucket : buckets) {
             try {
-                if (markers.find(MARKER + bucket).isEmpty()) {
+                if (!MARKERS.in(markers).contains(bucket.toString())) {
                     createIfAbsent(bucket, store, clock);
-                    markers.save(MARKER + bucket, "created");
+                    MARKERS.in(markers).put(bucket.toString(), "created");
                 }
             } catch (ObjectStoreException e) {
                 // A full disk, a quota or a read-only site must not keep the node from serving what it has.
@@ -42,7 +44,8 @@ final class InitialBuckets {
             throws ObjectStoreException {
         AccountPrincipal owner = new AccountPrincipal(AccountName.DEFAULT, "configuration", KeyRights.ALL);
         try {
-            store.createContainer(new RequestContext(owner, MARKER + bucket, clock.instant().plus(TIMEOUT)), bucket,
+            store.createContainer(new RequestContext(owner, MARKERS.prefix() + bucket, clock.instant().plus(TIMEOUT)),
+                    bucket,
                     Optional.empty());
             LOG.info("Created bucket {}", bucket);
         } catch (ObjectStoreException.ContainerExists e) {

@@ -54,6 +54,10 @@ class ReleasedRowsTest {
                 new Row("cluster.upkeep.Job#ROWS", "job/repair/1", "1000 2000 bucket owner 3 a=1,b=2 a reason"),
                 new Row("cluster.upkeep.VolumeSweeper#ROWS", "sweep/1", T1 + " " + Instant.MIN + " " + T2),
                 new Row("cluster.upkeep.ChunkScrubber#ROWS", "damaged/b/o/0", "1000\nphotos/a key\ntwo\nlines"),
+                new Row("tier.audit.AuditState#ROWS", "audit/cold/figures", "print\tobjects\t7\nprint\treached\t"),
+                new Row("statistics.TimeSeries#ROWS", "statistics/hour/1", "10 +reads=3.0\n20"),
+                new Row("identity.store.EntityAuthors#ROWS", "iam/document/lab/1-authors",
+                        "KEY AK 0123456789abcdef;ROOT=7;"),
                 new Row("cluster.upkeep.NodeGeneration#COUNTS", "generation/1", "7"),
                 new Row("cluster.store.RestoreEvents#ROWS", "restore-event/photos/b/v", T1 + " a key"),
                 new Row("tier.protect.ProtectedList#ROWS", "protected/1", "history " + T1),
@@ -97,5 +101,13 @@ class ReleasedRowsTest {
                 4L, Action.COPY, 5L, Action.GONE, 6L, Action.SKIPPED, 7L));
         assertThat(counts).as("a new action needs a field behind those of format 25, or checkpoints lose its count")
                 .containsOnlyKeys(Action.values());
+    }
+
+    @Test
+    void aLineBreakInTheExampleOfAnAuditDoesNotMakeItsRowUnreadable() throws Exception {
+        Row row = new Row("tier.audit.AuditState#ROWS", "audit/cold/figures",
+                "p\texample foreign\ta\nb\np\tforeign\t1");
+
+        assertThat(row.rewrite(row.codec(), row.text)).isEqualTo("p\texample foreign\ta b\np\tforeign\t1");
     }
 }

@@ -9,10 +9,14 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.api.state.TypedTable;
 
 /**
  * Samples in four resolutions, each a ring of replicated rows. A closed interval is summed up from the next finer ring;
@@ -20,6 +24,11 @@ import io.spillway.cluster.api.registry.StateStore;
  * can continue.
  */
 public final class TimeSeries {
+    /** Decodes only the time of each line, since most readers need few of the samples. */
+    private static final RowCodec<Map<Long, String>> ROWS = RowLayout.SAMPLES.of(
+            (_, text) -> text.lines()
+                    .collect(Collectors.toMap(Sample::timeOf, line -> line, (_, last) -> last, TreeMap::new)),
+            lines -> String.join("\n", lines.values()));
     private static final int SAMPLES_PER_ROW = 6;
     /** Bounds the samples that wait while the metadata cannot be written. */
     private static final int MAX_UNSAVED = 60;
@@ -50,8 +59,8 @@ public final class TimeSeries {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        private String prefix() {
-            return "statistics/" + label() + "/";
+        private TypedTable<Map<Long, String>> ringIn(StateStore store) {
+            return ROWS.under(label() + "/").in(store);
         }
     }
 
@@ -96,8 +105,8 @@ public final class TimeSeries {
                 }
             }
             for (long row : changed) {
-                rows.save(range.prefix() + row % (range.points / SAMPLES_PER_ROW + 1),
-                        String.join("\n", stored.subMap(row * span, (row + 1) * span).values()));
+                range.ringIn(rows).put(Long.toString(row % (range.points / SAMPLES_PER_ROW + 1)),
+                        stored.subMap(row * span, (row + 1) * span));
             }
         }
         unsaved.removeAll(saving);
@@ -105,8 +114,7 @@ public final class TimeSeries {
 
     private NavigableMap<Long, String> stored(Range range, long now) {
         NavigableMap<Long, String> lines = new TreeMap<>();
-        rows.list(range.prefix()).values().stream().flatMap(String::lines)
-                .forEach(line -> lines.put(Sample.timeOf(line), line));
+        range.ringIn(rows).forEach((_, row) -> lines.putAll(row));
         return new TreeMap<>(lines.headMap(now, true));
     }
 

@@ -21,6 +21,7 @@ import io.spillway.functions.api.Deployments;
 import io.spillway.functions.api.FunctionException;
 import io.spillway.functions.api.FunctionId;
 import io.spillway.functions.api.Trigger;
+
 /** The deployed functions and quotas, in memory. The first reader after a change loads them again, so nothing polls. */
 public final class FunctionCatalog implements Deployments {
     static final String CURRENT = "current/";
@@ -72,7 +73,7 @@ public final class FunctionCatalog implements Deployments {
 
     /** Returns the versions newest first, or none if the function is missing or unreadable. */
     public List<FunctionVersion> versions(FunctionId id) {
-        return Json.read(rows, id.account() + "/" + VERSIONS + id.name(), FunctionVersion[].class).map(Arrays::asList)
+        return Json.read(rows, id.account() + "/" + VERSIONS + id.name(), Json.VERSIONS).map(Arrays::asList)
                 .orElseGet(() -> readCurrent(id).stream().toList());
     }
 
@@ -117,7 +118,7 @@ public final class FunctionCatalog implements Deployments {
             String[] parts = name.split("/", 2);
             var account = new AccountName(parts[0]);
             if (parts[1].equals(QUOTA)) {
-                Json.read(rows, name, FunctionQuota.class).ifPresent(quota -> quotas.put(account, quota));
+                Json.read(rows, name, Json.QUOTA).ifPresent(quota -> quotas.put(account, quota));
             } else if (parts[1].startsWith(CURRENT) || parts[1].startsWith(VERSIONS)) {
                 var id = new FunctionId(account, parts[1].split("/", 2)[1]);
                 // A single unreadable row is no function: its name is what was damaged.
@@ -144,7 +145,7 @@ public final class FunctionCatalog implements Deployments {
     }
 
     private Optional<FunctionVersion> readCurrent(FunctionId id) {
-        return Json.read(rows, id.account() + "/" + CURRENT + id.name(), FunctionVersion.class);
+        return Json.read(rows, id.account() + "/" + CURRENT + id.name(), Json.CURRENT);
     }
 
     private static List<Trigger> triggers(FunctionVersion version, List<Trigger> declared, List<ContainerName> owned) {

@@ -20,6 +20,7 @@ import io.spillway.functions.api.Invocation;
 import io.spillway.functions.api.Trigger;
 import io.spillway.functions.runtime.ModuleCheck;
 import io.spillway.functions.runtime.WasmRuntime;
+
 /** Deploys, rolls back and removes functions. Only the leader calls it, so a lock serialises the changes. */
 public final class FunctionRegistry {
     private static final int KEPT_VERSIONS = 10;
@@ -81,7 +82,7 @@ public final class FunctionRegistry {
             throw new FunctionException(
                     "the quota is out of range; choose 0 to " + MAX_FUNCTIONS + " functions and up to 1GiB of modules");
         }
-        rows.write(account, Map.of(FunctionCatalog.QUOTA, Json.encode(quota)));
+        rows.write(account, Map.of(FunctionCatalog.QUOTA, Json.QUOTA.encode(quota)));
     }
 
     public Stream<FunctionId> functionsOf(AccountName account) {
@@ -131,7 +132,8 @@ public final class FunctionRegistry {
         awaitWritable(id.account());
         List<FunctionVersion> versions = withNewVersion(id, sha256, wasm.length, settings);
         modules.write(id.account(), sha256, wasm);
-        write(id, Json.encode(versions.getFirst()), Json.encode(versions));
+        write(id, Json.CURRENT.encode(versions.getFirst()),
+                Json.VERSIONS.encode(versions.toArray(FunctionVersion[]::new)));
         return versions.getFirst();
     }
 

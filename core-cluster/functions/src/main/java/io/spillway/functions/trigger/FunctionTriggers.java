@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ChangeFollower.Backlog;
@@ -23,6 +22,8 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.functions.api.Deployment;
 import io.spillway.functions.api.Deployments;
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FunctionTriggers implements AutoCloseable {
     /** Lists the functions that have stored state. */
-    private static final String INDEX = "function-trigger-index/";
+    private static final RowCodec<FunctionId> INDEX = RowLayout.ACTIVE_FUNCTION.of(
+            (id, _) -> new FunctionId(new AccountName(id.split("/", 2)[0]), id.split("/", 2)[1]), _ -> "active");
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
     private static final Duration LAG_ALARM_THRESHOLD = Duration.ofMinutes(15);
@@ -124,7 +126,7 @@ public final class FunctionTriggers implements AutoCloseable {
     }
 
     private boolean isUnused() {
-        return deployments.current().isEmpty() && ports.stateStore.list(INDEX).isEmpty();
+        return deployments.current().isEmpty() && INDEX.in(ports.stateStore).ids().isEmpty();
     }
 
     /** Applies a deployment or a removal on the leader. Every write after it returns triggers the current version. */
@@ -193,9 +195,7 @@ public final class FunctionTriggers implements AutoCloseable {
         int subscriptions = functions.stream().mapToInt(function -> ActiveFunction.buckets(function.triggers()).size())
                 .sum();
         window = Math.clamp(TOTAL_WINDOW / Math.max(1, subscriptions), MIN_WINDOW, MAX_WINDOW);
-        Set<FunctionId> removed = ports.stateStore.list(INDEX).keySet().stream().map(name -> name.split("/"))
-                .map(parts -> new FunctionId(new AccountName(parts[1]), parts[2]))
-                .collect(Collectors.toCollection(HashSet::new));
+        Set<FunctionId> removed = new HashSet<>(INDEX.in(ports.stateStore).all().values());
         if (!isRoot()) {
             removed = new HashSet<>(active.keySet());
         }
@@ -203,7 +203,7 @@ public final class FunctionTriggers implements AutoCloseable {
         for (Deployment function : functions) {
             try {
                 if (!removed.remove(function.id()) && isRoot()) {
-                    ports.stateStore.save(INDEX + function.id(), "active");
+                    INDEX.in(ports.stateStore).put(function.id().toString(), function.id());
                 }
                 activate(function);
             } catch (ObjectStoreException | RuntimeException e) {
@@ -216,7 +216,7 @@ public final class FunctionTriggers implements AutoCloseable {
                 reconciled.remove(id);
                 if (isRoot()) {
                     ActiveFunction.purge(ports, id);
-                    ports.stateStore.delete(INDEX + id);
+                    INDEX.in(ports.stateStore).delete(id.toString());
                 }
             } catch (ObjectStoreException | RuntimeException e) {
                 failures.put(id, e);

@@ -10,11 +10,17 @@ import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.access.Authorship;
 import io.spillway.cluster.api.access.Lineage;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 
 /**
  * Who wrote each part of an entity. It is derived from the difference that a change makes, so no action can forget it.
  */
 public record EntityAuthors(Map<Part, Authorship> parts) {
+    private static final RowCodec<List<Map.Entry<Part, Authorship>>> ROWS = RowLayout.IAM_AUTHORS.ofLines(
+            row -> Map.entry(new Part(Kind.valueOf(row.text("kind")), row.text("name")),
+                    Authorship.decode(row.text("record"))),
+            part -> List.of(part.getKey().kind, part.getKey().name, part.getValue().encode()));
     public static final EntityAuthors NONE = new EntityAuthors(Map.of());
 
     /** The names are stored. */
@@ -109,14 +115,12 @@ public record EntityAuthors(Map<Part, Authorship> parts) {
     }
 
     String encode() {
-        return parts.entrySet().stream()
-                .map(part -> part.getKey().kind + " " + part.getKey().name + " " + part.getValue().encode()).sorted()
-                .collect(Collectors.joining("\n"));
+        return ROWS.encode(parts.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey(Comparator.comparing(part -> part.kind + " " + part.name))).toList());
     }
 
-    static EntityAuthors decode(String text) {
-        return new EntityAuthors(text.lines().map(line -> line.split(" ", 3))
-                .collect(Collectors.toMap(field -> new Part(Kind.valueOf(field[0]), field[1]),
-                        field -> Authorship.decode(field[2]))));
+    static EntityAuthors decode(String row, String text) {
+        return new EntityAuthors(
+                ROWS.decode(row, text).stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
     }
 }

@@ -16,11 +16,15 @@ import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 
 /**
  * The IAM entities of all accounts. They are loaded on first use, and an account is loaded again when it has changed.
  */
 public final class EntityStore {
+    private static final RowCodec<Entity> ROWS = RowLayout.IAM_ENTITY
+            .of((_, text) -> StoredJson.decode(text, Entity.class), StoredJson::encode);
     private static final int MAX_ACCOUNT_BYTES = 2 << 20;
     /** Every node holds all entities in memory, and they are sent to the standby in one call. */
     private static final int MAX_TOTAL_BYTES = 8 << 20;
@@ -94,8 +98,8 @@ public final class EntityStore {
 
     /** Adds or replaces an entity; false if the account has changed since this snapshot of it. */
     public boolean put(AccountEntities account, Entity entity, Lineage author, long now) throws IamException {
-        String document = StoredJson.encode(entity);
-        int growth = bytes(document) - account.byId(entity.id()).map(old -> bytes(StoredJson.encode(old))).orElse(0);
+        String document = ROWS.encode(entity);
+        int growth = bytes(document) - account.byId(entity.id()).map(old -> bytes(ROWS.encode(old))).orElse(0);
         boolean revokes = growth <= MINOR_GROWTH
                 && account.byId(entity.id()).filter(old -> !old.keys().equals(entity.keys())).isPresent();
         EntityAuthors former = account.authors(entity);
@@ -143,7 +147,7 @@ public final class EntityStore {
             if (after == null) {
                 rows.putAll(rows(id, "", EntityAuthors.NONE));
             } else if (!after.equals(before)) {
-                rows.putAll(rows(id, StoredJson.encode(after), authors.getOrDefault(id, account.authors(before))));
+                rows.putAll(rows(id, ROWS.encode(after), authors.getOrDefault(id, account.authors(before))));
             }
         });
         return rows.isEmpty() || write(account, rows);
@@ -220,9 +224,9 @@ public final class EntityStore {
         Map<String, EntityAuthors> authors = new HashMap<>();
         stored.forEach((id, text) -> {
             if (id.endsWith(Authorship.SUFFIX)) {
-                authors.put(id.replace(Authorship.SUFFIX, ""), EntityAuthors.decode(text));
+                authors.put(id.replace(Authorship.SUFFIX, ""), EntityAuthors.decode(name + "/" + id, text));
             } else {
-                entities.put(id, StoredJson.decode(text, Entity.class));
+                entities.put(id, ROWS.decode(name + "/" + id, text));
             }
         });
         return new AccountEntities(name, revision, entities, authors,

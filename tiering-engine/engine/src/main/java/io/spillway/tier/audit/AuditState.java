@@ -12,9 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
 import io.spillway.tier.audit.AuditReport.Figure;
@@ -22,6 +25,13 @@ import io.spillway.tier.targets.Target;
 
 /** The persistent progress of one target's audit. It is thread-safe. */
 final class AuditState {
+    private static final RowCodec<List<Line>> LINES = RowLayout.AUDIT.ofLines(
+            row -> new Line(row.text("fingerprint"), row.text("name"), row.text("value")),
+            line -> List.of(line.fingerprint, line.name, line.value));
+    /** Format 25 stored the line breaks of a value, so a line without all fields is the rest of an example. */
+    static final RowCodec<List<Line>> ROWS = RowLayout.AUDIT.of(
+            (id, text) -> LINES.decode(id, text.replaceAll("[\\r\\n](?![^\\t\\r\\n]*\\t[^\\t\\r\\n]*\\t)", " ")),
+            LINES::encode);
     private static final String BEGAN = "began";
     private static final String ENDED = "ended";
     private static final String CURSOR_KEY = "reached";
@@ -48,19 +58,24 @@ final class AuditState {
     private List<FaultSummary> faults = List.of();
     private boolean requested;
 
+    /** One stored value. Examples quote keys of the target, whose line breaks would end the line. */
+    record Line(String fingerprint, String name, String value) {
+        Line {
+            value = value.replace('\n', ' ').replace('\r', ' ');
+        }
+    }
+
     /**
      * Loads the saved state.
      *
      * @param fingerprint the target's fingerprint; state of another target with the same name is ignored
-     * @param texts the rows that {@link #toRows} returned
+     * @param rows the rows that {@link #toRows} returned
      */
-    AuditState(String target, String fingerprint, Collection<String> texts) {
+    AuditState(String target, String fingerprint, Collection<List<Line>> rows) {
         this.target = target;
         this.fingerprint = fingerprint;
-        String begin = fingerprint + "\t";
-        texts.stream().flatMap(String::lines).filter(line -> line.startsWith(begin))
-                .map(line -> line.substring(begin.length()).split("\t", 2))
-                .forEach(line -> values.put(line[0], line[1]));
+        rows.stream().flatMap(List::stream).filter(line -> line.fingerprint.equals(fingerprint))
+                .forEach(line -> values.put(line.name, line.value));
     }
 
     boolean belongsTo(Target now) {
@@ -71,12 +86,11 @@ final class AuditState {
      * Encodes the state as one row of figures and one row per suspect container, since a lost target may have very
      * many.
      */
-    synchronized Map<String, String> toRows() {
-        Map<String, String> texts = new TreeMap<>();
-        values.forEach((name, value) -> texts.merge(
-                name.startsWith(SUSPECT_PREFIX) ? name.substring(SUSPECT_PREFIX.length()) : "figures",
-                fingerprint + "\t" + name + "\t" + value, (lines, line) -> lines + "\n" + line));
-        return texts;
+    synchronized Map<String, List<Line>> toRows() {
+        return values.entrySet().stream().map(value -> new Line(fingerprint, value.getKey(), value.getValue()))
+                .collect(Collectors.groupingBy(line -> line.name.startsWith(SUSPECT_PREFIX)
+                        ? line.name.substring(SUSPECT_PREFIX.length())
+                        : "figures", TreeMap::new, Collectors.toList()));
     }
 
     /** Begins a new audit. Suspect containers stay suspect until they are verified. */

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -25,6 +24,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
@@ -40,7 +40,6 @@ public final class Auditor {
     /** How often to check for due or interrupted audits. */
     static final Duration POLL_INTERVAL = Duration.ofMinutes(10);
     private static final int PAGE_SIZE = 500;
-    private static final String KEY_PREFIX = "audit/";
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
 
     private final AuditPorts ports;
@@ -124,8 +123,8 @@ public final class Auditor {
         if (marked.isEmpty()) {
             return;
         }
-        boolean isNew = marked.stream().anyMatch(bucket -> ports.stateStore().find(keyPrefix(target) + bucket)
-                .isEmpty());
+        boolean isNew = marked.stream()
+                .anyMatch(bucket -> !rows(ports.stateStore(), target.name()).contains(bucket.toString()));
         marked.forEach(state::markSuspect);
         saveState(target, state);
         for (ContainerRef bucket : marked) {
@@ -201,8 +200,7 @@ public final class Auditor {
     /** The containers in which a target's last audit could not read everything, by its stored state. */
     public static Set<ContainerRef> suspectContainers(StateStore stateStore, TargetRecord target) {
         return Set.copyOf(
-                new AuditState(target.name(), target.fingerprint(), stateStore.list(KEY_PREFIX + target.name() + "/")
-                        .values())
+                new AuditState(target.name(), target.fingerprint(), rows(stateStore, target.name()).all().values())
                         .suspectContainers());
     }
 
@@ -422,28 +420,28 @@ public final class Auditor {
     private AuditState state(Target target) {
         return states.compute(target.name(), (name, known) -> known != null && known.belongsTo(target)
                 ? known
-                : new AuditState(name, target.fingerprint(), ports.stateStore().list(keyPrefix(target)).values()));
+                : new AuditState(name, target.fingerprint(), rows(ports.stateStore(), name).all().values()));
     }
 
-    private static String keyPrefix(Target target) {
-        return KEY_PREFIX + target.name() + "/";
+    private static TypedTable<List<AuditState.Line>> rows(StateStore store, String target) {
+        return AuditState.ROWS.under(target + "/").in(store);
     }
 
     private synchronized void saveState(Target target, AuditState state) throws ObjectStoreException {
         if (!ports.isLeader().getAsBoolean()) {
             throw new ObjectStoreException.Unavailable("another node continues the audit", POLL_INTERVAL);
         }
-        Map<String, String> before = ports.stateStore().list(keyPrefix(target));
-        Map<String, String> now = new TreeMap<>();
-        state.toRows().forEach((name, text) -> now.put(keyPrefix(target) + name, text));
-        for (Map.Entry<String, String> text : now.entrySet()) {
-            if (!text.getValue().equals(before.get(text.getKey()))) {
-                ports.stateStore().save(text.getKey(), text.getValue());
+        var rows = rows(ports.stateStore(), target.name());
+        Map<String, List<AuditState.Line>> before = rows.all();
+        Map<String, List<AuditState.Line>> now = state.toRows();
+        for (var row : now.entrySet()) {
+            if (!row.getValue().equals(before.get(row.getKey()))) {
+                rows.put(row.getKey(), row.getValue());
             }
         }
         for (String name : before.keySet()) {
             if (!now.containsKey(name)) {
-                ports.stateStore().delete(name);
+                rows.delete(name);
             }
         }
     }

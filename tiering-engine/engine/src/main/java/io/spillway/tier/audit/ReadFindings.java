@@ -9,6 +9,9 @@ import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Doubt;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
@@ -22,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * marker for each target and bucket tells the leader where to look, because only the leader writes an audit's state.
  */
 record ReadFindings(AuditPorts ports) {
-    private static final String PREFIX = "corrupt/";
+    private static final RowCodec<String> MARKERS = RowLayout.CORRUPT_READ.ofText();
     private static final Logger LOG = LoggerFactory.getLogger(ReadFindings.class);
 
     void store(ContainerRef bucket, VersionId version, RemoteCopy copy) {
@@ -50,8 +53,8 @@ record ReadFindings(AuditPorts ports) {
                                 new Proof(last.grade(), last.at(), Optional.of(doubt)))));
             }
             for (String target : audited) {
-                if (isNew || ports.stateStore().find(markerKey(target, bucket)).isEmpty()) {
-                    ports.stateStore().save(markerKey(target, bucket), ports.time().instant().toString());
+                if (isNew || !markersOf(target).contains(bucket.toString())) {
+                    markersOf(target).put(bucket.toString(), ports.time().instant().toString());
                 }
             }
         } catch (ObjectStoreException | RuntimeException e) {
@@ -63,20 +66,18 @@ record ReadFindings(AuditPorts ports) {
 
     /** Returns the markers of all targets. The result changes with each new finding. */
     Map<String, String> markers() {
-        return ports.stateStore().list(PREFIX);
+        return MARKERS.in(ports.stateStore()).all();
     }
 
     List<ContainerRef> markedBuckets(String target) {
-        String prefix = PREFIX + target + "/";
-        return ports.stateStore().list(prefix).keySet().stream()
-                .map(name -> new ContainerRef(name.substring(prefix.length()))).toList();
+        return markersOf(target).ids().stream().map(ContainerRef::new).toList();
     }
 
     void removeMarker(String target, ContainerRef bucket) throws ObjectStoreException {
-        ports.stateStore().delete(markerKey(target, bucket));
+        markersOf(target).delete(bucket.toString());
     }
 
-    private static String markerKey(String target, ContainerRef bucket) {
-        return PREFIX + target + "/" + bucket;
+    private TypedTable<String> markersOf(String target) {
+        return MARKERS.under(target + "/").in(ports.stateStore());
     }
 }

@@ -19,6 +19,8 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
+import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.xml.XmlElement;
 import org.slf4j.Logger;
@@ -27,12 +29,11 @@ import org.slf4j.LoggerFactory;
 /** Writes each enabled inventory once per UTC day, or per week from Sunday. Checkpoints survive a change of leader. */
 public final class InventoryScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(InventoryScheduler.class);
-    private static final String CHECKPOINT = "s3-inventory/";
     private static final Duration RETRY = Duration.ofHours(1);
 
     private final ObjectStore store;
     private final BucketCatalog buckets;
-    private final StateStore checkpoints;
+    private final TypedTable<String> checkpoints;
     private final Clock clock;
     private final Runnable onFailure;
     private final DeliveryAlarms alarms;
@@ -44,7 +45,7 @@ public final class InventoryScheduler {
         this.alarms = alarms;
         this.store = store;
         this.buckets = buckets;
-        this.checkpoints = checkpoints;
+        this.checkpoints = RowLayout.INVENTORY.ofText().in(checkpoints);
         this.clock = clock;
         this.onFailure = onFailure;
     }
@@ -52,10 +53,10 @@ public final class InventoryScheduler {
     /** Writes the reports that are due. Call it on the leader, from one thread at a time. */
     public void writeDue() throws ObjectStoreException {
         retryTimes.values().removeIf(clock.instant()::isAfter);
-        Set<String> obsolete = new HashSet<>(checkpoints.list(CHECKPOINT).keySet());
+        Set<String> obsolete = new HashSet<>(checkpoints.ids());
         for (ContainerName bucket : buckets.names()) {
             for (XmlElement inventory : loadInventoryConfigurations(bucket)) {
-                String name = CHECKPOINT + bucket + "/" + inventory.requireText("Id");
+                String name = bucket + "/" + inventory.requireText("Id");
                 obsolete.remove(name);
                 if (inventory.requireText("IsEnabled").equals("true") && !retryTimes.containsKey(name)) {
                     writeIfDue(name, bucket, inventory);
@@ -89,7 +90,7 @@ public final class InventoryScheduler {
         var report = new DeliveryAlarms.Report(bucket, inventory.requireText("Id"));
         try {
             new InventoryReport(store, clock, bucket, inventory).write();
-            checkpoints.save(name, period);
+            checkpoints.put(name, period);
             alarms.recordSuccess(report);
         } catch (S3Exception | ObjectStoreException | IOException e) {
             onFailure.run();

@@ -63,6 +63,18 @@ public enum RowLayout {
     NODE_REVERT("reverted/NODE", Notation.VALUE),
     MISSING_MOUNTS("lacks-folders/NODE", Notation.VALUE),
     DENIED_MOUNTS("lacks-folders/denied/NODE", Notation.VALUE),
+    AUDIT("audit/TARGET/PART", Notation.TABS, "fingerprint name value*"),
+    CORRUPT_READ("corrupt/TARGET/BUCKET", Notation.VALUE),
+    SAMPLES("statistics/RANGE/SLOT", Notation.WORDS),
+    INITIAL_BUCKET("initial-bucket/BUCKET", Notation.VALUE),
+    INVENTORY("s3-inventory/BUCKET/ID", Notation.VALUE),
+    IAM_ENTITY("iam/document/ACCOUNT/ID", Notation.JSON),
+    IAM_AUTHORS("iam/document/ACCOUNT/ID-authors", Notation.WORDS, "kind name record*"),
+    FUNCTION("deployment/ACCOUNT/current/NAME", Notation.JSON),
+    FUNCTION_VERSIONS("deployment/ACCOUNT/versions/NAME", Notation.JSON),
+    FUNCTION_QUOTA("deployment/ACCOUNT/quota", Notation.JSON),
+    ACTIVE_FUNCTION("function-trigger-index/FUNCTION", Notation.VALUE),
+    ALERT_CHANNEL("alert-channel/NAME", Notation.JSON),
     ALERT_LOG("alert-log/CHANNEL", Notation.JSON);
     // spotless:on
 
@@ -103,6 +115,11 @@ public enum RowLayout {
     public <T> RowCodec<List<T>> ofLines(Function<RowFields, T> reader, Function<T, List<?>> writer) {
         return of((_, text) -> text.lines().map(this::split).map(reader).toList(),
                 values -> values.stream().map(value -> join(writer.apply(value))).collect(Collectors.joining("\n")));
+    }
+
+    /** Creates a codec for markers, whose text is at most compared. */
+    public RowCodec<String> ofText() {
+        return of((_, text) -> text, text -> text);
     }
 
     public RowCodec<Long> ofNumber() {
