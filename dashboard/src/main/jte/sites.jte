@@ -36,7 +36,7 @@
 <p class="notice bad"><strong>Needs attention.</strong> ${Words.capitalize(sites.site().problem())}.</p>
 @endif
 @if(sites.site().left() > 0)
-<p class="notice bad"><strong>Needs attention.</strong> ${Words.count(sites.site().left(), "change")} of the former primary did not replicate before the failover. List these divergent writes with <code>spillway site left-behind list</code>.</p>
+<p class="notice bad"><strong>Needs attention.</strong> ${Words.count(sites.site().left(), "change")} of the former primary did not replicate before the failover. List these divergent writes with <code>spillway site divergent list</code>.</p>
 @endif
 <div class="columns">
 <section>

@@ -173,11 +173,11 @@ final class SiteAlarms {
                                     ? ""
                                     : ", including " + changes.unmerged()
                                             + " locks or exemptions that are not in force yet")
-                            + "; see them with: spillway site left-behind list, then take or drop them");
+                            + "; see them with: spillway site divergent list, then take or drop them");
         } else if (here + there > 0) {
             alarms.raise(leftBehindSubject(site), here + there + " objects were written "
                     + (there == 0 ? "only here before the other site" : "only at the other site before this one")
-                    + " was promoted; see them with: spillway site left-behind list, then take or drop them");
+                    + " was promoted; see them with: spillway site divergent list, then take or drop them");
         } else {
             alarms.clear(leftBehindSubject(site));
         }

@@ -263,7 +263,7 @@ final class TwoSites implements Tour {
         narration.printLine("Both sites hold the same %,d versions (%s).".formatted(
                 proof.buckets().stream().mapToLong(ProvenAnswer::slots).sum() - late,
                 new DataSize(proof.buckets().stream().mapToLong(ProvenAnswer::bytes).sum())));
-        narration.printCommand(formatSiteCommand(PARIS, "site", "left-behind", "list", BUCKET));
+        narration.printCommand(formatSiteCommand(PARIS, "site", "divergent", "list", BUCKET));
         Set<String> setAside = paris.administration().listUnreplicatedKeys(BUCKET);
         Map<ObjectName, StoredObject> inPlace = missing.stream()
                 .filter(object -> !setAside.contains(object.name().key()))

@@ -131,6 +131,10 @@ final class BillOptions {
         }
     }
 
+    private static boolean isUnknownTarget(Problem problem, CheckResult withAnyTarget) {
+        return !(withAnyTarget instanceof CheckResult.Rejected(List<Problem> others) && others.contains(problem));
+    }
+
     private BillAnswer estimateFromInventory(PolicyFile file, Path list, PrintWriter err) throws Exception {
         var request = new BillRequest(targets, staying, readRate, growth == 0
                 ? new Growth.None()
@@ -142,12 +146,13 @@ final class BillOptions {
         PriceBooks books = PriceBooks.builtIn();
         BillingTerms terms = request.terms(Instant.now(), books, Map.of(), Map.of(), BillRequest.DEFAULT_LAYOUT)
                 .withMarket(request.providerTariffs(books));
-        Policy policy = switch (new PolicyChecker().check(file.format(), targets.keySet(),
-                BreakEven.of(terms.targets(), terms.sourceTariff(), terms.layout()))) {
+        var checker = new PolicyChecker();
+        var breakEven = BreakEven.of(terms.targets(), terms.sourceTariff(), terms.layout());
+        Policy policy = switch (checker.check(file.format(), targets.keySet(), breakEven)) {
             case CheckResult.Accepted(Policy accepted) -> accepted;
             case CheckResult.Rejected(List<Problem> problems) -> throw new RefusedException(problems.getFirst().render(
                     file.path().toString(), file.format()).strip()
-                    + (problems.getFirst().message().startsWith("unknown target")
+                    + (isUnknownTarget(problems.getFirst(), checker.check(file.format(), breakEven))
                             ? "; or say where it is, with --target NAME=PROVIDER:REGION:CLASS"
                             : ""));
         };

@@ -121,7 +121,7 @@ final class CommandTree {
                             new Branch("restore", RestoreCommand::new)),
 
                     new Branch("site", SiteCommand::new,
-                            new Branch("left-behind", LeftBehindCommand::new),
+                            new Branch("divergent", LeftBehindCommand::new),
                             new Branch("settings", SiteSettingsCommand::new),
                             new Branch("launch", RentedSiteCommands.LaunchCommand::new),
                             new Branch("start", RentedSiteCommands.StartCommand::new),

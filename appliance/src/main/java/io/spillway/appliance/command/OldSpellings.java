@@ -47,6 +47,7 @@ final class OldSpellings {
             rollback = bucket rollback
             salvage = bucket salvage
             search = object search
+            site left-behind = site divergent
             site move = site set-endpoint
             stats = cluster stats
             target pace = target limit
@@ -63,7 +64,7 @@ final class OldSpellings {
 
     /** The flags of earlier releases. No current command has a flag of one of these names. */
     private static final Map<String, String> RENAMED_FLAGS = Map.of("--staying", "--local-cost", "--inside",
-            "--allow-private");
+            "--allow-private", "--stay", "--keep-local");
 
     record Renamed(String old, String current) {}
 

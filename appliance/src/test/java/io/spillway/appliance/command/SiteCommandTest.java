@@ -51,6 +51,6 @@ class SiteCommandTest {
     @Test
     void whatWaitsForADecisionIsNamed() {
         assertThat(SiteCommand.format(site(NOW, 0, 3), 10))
-                .contains("left behind by a lost site: 3 changes; see them with: spillway site left-behind list");
+                .contains("left behind by a lost site: 3 changes; see them with: spillway site divergent list");
     }
 }

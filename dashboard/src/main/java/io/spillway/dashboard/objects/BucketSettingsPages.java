@@ -115,8 +115,8 @@ public class BucketSettingsPages {
         try {
             return visit.call(S3Calls.read(bucket, kind));
         } catch (RefusedException e) {
-            if (e.status() != HttpStatus.NOT_FOUND.getCode()
-                    || String.valueOf(e.getMessage()).endsWith("(NoSuchBucket)")) {
+            // Every bucket has a versioning state, so a 404 for that means that the bucket does not exist.
+            if (e.status() != HttpStatus.NOT_FOUND.getCode() || kind.equals("versioning")) {
                 throw e;
             }
             return NONE;

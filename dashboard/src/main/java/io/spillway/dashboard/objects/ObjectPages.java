@@ -257,7 +257,7 @@ public class ObjectPages {
                 return Words.capitalize(remedy);
             }
             if (history.staysForGood()) {
-                return "It was recalled indefinitely, so no rule moves it out or deletes it. A recall with --stay"
+                return "It was recalled indefinitely, so no rule moves it out or deletes it. A recall with --keep-local"
                         + " 0s ends that.";
             }
             HistoryAnswer.Outlook outlook = history.outlook();

@@ -188,7 +188,7 @@ public final class DivergentChanges {
         return buckets.hasPermissions(here.get(), divergent)
                 ? Optional.empty()
                 : Optional.of("its bucket had other permissions at the former primary; first take or drop those, with:"
-                        + " spillway site left-behind take " + former.name() + " --settings");
+                        + " spillway site divergent take " + former.name() + " --settings");
     }
 
     /** Forgets a page of changes. Their locks are merged first, so dropping lifts none. */

@@ -64,7 +64,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The writes that a former primary had not replicated at failover ({@code site left-behind}). They are kept aside
+ * The writes that a former primary had not replicated at failover ({@code site divergent}). They are kept aside
  * until an operator recovers them into the primary or drops them.
  */
 public final class DivergentWrites {
@@ -220,7 +220,7 @@ public final class DivergentWrites {
         Optional<Site> other = siteContext.sites().find().filter(site -> site.role() != Role.WRITES);
         if (other.isPresent()) {
             throw new IOException(
-                    "site " + other.get().name() + " is the primary; run spillway site left-behind take there");
+                    "site " + other.get().name() + " is the primary; run spillway site divergent take there");
         }
         DivergencePage page = list(wanted, after);
         if (page.objects().isEmpty() && !unreportedBuckets(wanted).isEmpty()) {

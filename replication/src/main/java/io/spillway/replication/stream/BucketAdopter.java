@@ -148,7 +148,7 @@ final class BucketAdopter {
             if (left == 0 && stream.divergentChanges(container.ref(), 0, 1).stream()
                     .anyMatch(change -> change.position() == 0)) {
                 return Optional.of("only the secondary has it, where its settings were left behind; take or drop them,"
-                        + " with: spillway site left-behind take " + container.name() + " --settings");
+                        + " with: spillway site divergent take " + container.name() + " --settings");
             }
         } catch (ObjectStoreException e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -156,7 +156,7 @@ final class BucketAdopter {
         return left == 0
                 ? problem(directory.deleteContainer(container.ref()))
                 : Optional.of("only the secondary has it, where " + left
-                        + " objects were left behind; take or drop them, with: spillway site left-behind take "
+                        + " objects were left behind; take or drop them, with: spillway site divergent take "
                         + container.name() + " --all");
     }
 

@@ -31,12 +31,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "left-behind", description = {
+@Command(name = "divergent", description = {
         "Resolves divergent writes: objects and metadata changes that only the former primary had at a failover.",
         "They are kept until you take or drop them."},
         footer = {
-                "%nExamples:", "  spillway site left-behind list", "  spillway site left-behind take photos --all",
-                "  spillway site left-behind drop photos a.jpg"})
+                "%nExamples:", "  spillway site divergent list", "  spillway site divergent take photos --all",
+                "  spillway site divergent drop photos a.jpg"})
 public final class LeftBehindCommand extends ConsoleCommand {
     private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
             .withZone(ZoneId.systemDefault());
@@ -54,7 +54,7 @@ public final class LeftBehindCommand extends ConsoleCommand {
     @Command(description = {"Lists the divergent writes.",
             "The primary lists those of both sites; the secondary lists only its own."},
             footer = {
-                    "%nExample:", "  spillway site left-behind list photos --prefix 2026/"})
+                    "%nExample:", "  spillway site divergent list photos --prefix 2026/"})
     int list(
             @Parameters(arity = "0..1", paramLabel = "BUCKET",
                     description = "Only this bucket.") @Nullable String bucket,
@@ -132,8 +132,8 @@ public final class LeftBehindCommand extends ConsoleCommand {
                     + " also --version-id.",
             "Name a KEY to restore a deleted object. Use --as to restore an object beside a newer one."},
             footer = {
-                    "%nExamples:", "  spillway site left-behind take photos --all",
-                    "  spillway site left-behind take photos a.jpg --as a-from-the-old-site.jpg"})
+                    "%nExamples:", "  spillway site divergent take photos --all",
+                    "  spillway site divergent take photos a.jpg --as a-from-the-old-site.jpg"})
     int take(@Mixin Chosen chosen,
             @Option(names = "--as", paramLabel = "KEY",
                     description = "Restore a single object under this key.") @Nullable String as,
@@ -147,7 +147,7 @@ public final class LeftBehindCommand extends ConsoleCommand {
     }
 
     @Command(description = "Deletes divergent writes permanently.", footer = {"%nExample:",
-            "  spillway site left-behind drop photos --prefix tmp/"})
+            "  spillway site divergent drop photos --prefix tmp/"})
     int drop(@Mixin Chosen chosen, @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> query = chosen.query();
@@ -182,7 +182,7 @@ public final class LeftBehindCommand extends ConsoleCommand {
 
     private static String format(Decided decided, String done) {
         if (decided.objects() == 0 && decided.kept().isEmpty()) {
-            return "no such object was left behind (--as skips metadata changes); see: spillway site left-behind list%n"
+            return "no such object was left behind (--as skips metadata changes); see: spillway site divergent list%n"
                     .formatted();
         }
         StringBuilder text = new StringBuilder(

@@ -231,7 +231,7 @@ public final class SiteCommand extends ConsoleCommand {
                     + " becomes the secondary. Replicated buckets lose no data.",
             "If the primary is unreachable, --lost forces the failover, without the writes that were not yet"
                     + " replicated. When the old primary returns, it becomes the secondary and keeps those writes: see"
-                    + " \"spillway site left-behind list\".",
+                    + " \"spillway site divergent list\".",
             "Split brain: an isolated primary keeps accepting writes. Block client access to it first."},
             footer = {
                     "%nExamples:", "  spillway site promote", "  spillway site promote --lost"})
@@ -287,7 +287,7 @@ public final class SiteCommand extends ConsoleCommand {
             if ("FOLLOWS".equals(now.role()) && now.left() > 0) {
                 confirmation.require(now.left() + " objects were left behind here when site " + now.name()
                         + " was promoted, and are still unresolved. After failback, each has to be taken by its key."
-                        + " Resolve them first, at site " + now.name() + ", with: spillway site left-behind list");
+                        + " Resolve them first, at site " + now.name() + ", with: spillway site divergent list");
             } else if ("FOLLOWS".equals(now.role())) {
                 confirmation
                         .require(
@@ -427,7 +427,7 @@ public final class SiteCommand extends ConsoleCommand {
         text.append(table).append(formatUnreplicated(site)).append(formatRetained(site));
         if (site.left() > 0) {
             text.append("left behind by a lost site: ").append(site.left())
-                    .append(" changes; see them with: spillway site left-behind list\n");
+                    .append(" changes; see them with: spillway site divergent list\n");
         }
         List<String> late = site.buckets().stream().flatMap(bucket -> bucket.lateObjects().stream()
                 .map(object -> bucket.name() + "/" + object.key() + " is late since " + formatTime(object.since())

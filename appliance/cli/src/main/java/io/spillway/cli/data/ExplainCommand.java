@@ -155,7 +155,8 @@ public final class ExplainCommand extends ClientCommand {
             text.append(formatRow("last listed", proof.listing(ExplainCommand::formatAge)));
         }
         if (history.staysForGood()) {
-            text.append(formatRow("stays", "indefinitely, because it was recalled; a recall with --stay 0s ends that"));
+            text.append(formatRow("stays",
+                    "indefinitely, because it was recalled; a recall with --keep-local 0s ends that"));
         } else if (history.stays() != null) {
             text.append(formatRow("stays until", history.stays() + ", because it was recalled"));
         }

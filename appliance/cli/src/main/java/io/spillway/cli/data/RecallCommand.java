@@ -34,15 +34,15 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
 @Command(name = "recall", description = {"Recalls tiered objects to local volumes.",
-        "Rules leave them local for 30 days, or as long as --stay says. A running move to a target is"
+        "Rules leave them local for 30 days, or as long as --keep-local says. A running move to a target is"
                 + " cancelled. The copy in the target is deleted after tier.garbage-grace.",
         "A bulk recall is estimated first, and asks for confirmation if it costs money or takes hours. It"
                 + " continues in the background, even after a restart; see \"spillway job list\"."},
         footer = {
                 "%nExamples:",
                 "  spillway object recall photos/2026/07/beach.jpg",
-                "  spillway object recall photos --prefix 2026/ --stay 90d --wait",
-                "  spillway object recall --tag project=apollo --stay forever",
+                "  spillway object recall photos --prefix 2026/ --keep-local 90d --wait",
+                "  spillway object recall --tag project=apollo --keep-local forever",
                 "  spillway object recall --rule archive/old --moved-since 7d --plan"})
 public final class RecallCommand extends ClientCommand {
     private static final int NOT_FOUND = 404;
@@ -76,10 +76,9 @@ public final class RecallCommand extends ClientCommand {
                     + " ${DEFAULT-VALUE}, which costs least).")
     private String speed = "";
 
-    @Option(names = "--stay", paramLabel = "DURATION", converter = StayConverter.class,
+    @Option(names = "--keep-local", paramLabel = "DURATION", converter = StayConverter.class,
             description = "How long rules leave the objects local, such as 12h, 90d, 1y or forever (default: 30d). It"
-                    + " replaces an"
-                    + " earlier stay, and 0s ends that.")
+                    + " replaces an earlier period, and 0s ends that.")
     private Optional<String> stays = Optional.empty();
 
     @Option(names = "--plan", description = "Only count the objects and estimate the time and cost.")
@@ -102,7 +101,7 @@ public final class RecallCommand extends ClientCommand {
         }
     }
 
-    /** Converts --stay to a fixed instant, so that repeated requests are idempotent. */
+    /** Converts --keep-local to a fixed instant, so that repeated requests are idempotent. */
     static final class StayConverter implements ITypeConverter<String> {
         @Override
         public String convert(String text) {

@@ -123,7 +123,7 @@ public final class Endpoints {
     }
 
     private static IOException failure(Request request, int status, Xml error) {
-        ErrnoException refusal = ErrnoException.of(status, error.text("Code"), error.text("Message"), request.object);
+        ErrnoException refusal = ErrnoException.of(status, error, request.object);
         return TRANSIENT.contains(status) || TRANSIENT_CODES.contains(error.text("Code"))
                 ? new IOException(refusal.getMessage())
                 : refusal;

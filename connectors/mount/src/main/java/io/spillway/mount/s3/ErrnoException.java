@@ -3,6 +3,7 @@ package io.spillway.mount.s3;
 import java.io.IOException;
 
 import org.jspecify.annotations.Nullable;
+
 /**
  * A failure with the error number that the calling program gets. It has a message only if the operator should see it.
  */
@@ -27,7 +28,8 @@ public final class ErrnoException extends IOException {
     }
 
     /** Translates an S3 error. The response to HEAD has only a status. */
-    static ErrnoException of(int status, String code, String message, String object) {
+    static ErrnoException of(int status, Xml error, String object) {
+        String code = error.text("Code");
         if (code.equals("InvalidObjectState")) {
             return new ErrnoException(Errno.EIO, code,
                     "the file is in an archive class; restore it with: spillway object recall " + object);
@@ -38,7 +40,7 @@ public final class ErrnoException extends IOException {
             case "MetadataTooLarge" -> Errno.ENOSPC;
             case "QuotaExceeded" -> Errno.EDQUOT;
             // A function's refusal has no code of its own.
-            case "InvalidRequest" -> message.contains("function ") ? Errno.EPERM : Errno.EIO;
+            case "InvalidRequest" -> error.text("Reason").equals("FunctionRefused") ? Errno.EPERM : Errno.EIO;
             case "NoSuchUpload", "NoSuchBucket" -> Errno.EIO;
             default -> switch (status) {
                 case 403 -> Errno.EACCES;
@@ -49,7 +51,7 @@ public final class ErrnoException extends IOException {
             };
         };
         return new ErrnoException(errno, code,
-                "the store answered " + status + " " + code + " for " + object + ": " + message);
+                "the store answered " + status + " " + code + " for " + object + ": " + error.text("Message"));
     }
 
     public Errno errno() {

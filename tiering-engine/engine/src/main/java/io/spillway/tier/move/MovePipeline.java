@@ -237,7 +237,9 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
         if (cause instanceof ObjectStoreException.Unavailable || cause instanceof ObjectStoreException.Archived) {
             return new MoveResult.Waiting(e);
         }
-        alarms.raise(intent, "cannot be moved, because its data is damaged: " + e.getMessage());
+        alarms.raiseDamagedSource(intent,
+                cause instanceof ObjectStoreException read ? read.failedTarget() : Optional.empty(),
+                "cannot be moved, because its data is damaged: " + e.getMessage());
         return committer.abandon(intent, "its data is damaged: " + e.getMessage());
     }
 

@@ -330,6 +330,7 @@ class BetweenTargetsTest extends EngineScenario {
 
         assertThat(node.engine().alarms()).as("for each of two packs, one of reads and one of moves").hasSizeBetween(2,
                 4);
+        assertThat(node.engine().alarms()).anyMatch(alarm -> "cold".equals(alarm.damagedSource()));
     }
 
     @Test

@@ -72,7 +72,8 @@ public final class StoreErrors {
             case ObjectStoreException.CopyRequired _ -> toS3Exception(S3ErrorCode.COPY_REQUIRED, e);
             case ObjectStoreException.TokenReused _ -> toS3Exception(S3ErrorCode.IDEMPOTENCY_PARAMETER_MISMATCH, e);
             case ObjectStoreException.KeyTooLong _ -> toS3Exception(S3ErrorCode.KEY_TOO_LONG, e);
-            case ObjectStoreException.FunctionRefused _ -> toS3Exception(S3ErrorCode.INVALID_REQUEST, e);
+            case ObjectStoreException.FunctionRefused _ ->
+                toS3Exception(S3ErrorCode.INVALID_REQUEST, e).withDetail("Reason", "FunctionRefused");
             case ObjectStoreException.NotLocking _,ObjectStoreException.ChecksumMissing _ ->
                 toS3Exception(S3ErrorCode.INVALID_REQUEST, e);
             case ObjectStoreException.RetentionOver _,ObjectStoreException.RetentionTooLong _ ->

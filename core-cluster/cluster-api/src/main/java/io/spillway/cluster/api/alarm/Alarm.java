@@ -2,6 +2,8 @@ package io.spillway.cluster.api.alarm;
 
 import java.time.Instant;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A condition that needs an operator's attention.
  *
@@ -10,9 +12,11 @@ import java.time.Instant;
  * @param since when the alarm was first raised
  * @param times how often it has been raised since then
  * @param unreachable whether the subject is a target that does not respond, as opposed to one that refuses requests
+ * @param damagedSource the target whose damaged data keeps the subject from moving, if that is the cause
  */
-public record Alarm(String subject, String message, Instant since, long times, boolean unreachable) {
+public record Alarm(String subject, String message, Instant since, long times, boolean unreachable,
+        @Nullable String damagedSource) {
     public Alarm(String subject, String message, Instant since, long times) {
-        this(subject, message, since, times, false);
+        this(subject, message, since, times, false, null);
     }
 }

@@ -58,7 +58,8 @@ public final class AlarmBook {
     /** Raises the alarm of a target that does not respond. */
     public synchronized void raiseUnreachable(String subject, String message) {
         raise(subject, message);
-        active.computeIfPresent(subject, (_, alarm) -> new Alarm(subject, message, alarm.since(), alarm.times(), true));
+        active.computeIfPresent(subject,
+                (_, alarm) -> new Alarm(subject, message, alarm.since(), alarm.times(), true, null));
     }
 
     /**
@@ -115,6 +116,14 @@ public final class AlarmBook {
         }
     }
 
+    /** Raises an alarm about a move whose data is damaged, on the local volumes or in the given target. */
+    public synchronized void raiseDamagedSource(Intent move, Optional<String> target, String message) {
+        var version = new Version(move.container(), move.generation());
+        raise(version, message);
+        active.computeIfPresent(version.subject(), (subject, alarm) -> new Alarm(subject, message, alarm.since(),
+                alarm.times(), false, target.orElse(null)));
+    }
+
     /** Raises an alarm about a version whose remote copy a read has found corrupt. */
     public synchronized void raiseCorruptInTarget(Version version, String message) {
         corruptInTarget.add(version.subject());
@@ -168,7 +177,7 @@ public final class AlarmBook {
                 : " and " + (alike.size() - 1)
                         + " more"),
                 toSingleLine(first.message()), first.since(), alike.stream().mapToLong(Alarm::times).sum(),
-                first.unreachable());
+                first.unreachable(), first.damagedSource());
     }
 
     /** Replaces line breaks, because an alarm is one row of a list and contains names that clients chose. */

@@ -34,6 +34,10 @@ public abstract sealed class ObjectStoreException extends Exception {
         return this;
     }
 
+    public Optional<String> failedTarget() {
+        return target;
+    }
+
     /** The message for S3 and Swift clients, who include anybody with a link. */
     public String clientMessage() {
         if (this instanceof Shredded) {

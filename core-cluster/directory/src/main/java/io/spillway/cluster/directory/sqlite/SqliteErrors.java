@@ -24,9 +24,14 @@ final class SqliteErrors {
         // The primary result codes of https://sqlite.org/rescode.html.
         return switch (extended & 0xff) {
             case 11, 26 -> new DamagedFileException(file + " is damaged: " + error.getMessage(), error);
-            // 7: no memory. 14: it is there and cannot be opened (too many open files, permissions), which says nothing
-            // of its content. 9: a scan was aborted to save the disk.
-            case 7, 9, 13, 14 -> diskFullError(file, error);
+            case 7 -> new VolumeExhaustedException(
+                    "there was not enough memory to use " + file + ": " + error.getMessage(), error);
+            // A failure to open a file says nothing about its content, and ends when its cause does.
+            case 14 ->
+                new VolumeExhaustedException("cannot open " + file + "; check its permissions, the limit of open files"
+                        + " and the free inodes of its disk: " + error.getMessage(), error);
+            // 9: a scan was aborted to save the disk.
+            case 9, 13 -> diskFullError(file, error);
             case 10 -> new VolumeFailedException("the volume of " + file + " failed: " + error.getMessage(), error);
             case 19 -> new ConstraintViolationException(file + ": " + error.getMessage(), error);
             // Anything else is a statement that this program got wrong.

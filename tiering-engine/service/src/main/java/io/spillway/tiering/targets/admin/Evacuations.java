@@ -146,8 +146,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                 "restores in target " + from, "objects missing in target " + from, "objects altered in target " + from,
                 "objects archived in target " + from);
         engine.alarms().stream()
-                .filter(alarm -> subjects.contains(alarm.subject()) || alarm.message().startsWith("cannot be moved")
-                        && alarm.message().contains("target " + from + ":"))
+                .filter(alarm -> subjects.contains(alarm.subject()) || from.equals(alarm.damagedSource()))
                 .limit(MAX_REASONS).forEach(alarm -> waits.add(alarm.subject() + ": " + alarm.message()));
         for (String name : List.of(from, to)) {
             // It becomes an alarm only after a minute.
