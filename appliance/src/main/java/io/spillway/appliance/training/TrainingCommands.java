@@ -54,6 +54,8 @@ final class TrainingCommands {
                 List.of("backup", "create", "--to", "cold"), List.of("job", "list"))) {
             run(command, command.contains("version") ? List.of() : List.of("--data", arguments[1]));
         }
+        run(List.of("policy", "survey", share), List.of());
+        run(List.of("policy", "survey", share), List.of("--policy", policy, "--json"));
     }
 
     private static void run(List<Object> command, List<Object> options) throws IOException {

@@ -63,9 +63,13 @@ public final class Libc {
     }
 
     /** Repeats an interrupted call, and turns a negative result into an exception that names the file. */
-    @SuppressWarnings("restricted")
     public static long call(Arena arena, Path file, Call call) throws IOException {
-        MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
+        return call(arena.allocate(Linker.Option.captureStateLayout()), file, call);
+    }
+
+    /** Makes a call with a state that the caller reuses. */
+    @SuppressWarnings("restricted")
+    public static long call(MemorySegment state, Path file, Call call) throws IOException {
         try {
             long result = call.invoke(state);
             while (result < 0 && errno(state) == EINTR) {

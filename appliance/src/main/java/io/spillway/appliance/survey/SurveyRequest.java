@@ -1,0 +1,16 @@
+package io.spillway.appliance.survey;
+
+import java.util.List;
+
+import io.micronaut.serde.annotation.Serdeable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A survey of an absolute {@code folder}. With the text of a {@code policy}, it counts what that policy would tier in
+ * {@code bucket}. Otherwise it suggests policies for {@code bucket} and {@code target}. {@code locations} are written
+ * PROVIDER:REGION:CLASS, {@code localCost} is per TiB-month, and {@code speed} is in bytes a second.
+ */
+@Serdeable
+public record SurveyRequest(@Nullable String folder, @Nullable String policy, @Nullable String bucket,
+        @Nullable String target, @Nullable List<String> exclude, @Nullable Boolean ignoreAccessTimes,
+        @Nullable List<String> locations, @Nullable Double localCost, @Nullable Long speed) {}
