@@ -106,7 +106,7 @@ final class CommandTree {
                             new Branch("cache", CacheCommand::new)),
                     new Branch("policy", PolicyCommand::new,
                             new Branch("survey", PolicySurveyCommand::new),
-new Branch("check", PolicyCheckCommand::new),
+                            new Branch("check", PolicyCheckCommand::new),
                             new Branch("plan", PolicyPlanCommand::new),
                             new Branch("test", PolicyTestCommand::new),
                             new Branch("simulate", PolicySimulateCommand::new),

@@ -119,7 +119,8 @@ final class PolicySurveyCommand extends ConsoleCommand implements Callable<Integ
     private SurveyAnswer survey() throws Exception {
         var request = new SurveyRequest(folder.toString(),
                 policy.isPresent() ? PolicyFile.read(policy.get()).format() : null, bucket.orElse(null),
-                target.orElse(null), excludes, ignoreAccessTimes, locations, localCost.orElse(null), speed.orElse(null));
+                target.orElse(null), excludes, ignoreAccessTimes, locations, localCost.orElse(null),
+                speed.orElse(null));
         PriceBooks books = prices.isPresent()
                 ? BillRequest.addPriceBook(PriceBooks.builtIn(), PricesCommand.text(prices.get()))
                 : PriceBooks.builtIn();

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import io.spillway.admin.SurveyAnswer;
 import io.spillway.admin.SurveyAnswer.Group;
@@ -37,15 +36,6 @@ import io.spillway.transfer.survey.ShareSurvey;
 public final class Surveyor {
 
     private static final List<String> THRESHOLD_NAMES = List.of("90 days", "1 year", "3 years");
-    private static final String SUGGESTED_POLICY = """
-            apiVersion: spillway/v1
-            policy: %s
-            applies: { containers: [%s] }
-            rules:
-              - name: cold files
-                when: %s > days(%d)
-                then: { tier: %s }
-            """;
     private static final int MAX_POLICY_NAME_LENGTH = 63;
 
     private final SurveyRequest request;
@@ -62,7 +52,7 @@ public final class Surveyor {
         pricing = new SurveyPricing(request, books, asOf);
         policy = request.policy() == null ? Optional.empty() : Optional.of(parse(request.policy(), pricing));
         measure = Objects.equals(request.ignoreAccessTimes(), true) ? ElapsedFact.AGE : ElapsedFact.IDLE;
-        excludes = Stream.ofNullable(request.exclude()).flatMap(List::stream).filter(Objects::nonNull).toList();
+        excludes = Optional.ofNullable(request.exclude()).orElse(List.of()).stream().filter(Objects::nonNull).toList();
         bucket = Optional.ofNullable(request.bucket())
                 .or(() -> policy.map(given -> given.applies().containers().getFirst().toString())).orElse("archive");
         if (request.bucket() != null && !bucket.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")) {
@@ -140,7 +130,15 @@ public final class Surveyor {
 
     private String suggestPolicy(int index) {
         String name = "offload-" + bucket.replace('.', '-');
-        return SUGGESTED_POLICY.formatted(name.substring(0, Math.min(name.length(), MAX_POLICY_NAME_LENGTH)),
+        return """
+                apiVersion: spillway/v1
+                policy: %s
+                applies: { containers: [%s] }
+                rules:
+                  - name: cold files
+                    when: %s > days(%d)
+                    then: { tier: %s }
+                """.formatted(name.substring(0, Math.min(name.length(), MAX_POLICY_NAME_LENGTH)),
                 Facts.quoted(bucket), measure.written(), ShareSurvey.THRESHOLD_DAYS.get(index),
                 Facts.quoted(Objects.requireNonNullElse(request.target(), "cold")));
     }

@@ -63,6 +63,8 @@ final class MeasureCommand implements Callable<Integer> {
         REPAIR,
         /** The plan of an import with 1 ms added to each file-system call. */
         IMPORT_WALK,
+        /** The survey of a share beside du; only if asked for. */
+        SURVEY,
         /** A policy's first and repeated passes over one container; only if asked for, since to fill it takes long. */
         POLICY,
         /** A year of imports, tiering and expiration; only if asked for. */
@@ -127,8 +129,8 @@ final class MeasureCommand implements Callable<Integer> {
             description = "duration of each load in SIZES and each quiet period in USERS; default: ${DEFAULT-VALUE}")
     private int seconds;
     @Option(names = "--objects",
-            description = "number of objects; default: 100000 for MANY and SITES, 20000 for REPAIR, 1000000 for SOAK,"
-                    + " 10000000 for POLICY, HUGE and ARCHIVE")
+            description = "number of objects; default: 100000 for MANY and SITES, 20000 for REPAIR, 1000000 for SOAK"
+                    + " and SURVEY, 10000000 for POLICY, HUGE and ARCHIVE")
     private Optional<Long> objects = Optional.empty();
     @Option(names = "--large", defaultValue = "5GiB", description = "the large object; default: ${DEFAULT-VALUE}")
     private Size large = new Size(0);
@@ -213,6 +215,7 @@ final class MeasureCommand implements Callable<Integer> {
             case MINIO -> new MinioComparison(bed, minio, nodes, storagePolicy, encrypted, Duration.ofSeconds(seconds));
             case REPAIR -> new LostVolume(bed, objects.orElse(20_000L));
             case IMPORT_WALK -> new SlowWalk(bed, tree.source);
+            case SURVEY -> new SurveyWalk(bed, objects.orElse(1_000_000L));
             case SOAK -> new Soak(bed, objects.orElse(1_000_000L));
             case POLICY -> new RepeatedPass(bed, objects.orElse(10_000_000L));
         };

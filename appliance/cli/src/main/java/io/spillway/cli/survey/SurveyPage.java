@@ -36,7 +36,8 @@ public final class SurveyPage {
             section { overflow-x: auto; break-inside: avoid } table { width: 100%; border-collapse: collapse }
             th, td { padding: 5px 0; border-bottom: 1px solid #e2e5ea } th { font-weight: 400; text-align: left }
             td { padding-left: 12px; text-align: right; white-space: nowrap; font-variant-numeric: tabular-nums }
-            .charts { display: grid; gap: 0 40px; grid-template-columns: repeat(auto-fit, minmax(min(100%, 420px), 1fr)) }
+            .charts { display: grid; gap: 0 40px;
+              grid-template-columns: repeat(auto-fit, minmax(min(100%, 420px), 1fr)) }
             .chart:last-child:nth-child(odd) { grid-column: 1 / -1 } .chart th, .bar { width: 30% }
             .bar { text-align: left } i { display: inline-block; width: 12px; height: 12px; background: #b9c1cd }
             i.cold { background: #2f74e0 }

@@ -73,7 +73,7 @@ public final class TextTable {
 
     private String pad(String cell, int column) {
         String space = " ".repeat(width(column) - cell.length());
-        boolean number = cells(column).stream().allMatch(other -> other.matches("[0-9.,]+( [KMGT]?i?B)?"));
+        boolean number = cells(column).stream().allMatch(other -> other.matches("-?[0-9.,]+( [KMGT]?i?B)?"));
         return number ? space + cell : cell + space;
     }
 }

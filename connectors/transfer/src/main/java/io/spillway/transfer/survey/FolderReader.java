@@ -53,6 +53,7 @@ final class FolderReader {
     private static final MethodHandle STATX = Libc.function("statx",
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_INT, JAVA_LONG));
 
+    /** Calls take the buffers' bare addresses, which is faster, so the caller must keep the reader reachable. */
     private final ByteBuffer input = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private final ByteBuffer output = ByteBuffer.allocateDirect(BUFFER_BYTES).order(ByteOrder.nativeOrder());
     private final long inputAddress = MemorySegment.ofBuffer(input).address();

@@ -105,7 +105,7 @@ final class ParallelWalk<S> {
      */
     S run(LongConsumer progress) throws IOException, InterruptedException {
         try {
-            int descriptor = new FolderReader(share.root()).open(FolderReader.NO_PARENT, FileNames.bytes(share.root()));
+            int descriptor = readers.get().open(FolderReader.NO_PARENT, FileNames.bytes(share.root()));
             var root = new OpenFolder<S>(null, "", descriptor, visitor.enterFolder(""), new AtomicInteger());
             submit(root, ".", () -> list(root));
             while (true) {
@@ -121,6 +121,7 @@ final class ParallelWalk<S> {
         } finally {
             result.cancel(false);
             pool.shutdown();
+            readers.remove();
         }
     }
 
