@@ -35,7 +35,7 @@ import io.spillway.tier.pack.PackIdentity;
 import io.spillway.tier.restore.PackedVersions;
 import io.spillway.tiering.targets.RestoreSource;
 import io.spillway.tiering.targets.TargetProviders;
-import io.spillway.transfer.folder.ExportedFile;
+import io.spillway.transfer.export.ExportedFile;
 import io.spillway.transfer.folder.FileNames;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

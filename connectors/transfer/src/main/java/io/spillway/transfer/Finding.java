@@ -46,13 +46,15 @@ public record Finding(Kind kind, String name, String detail) {
 
         EXTENDED_ATTRIBUTES(false, "with extended attributes: copied without them"),
 
-        HARD_LINK(false, "hard links: copied as separate objects"),
+        HARD_LINK(false, "hard links: not linked to all of their other names"),
 
         SOURCE_ENCRYPTION(false, "encrypted at the source: the copy has only the encryption of its own bucket"),
 
         WITHHELD(false, "copied without what the source does not let this import read"),
 
-        UNLISTED(false, "omitted or misplaced by one of the source's listings: found by another");
+        UNLISTED(false, "omitted or misplaced by one of the source's listings: found by another"),
+        /** From format level 26. */
+        ACL_UNKNOWN(false, "imported by a release that kept no ACLs: the copy of a file that had one may grant more");
 
         private final boolean problem;
         private final String outcome;

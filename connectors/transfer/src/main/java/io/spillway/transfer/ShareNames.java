@@ -6,6 +6,8 @@ import java.util.Set;
 public final class ShareNames {
     /** The folder in which freed files wait for their deletion. */
     public static final String QUARANTINE = ".spillway-quarantine";
+    /** The start of the name of the folder in which a running export indexes its hard links. */
+    public static final String LINK_INDEX_PREFIX = ".spillway-links-";
     /** The file that tells the users of a folder which files were freed. */
     public static final String NOTE = "ARCHIVED-BY-SPILLWAY.txt";
     /** These are the names of NetApp, Isilon, Snapper, CephFS, ZFS, Synology and QNAP. */
@@ -19,6 +21,6 @@ public final class ShareNames {
     }
 
     public static boolean isWrittenBySpillway(String segment) {
-        return segment.equals(QUARANTINE) || segment.equals(NOTE);
+        return segment.equals(QUARANTINE) || segment.equals(NOTE) || segment.startsWith(LINK_INDEX_PREFIX);
     }
 }

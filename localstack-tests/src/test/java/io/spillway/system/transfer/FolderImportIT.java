@@ -47,6 +47,7 @@ import static io.spillway.system.transfer.Operator.objects;
 import static io.spillway.system.transfer.Operator.oldFile;
 import static io.spillway.system.transfer.Operator.sh;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Folders in and out of one appliance, which runs in the C locale as it does under systemd. */
 @Order(1)
@@ -200,6 +201,62 @@ class FolderImportIT {
         Files.setLastModifiedTime(file, FileTime.from(OLD.plusSeconds(60)));
 
         assertThat(objects(operator.ask("import", share, "displaced", "--plan"), "/plan/expires")).isOne();
+    }
+
+    @Test
+    void aclsAttributesHardLinksAndHolesComeBackFromATarget() throws Exception {
+        AttributeTree.create(share);
+        operator.apply("whole", "{ name: old, when: object.age > days(730), then: { tier: cold } }");
+        operator.ask("import", share, "whole", "--all-folders", "--wait");
+        operator.ask("policy", "run", "whole", "--wait");
+        AttributeTree.python(out, "acl('.', 999, 'default')");
+
+        JsonNode export = operator.ask("export", "whole", out, "--wait");
+
+        AttributeTree.assertSame(share, out);
+        assertThat(operator.findings(export)).allMatch(finding -> finding.startsWith("symbolic-link"));
+        assertThat(objects(operator.ask("export", "whole", out, "--wait"), "/progress/copied")).isZero();
+
+        AttributeTree.python(share, "acl('salaries', 1); os.removexattr('z', 'user.empty'); os.link('third', 'a')");
+        assertThat(objects(operator.ask("import", share, "whole", "--wait"), "/progress/copied")).isEqualTo(3);
+        AttributeTree.python(out, "os.removexattr('z', 'user.empty')");
+        operator.ask("export", "whole", out, "--wait");
+        AttributeTree.assertSame(share, out);
+    }
+
+    @Test
+    void clientsSeeANarrowModeAndCannotRedirectAnAclOrAPrivilege() throws Exception {
+        operator.ask("import", AttributeTree.create(share), "guarded", "--wait");
+        Map<String, String> shown = s3.headObject(request -> request.bucket("guarded").key("salaries")).metadata();
+        assertThat(shown).containsEntry("mode", "100700").containsEntry("file-permissions", "100700");
+        copyInGuarded("salaries", "salaries", Map.of("colour", "red"));
+        copyInGuarded("salaries", "changed", Map.of("file-permissions", "100400"));
+        copyInGuarded("tool", "copied", Map.of());
+        copyInGuarded("tool", "tool", Map.of("file-owner", "4444"));
+        assertThatThrownBy(() -> s3.putObject(
+                request -> request.bucket("guarded").key("forged")
+                        .overrideConfiguration(it -> it.putHeader("x-spillway-system-file", "mode=104770")),
+                RequestBody.empty())).hasMessageContaining("not implemented");
+        // An earlier release wrote the same metadata, and no system attribute.
+        s3.putObject(
+                request -> request.bucket("guarded").key("earlier")
+                        .metadata(Map.of("mode", "104770", "file-permissions", "104770")),
+                RequestBody.empty());
+
+        assertThat(operator.findings(operator.ask("export", "guarded", out, "--wait")))
+                .filteredOn(finding -> finding.startsWith("acl"))
+                .containsExactlyInAnyOrder("acl changed", "acl-unknown earlier");
+        assertThat(AttributeTree.python(out, """
+                for name in "salaries", "changed", "copied", "tool", "earlier", "team", "team/plain":
+                    print("%o" % (os.stat(name).st_mode & 0o7777), len(set(os.listxattr(name)) - {"security.selinux"}))
+                """).lines()).containsExactly("770 1", "400 0", "755 0", "755 0", "770 0", "770 2", "700 0");
+    }
+
+    private static void copyInGuarded(String from, String to, Map<String, String> changes) {
+        var metadata = new HashMap<>(s3.headObject(request -> request.bucket("guarded").key(from)).metadata());
+        metadata.putAll(changes);
+        s3.copyObject(request -> request.sourceBucket("guarded").sourceKey(from).destinationBucket("guarded")
+                .destinationKey(to).metadataDirective("REPLACE").metadata(metadata));
     }
 
     @Test
@@ -472,9 +529,8 @@ class FolderImportIT {
     }
 
     @Test
-    void thePlanNamesLocksAndWhatIsNotCarriedOver() throws Exception {
+    void thePlanNamesLocks() throws Exception {
         Files.createLink(share.resolve("twin"), oldFile(share, "2015/invoice", 10));
-        Files.setAttribute(share.resolve("2015"), "user:colour", new byte[1]);
         assertThat(operator.refusal("import", share, "records", "--retain-from-mtime"))
                 .contains("needs a default retention");
         s3.createBucket(request -> request.bucket("records").objectLockEnabledForBucket(true));
@@ -485,8 +541,7 @@ class FolderImportIT {
         JsonNode script = operator.ask("import", share, "records/today", "--wait");
         assertThat(script.at("/plan/locks").asText()).contains("LOCK 2 objects in compliance mode",
                 "--retain-from-mtime");
-        assertThat(operator.findings(script)).containsExactly("extended-attributes 2015/", "hard-link 2015/invoice",
-                "hard-link twin");
+        assertThat(operator.findings(script)).isEmpty();
 
         assertThat(operator.refusal("import", share, "records", "--retain-from-mtime")).contains("until 2065-03-04",
                 "--yes");

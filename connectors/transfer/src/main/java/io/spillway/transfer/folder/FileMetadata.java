@@ -164,7 +164,7 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
         }
     }
 
-    boolean isLink() {
+    public boolean isLink() {
         return mode.filter(bits -> (bits & FileStatus.TYPE) == FileStatus.LINK).isPresent();
     }
 

@@ -79,6 +79,10 @@ public final class FolderImport implements Transfer {
                 notices.add(
                         new Notice("To keep the owners, modes and times of all folders, add --all-folders.", false));
             }
+            if (!FileAcls.select(new Xattrs(allowed.open(folder)).readAll()).isEmpty()) {
+                notices.add(new Notice("The ACL of " + folder.path()
+                        + " itself is not copied; set it on the folder to which you export.", false));
+            }
         } catch (IOException e) {
             throw new TransferException.Refused(unreadable(e));
         }
@@ -146,9 +150,10 @@ public final class FolderImport implements Transfer {
                 yield new Skipped(name, kind, detail);
             }
             case Entry.Found found when found.status().type() == FileStatus.FOLDER && !found.emptyFolder()
+                    && bucket.key(found.name()).isPresent()
                     && !request.has(Option.ALL_FOLDERS) && (rootMode & ~found.status()
                             .mode() & GROUP_OTHER_READ_SEARCH) == 0 ->
-                new FileOmissions(found);
+                new OptionalFolder(new ImportedFile(this, found, bucket.key(found.name()).orElseThrow()));
             case Entry.Found found -> bucket.key(found.name())
                     .<Item>map(key -> writer.tooLargeReason(found.status().length())
                             .<Item>map(why -> new Skipped(found.name(), Kind.TOO_LARGE, why))
@@ -212,9 +217,11 @@ public final class FolderImport implements Transfer {
 
         @Override
         protected void lookUp() throws ObjectStoreException {
-            Map<ObjectKey, BatchReads.Listed> found = bucket.findAll(files.stream().map(ImportedFile::key).toList());
+            List<ImportedFile> all = new ArrayList<>(files);
+            members(OptionalFolder.class).forEach(optional -> all.add(optional.folder()));
+            Map<ObjectKey, BatchReads.Listed> found = bucket.findAll(all.stream().map(ImportedFile::key).toList());
             Set<VersionId> lost = bucket.findLost(found.values().stream().map(BatchReads.Listed::stat).toList());
-            for (ImportedFile file : files) {
+            for (ImportedFile file : all) {
                 BatchReads.Listed listed = found.get(file.key());
                 if (listed != null) {
                     file.setExisting(listed, lost.contains(listed.stat().version()));

@@ -16,6 +16,7 @@ import java.util.Set;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.BatchReads;
+import io.spillway.cluster.api.object.ImportedAttributes;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
@@ -35,6 +36,7 @@ import io.spillway.transfer.bucket.BucketWriter;
 import io.spillway.transfer.bucket.DirectImport;
 import io.spillway.transfer.bucket.PacksAhead;
 import io.spillway.transfer.folder.FolderWalk.Entry;
+import org.jspecify.annotations.Nullable;
 
 /** One file of a {@link FolderImport}. It plans, copies and compares itself against the object of its key. */
 final class ImportedFile implements Transfer.Item, DirectImport.Source {
@@ -48,6 +50,8 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     /** The current object. It has its tags only after {@link #reloadObject}. */
     private Optional<ObjectStat> object = Optional.empty();
     private boolean lost;
+    /** The attributes that were last read from the file. */
+    private @Nullable FileAttributes attributes;
     private Instant knownRead = Instant.EPOCH;
     /** Whether the batch has committed this file. */
     private boolean stored;
@@ -91,6 +95,26 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     private void reloadObject() throws ObjectStoreException {
         object = job.bucket.current(key);
         lost = object.isPresent() && job.bucket.isLost(object.get());
+    }
+
+    private FileAttributes readAttributes() throws IOException {
+        if (attributes == null) {
+            attributes = FileAttributes.read(entry.path(), entry.status(), key);
+        }
+        return attributes;
+    }
+
+    /** Returns whether the file has an ACL or extended attributes, or its object still holds some. */
+    boolean hasOrHadXattrs() {
+        try {
+            FileAttributes now = readAttributes();
+            return !FileAcls.select(now.xattrs()).isEmpty() || !now.withoutAcls().isEmpty() || now.omitsAcls()
+                    || now.omitsXattrs()
+                    || object.flatMap(FileAttributes::storedIn).flatMap(FileAttributes::mode).isPresent();
+        } catch (IOException _) {
+            // The copy reports the cause.
+            return true;
+        }
     }
 
     private boolean isUpToDate(FileStatus file) {
@@ -183,7 +207,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         return object.isEmpty() || !shouldKeepExisting(object.get(), file);
     }
 
-    private PutRequest putRequest(FileStatus file, SourceFile source) {
+    private PutRequest putRequest(FileStatus file, SourceFile source) throws IOException {
         WriteCondition unchanged = object.<WriteCondition>map(stat -> new WriteCondition.IfMatch(stat.etag()))
                 .orElse(WriteCondition.IF_ABSENT);
         return new PutRequest(job.writer.name(), key, attributes(file, source), tags(object), Set.of(),
@@ -283,9 +307,12 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         if (file.type() != FileStatus.LINK && object.size() != file.length()) {
             return Optional.of("size");
         }
-        Optional<String> attribute = FileMetadata.matchesFile(object.attributes().metadata(), file)
-                ? Optional.empty()
-                : metadata(object).difference(file);
+        Optional<String> attribute;
+        try {
+            attribute = readAttributes().findDifference(file, object);
+        } catch (IOException e) {
+            return Optional.of("its ACL and extended attributes cannot be read: " + Posix.reason(e));
+        }
         return attribute.or(() -> object.modified().isAfter(lastModified(file))
                 ? Optional.of("last-modified time")
                 : Optional.empty());
@@ -318,7 +345,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     }
 
     private void reportFindings(Tally tally) {
-        new FileOmissions(entry).plan(tally);
+        reportOmissions(tally);
         if (entry.status().type() == FileStatus.LINK) {
             tally.report(Kind.SYMBOLIC_LINK, name(), "");
         } else if (entry.emptyFolder()) {
@@ -329,13 +356,31 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         }
     }
 
-    private ObjectAttributes attributes(FileStatus file, SourceFile source) {
-        Map<String, String> metadata = FileMetadata.write(file);
+    private void reportOmissions(Tally tally) {
+        try {
+            if (readAttributes().omitsAcls()) {
+                tally.report(Kind.ACL, name(), "it exceeds 16 KiB");
+            }
+            if (readAttributes().omitsXattrs()) {
+                tally.report(Kind.EXTENDED_ATTRIBUTES, name(), "those beyond 16 KiB");
+            }
+        } catch (NoSuchFileException _) {
+            // The file was deleted, so there is nothing to report.
+        } catch (IOException e) {
+            tally.report(Kind.UNREADABLE, name(), "ACL and extended attributes: " + Posix.reason(e));
+        }
+    }
+
+    private ObjectAttributes attributes(FileStatus file, SourceFile source) throws IOException {
+        FileAttributes kept = FileAttributes.read(source.location(), file, key);
+        attributes = kept;
+        Map<String, String> metadata = FileMetadata.write(kept.narrow(file));
         if (!source.metadata().isEmpty()) {
             metadata = new HashMap<>(metadata);
             metadata.putAll(source.metadata());
         }
-        return new ObjectAttributes(Map.of("content-type", FileMetadata.contentType(name(), file)), metadata);
+        return new ObjectAttributes(Map.of("content-type", FileMetadata.contentType(name(), file)), metadata)
+                .withSystem(ImportedAttributes.NAME, Optional.of(kept.encode(job.request.prefix(), source.isSparse())));
     }
 
     @Override

@@ -7,11 +7,11 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 
 import static io.spillway.transfer.folder.Libc.call;
 import static io.spillway.transfer.folder.Libc.function;
@@ -20,11 +20,10 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * The calls of Linux that Java's file API lacks: opening a file without updating its access time or blocking on a pipe,
- * link targets as bytes, extended attributes of all namespaces, and exact times before 1970.
+ * link targets as bytes, renaming without replacing, and exact times before 1970.
  */
 public final class Posix {
     /** These values are the same on x86-64 and AArch64. */
@@ -34,9 +33,17 @@ public final class Posix {
     private static final int AT_FDCWD = -100;
     private static final int AT_SYMLINK_NOFOLLOW = 0x100;
     private static final int EPERM = 1;
-    private static final int EOPNOTSUPP = 95;
+    private static final int EINVAL = 22;
+    private static final int O_CREAT = 0x40;
+    private static final int O_EXCL = 0x80;
+    private static final int AT_EMPTY_PATH = 0x1000;
+    private static final int RENAME_NOREPLACE = 1;
+    private static final int STATX_BLOCKS = 0x400;
+    private static final int STATX_BLOCKS_OFFSET = 48;
+    private static final int STATX_BYTES = 256;
+    private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
     /** Including the terminating zero. */
-    static final int PATH_MAX = 4096;
+    public static final int PATH_MAX = 4096;
 
     private static final MethodHandle OPEN = function("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
     private static final MethodHandle READ = function("read",
@@ -47,18 +54,22 @@ public final class Posix {
     private static final MethodHandle SYMLINK = function("symlink", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
     private static final MethodHandle UTIMENSAT = function("utimensat",
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, ADDRESS, JAVA_INT));
-    private static final MethodHandle LLISTXATTR = function("llistxattr",
-            FunctionDescriptor.of(JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG));
-    private static final MethodHandle SYNCFS = function("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
-    private static final MethodHandle LCHOWN = function("lchown",
+    private static final MethodHandle CREATE = function("open",
             FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
+    private static final MethodHandle STATX = function("statx",
+            FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS));
+    private static final MethodHandle RENAMEAT2 = function("renameat2",
+            FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, ADDRESS, JAVA_INT));
+    private static final MethodHandle SYNCFS = function("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+    private static final MethodHandle FCHOWNAT = function("fchownat",
+            FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, JAVA_INT));
 
     private Posix() {}
 
     /**
      * Opens a file for reading. Only its owner and root may keep its access time; for others the mount options decide.
      */
-    static int open(Path file) throws IOException {
+    public static int open(Path file) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment name = string(arena, FileNames.bytes(file));
             return (int) call(arena, file, state -> {
@@ -71,7 +82,7 @@ public final class Posix {
     }
 
     /** Returns the number of bytes read, which is 0 at the end. */
-    static int read(int descriptor, Path file, ByteBuffer target) throws IOException {
+    public static int read(int descriptor, Path file, ByteBuffer target) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment into = target.isDirect()
                     ? MemorySegment.ofBuffer(target)
@@ -88,20 +99,20 @@ public final class Posix {
     }
 
     /** Linux frees the descriptor even if the call fails, and a file that was only read has nothing to lose. */
-    static void close(int descriptor, Path file) throws IOException {
+    public static void close(int descriptor, Path file) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             call(arena, file, state -> Math.max(0, (int) CLOSE.invokeExact(state, descriptor)));
         }
     }
 
     /** Writes out the file system of an open file. From Linux 5.8, any write error since it was opened is thrown. */
-    static void syncFileSystem(int descriptor, Path file) throws IOException {
+    public static void syncFileSystem(int descriptor, Path file) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             call(arena, file, state -> (int) SYNCFS.invokeExact(state, descriptor));
         }
     }
 
-    static byte[] readLink(Path link) throws IOException {
+    public static byte[] readLink(Path link) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment name = string(arena, FileNames.bytes(link));
             MemorySegment target = arena.allocate(PATH_MAX);
@@ -110,24 +121,61 @@ public final class Posix {
         }
     }
 
-    /** The names of a file's extended attributes, among which Linux shows ACLs. Does not follow a symbolic link. */
-    static List<String> attributeNames(Path file) throws IOException {
+    /** Returns a path that leads to an open file, whatever happens to its name. */
+    public static Path handle(int descriptor) {
+        return DESCRIPTORS.resolve(Integer.toString(descriptor));
+    }
+
+    static boolean isHandle(Path path) {
+        return DESCRIPTORS.equals(path.getParent());
+    }
+
+    private static int followOnlyHandle(Path path) {
+        return isHandle(path) ? 0 : AT_SYMLINK_NOFOLLOW;
+    }
+
+    /** Creates a file that only its owner can open, and returns its descriptor. */
+    public static int createPrivate(Path file) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment name = string(arena, FileNames.bytes(file));
-            long size = call(arena, file, state -> {
-                long needed = (long) LLISTXATTR.invokeExact(state, name, MemorySegment.NULL, 0L);
-                return needed < 0 && Libc.errno(state) == EOPNOTSUPP ? 0 : needed;
-            });
-            if (size == 0) {
-                return List.of();
-            }
-            MemorySegment names = arena.allocate(size);
-            long length = call(arena, file, state -> (long) LLISTXATTR.invokeExact(state, name, names, size));
-            return List.of(new String(names.asSlice(0, length).toArray(JAVA_BYTE), UTF_8).split("\0"));
+            return (int) call(arena, file,
+                    state -> (int) CREATE.invokeExact(state, name, O_CREAT | O_EXCL | O_CLOEXEC, 0600));
         }
     }
 
-    static void createLink(Path link, byte[] target) throws IOException {
+    /** Returns whether an open file occupies less than its size. Unlike SEEK_HOLE, this also works on NFSv3. */
+    static boolean isSparse(int descriptor, Path file, long size) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment status = arena.allocate(STATX_BYTES, Long.BYTES);
+            MemorySegment empty = arena.allocate(1);
+            call(arena, file,
+                    state -> (int) STATX.invokeExact(state, descriptor, empty, AT_EMPTY_PATH, STATX_BLOCKS, status));
+            return status.get(JAVA_LONG, STATX_BLOCKS_OFFSET) * 512 < size;
+        }
+    }
+
+    /**
+     * Renames atomically unless the new name exists.
+     *
+     * @return false, without any change, if the file system cannot do that, as NFS cannot
+     * @throws FileAlreadyExistsException if the new name exists
+     */
+    public static boolean renameWithoutReplacing(Path from, Path to) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment oldName = string(arena, FileNames.bytes(from));
+            MemorySegment newName = string(arena, FileNames.bytes(to));
+            call(arena, to, state -> (int) RENAMEAT2.invokeExact(state, AT_FDCWD, oldName, AT_FDCWD, newName,
+                    RENAME_NOREPLACE));
+            return true;
+        } catch (Libc.ErrnoException e) {
+            if (e.errno() != EINVAL) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    public static void createLink(Path link, byte[] target) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment to = string(arena, target);
             MemorySegment name = string(arena, FileNames.bytes(link));
@@ -136,20 +184,22 @@ public final class Posix {
     }
 
     /** Does not follow a symbolic link. */
-    static void setTimes(Path file, Instant accessed, Instant modified) throws IOException {
+    public static void setTimes(Path file, Instant accessed, Instant modified) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment name = string(arena, FileNames.bytes(file));
             MemorySegment times = arena.allocateFrom(JAVA_LONG, accessed.getEpochSecond(), accessed.getNano(),
                     modified.getEpochSecond(), modified.getNano());
-            call(arena, file, state -> (int) UTIMENSAT.invokeExact(state, AT_FDCWD, name, times, AT_SYMLINK_NOFOLLOW));
+            call(arena, file,
+                    state -> (int) UTIMENSAT.invokeExact(state, AT_FDCWD, name, times, followOnlyHandle(file)));
         }
     }
 
     /** Does not follow a symbolic link. An id of -1 stays as it is. */
-    static void setOwner(Path file, int uid, int gid) throws IOException {
+    public static void setOwner(Path file, int uid, int gid) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment name = string(arena, FileNames.bytes(file));
-            call(arena, file, state -> (int) LCHOWN.invokeExact(state, name, uid, gid));
+            call(arena, file,
+                    state -> (int) FCHOWNAT.invokeExact(state, AT_FDCWD, name, uid, gid, followOnlyHandle(file)));
         }
     }
 

@@ -18,7 +18,8 @@ import io.spillway.transfer.PartsDigest;
  * The bytes of a file, link or folder as the body of a write. The last read fails if the file has changed since it was
  * listed.
  */
-abstract class SourceFile implements ObjectSource, Closeable {
+public abstract class SourceFile implements ObjectSource, Closeable {
+    public static final int MIN_HOLE_BYTES = 4096;
     private static final int BLOCK = 256 << 10;
 
     private final long length;
@@ -50,6 +51,11 @@ abstract class SourceFile implements ObjectSource, Closeable {
             }
 
             @Override
+            Path location() {
+                return path;
+            }
+
+            @Override
             Map<String, String> metadata() {
                 return listed.type() == FileStatus.LINK ? FileMetadata.writeLinkTarget(bytes.array()) : Map.of();
             }
@@ -60,7 +66,8 @@ abstract class SourceFile implements ObjectSource, Closeable {
     }
 
     /** Reads a file to compute the ETag that it would have with these parts. */
-    static String etag(Path path, FileStatus listed, List<Long> partSizes, Throttle throttle) throws IOException {
+    public static String etag(Path path, FileStatus listed, List<Long> partSizes, Throttle throttle)
+            throws IOException {
         PartsDigest digest = new PartsDigest(ChecksumAlgorithm.MD5, partSizes);
         ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(listed.size(), 1, BLOCK));
         try (SourceFile file = open(path, listed)) {
@@ -70,6 +77,13 @@ abstract class SourceFile implements ObjectSource, Closeable {
             }
         }
         return digest.etag();
+    }
+
+    /** Returns the path through which the attributes of these very bytes are read. */
+    abstract Path location();
+
+    boolean isSparse() throws IOException {
+        return false;
     }
 
     /** The user metadata that derives from these bytes. */
@@ -100,7 +114,7 @@ abstract class SourceFile implements ObjectSource, Closeable {
             this.path = path;
             this.listed = listed;
             this.descriptor = descriptor;
-            this.opened = Path.of("/proc/self/fd/" + descriptor);
+            this.opened = Posix.handle(descriptor);
             this.left = listed.size();
         }
 
@@ -135,6 +149,16 @@ abstract class SourceFile implements ObjectSource, Closeable {
                 requireUnchanged();
             }
             return read;
+        }
+
+        @Override
+        Path location() {
+            return opened;
+        }
+
+        @Override
+        boolean isSparse() throws IOException {
+            return listed.size() >= MIN_HOLE_BYTES && Posix.isSparse(descriptor, path, listed.size());
         }
 
         private void requireUnchanged() throws IOException {

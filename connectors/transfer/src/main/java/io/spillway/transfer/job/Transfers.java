@@ -25,8 +25,8 @@ import io.spillway.transfer.bucket.FreeSpace;
 import io.spillway.transfer.bucket.ImportLocks;
 import io.spillway.transfer.bucket.PacksAhead;
 import io.spillway.transfer.bucket.Tiering;
+import io.spillway.transfer.export.FolderExport;
 import io.spillway.transfer.folder.AllowedFolders;
-import io.spillway.transfer.folder.FolderExport;
 import io.spillway.transfer.folder.FolderImport;
 import io.spillway.transfer.job.TransferJob.Survey;
 import io.spillway.transfer.s3.S3Import;
@@ -54,7 +54,8 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
             case Route.FromFolder(Folder folder) ->
                 new FolderImport(request, folder, sources, bucket, writer, forecast, throttle,
                         tiering.directTargets());
-            case Route.ToFolder(Folder folder) -> new FolderExport(request, folder, destinations, bucket, throttle);
+            case Route.ToFolder(Folder folder) ->
+                new FolderExport(request, folder, destinations, bucket, throttle, levels.current());
             case Route.FromS3 s3 ->
                 new S3Import(request, new S3Source(s3, credentials, throttle), bucket, writer, forecast, throttle);
         };
@@ -83,7 +84,7 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
         return new Survey(transfer.check(), capacity.free() - headroom, headroom).withNotices(hasLevel25()
                 ? List.of()
                 : List.of(new Transfer.Notice(
-                        "ACLs, extended attributes, hard links, source encryption and what the source withholds"
+                        "Object ACLs, source encryption and what the source withholds"
                                 + " are not copied. They are counted only after spillway cluster upgrade finish.",
                         false)));
     }

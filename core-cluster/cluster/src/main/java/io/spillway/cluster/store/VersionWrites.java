@@ -13,6 +13,7 @@ import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Authoriser.Action;
+import io.spillway.cluster.api.object.ImportedAttributes;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectFilters;
@@ -157,9 +158,8 @@ final class VersionWrites {
 
     private ObjectAttributes attributesOfCopy(RequestContext context, CopyRequest request, ObjectVersion source) {
         ObjectAttributes original = source.head().attributes();
-        return StoredPartChecksums.inherit(reads.filters().attributesForCopy(context,
-                request.replacement().orElse(original)),
-                original);
+        ObjectAttributes copy = reads.filters().attributesForCopy(context, request.replacement().orElse(original));
+        return ImportedAttributes.inherit(StoredPartChecksums.inherit(copy, original), original, request);
     }
 
     /** Returns whether the copy gets a Swift large object's joined content rather than its manifest. */

@@ -1,4 +1,4 @@
-package io.spillway.transfer.folder;
+package io.spillway.transfer.export;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,7 +47,7 @@ class ExportWriterTest {
     }
 
     private ExportWriter open() throws IOException {
-        return new ExportWriter(ExportWriter.Destination.of(root, Set.of()), 100);
+        return new ExportWriter(new Destination(root, Set.of(), "files", _ -> Optional.empty()), 100);
     }
 
     private void write(ExportWriter writer, String name) throws Exception {

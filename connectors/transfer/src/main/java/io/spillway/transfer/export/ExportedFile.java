@@ -1,10 +1,10 @@
-package io.spillway.transfer.folder;
+package io.spillway.transfer.export;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -23,15 +23,19 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.meter.Wait;
 import io.spillway.line.meter.Work;
 import io.spillway.line.pace.Throttle;
+import io.spillway.transfer.folder.FileMetadata;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.ForeignEntry;
+import io.spillway.transfer.folder.Posix;
 import org.jspecify.annotations.Nullable;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.time.temporal.ChronoField.NANO_OF_SECOND;
 
 /**
  * The file, link or folder that an object becomes. Keys and metadata come from clients, so nothing is written through a
- * symbolic link, and no file becomes setuid or setgid.
+ * symbolic link.
  */
 public final class ExportedFile {
     private static final int NAME_MAX = 255;
@@ -40,9 +44,9 @@ public final class ExportedFile {
     private final Path path;
     private final FileMetadata metadata;
     private final int type;
-    private final int permissions;
+    private final ExportedAttributes attributes;
     private final Instant modified;
-    private final Map<String, byte[]> extended;
+    private Instant accessed;
     private @Nullable String temporaryName;
 
     /**
@@ -57,14 +61,12 @@ public final class ExportedFile {
                 : segments(name).stream().reduce(root, FileNames::resolve, Path::resolve);
         folder = Objects.requireNonNull(path.getParent());
         metadata = FileMetadata.read(object.attributes().metadata(), name.endsWith("/"));
-        extended = StoredAttributes.read(object.attributes().metadata());
         boolean link = (metadata.isLink() && object.size() > 0 && object.size() < Posix.PATH_MAX)
                 || foreign(object.ref().key().value(), object).filter(entry -> !entry.isFolder()).isPresent();
         type = name.endsWith("/") ? FileStatus.FOLDER : link ? FileStatus.LINK : FileStatus.FILE;
-        permissions = type == FileStatus.FOLDER
-                ? metadata.mode().orElse(rootPermissions) & 07777
-                : metadata.mode().orElse(rootPermissions & 0666) & 0777;
+        attributes = new ExportedAttributes(object, metadata, type, rootPermissions);
         modified = metadata.modified().orElse(object.modified());
+        accessed = metadata.accessed().orElse(modified);
     }
 
     static Optional<ForeignEntry> foreign(String name, ObjectStat object) {
@@ -99,6 +101,16 @@ public final class ExportedFile {
         return type;
     }
 
+    ExportedAttributes attributes() {
+        return attributes;
+    }
+
+    /** Returns the name under which {@link HardLinks} indexes a file that had several names. */
+    Optional<String> linkIdentity() {
+        return attributes.linkIdentity()
+                .map(identity -> identity + "-" + FileMetadata.seconds(modified).toPlainString());
+    }
+
     Path folder() {
         return folder;
     }
@@ -106,9 +118,13 @@ public final class ExportedFile {
     /** The temporary name is deterministic, so that a resumed job removes what a crash left. */
     String temporaryName() {
         if (temporaryName == null) {
-            temporaryName = ".spillway-" + UUID.nameUUIDFromBytes(FileNames.name(path).getBytes(UTF_8));
+            temporaryName = temporaryName(path);
         }
         return temporaryName;
+    }
+
+    static String temporaryName(Path path) {
+        return ".spillway-" + UUID.nameUUIDFromBytes(FileNames.name(path).getBytes(UTF_8));
     }
 
     /**
@@ -134,7 +150,7 @@ public final class ExportedFile {
      * The first attribute in which a file differs from its object. The owner does not count, since only root can set
      * it.
      */
-    Optional<String> difference(FileStatus file, long size) {
+    Optional<String> difference(FileStatus file, long size) throws IOException {
         if (file.type() != type) {
             return Optional.of("type");
         }
@@ -144,9 +160,7 @@ public final class ExportedFile {
         if (!hasTime(file)) {
             return Optional.of("modification time");
         }
-        return type == FileStatus.LINK || metadata.mode().isEmpty() || (file.mode() & 0777) == (permissions & 0777)
-                ? Optional.empty()
-                : Optional.of("mode");
+        return attributes.findDifference(path, file);
     }
 
     /** Compares modification times, allowing for the file system's timestamp resolution. */
@@ -187,13 +201,17 @@ public final class ExportedFile {
     private boolean writeFile(Path temporary, ObjectContent content, Throttle throttle, boolean sync)
             throws IOException, ObjectStoreException {
         ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(content.stat().size(), 1, ObjectContent.PREFERRED_BUFFER));
-        try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            Writeback writeback = new Writeback(file);
+        // A user of the folder could put another file under this name, which must not get the attributes.
+        int descriptor = Posix.createPrivate(temporary);
+        try (Closeable _ = () -> Posix.close(descriptor, temporary);
+                FileChannel file = FileChannel.open(Posix.handle(descriptor), StandardOpenOption.WRITE)) {
+            Writeback writeback = new Writeback(file, attributes.isSparse());
             while (read(content, buffer.clear()) >= 0) {
                 throttle.throttleAndCount(buffer.flip().remaining());
                 writeback.write(buffer);
             }
-            boolean owned = setAttributes(temporary);
+            writeback.endWithHole();
+            boolean owned = setAttributes(Posix.handle(descriptor), /* isNew= */ true);
             if (sync) {
                 writeback.finish();
             }
@@ -214,54 +232,12 @@ public final class ExportedFile {
             read = content.read(target);
         }
         Posix.createLink(temporary, target.array());
-        return setAttributes(temporary);
+        return setAttributes(temporary, /* isNew= */ true);
     }
 
-    /** Sets times, mode and owner; returns whether the owner could be set. */
-    boolean setAttributes(Path file) throws IOException {
-        Posix.setTimes(file, metadata.accessed().orElse(modified), modified);
-        if (type != FileStatus.LINK) {
-            setExtended(file);
-            Files.setAttribute(file, "unix:mode", permissions, NOFOLLOW_LINKS);
-        }
-        int uid = metadata.uid().orElse(-1);
-        int gid = metadata.gid().orElse(-1);
-        if (setOwner(file, uid, gid)) {
-            return true;
-        }
-        // Only root may give a file away, but its owner may choose among their groups.
-        boolean _ = setOwner(file, -1, gid);
-        return false;
-    }
-
-    /** Sets only extended attributes of the user namespace, since others can grant privileges. */
-    private void setExtended(Path file) {
-        extended.forEach((name, value) -> {
-            try {
-                if (name.startsWith(StoredAttributes.NAMESPACE)) {
-                    Files.setAttribute(file, "user:" + name.substring(StoredAttributes.NAMESPACE.length()), value,
-                            NOFOLLOW_LINKS);
-                }
-            } catch (IOException | IllegalArgumentException _) {
-                // The comparison reports what is missing.
-            }
-        });
-    }
-
-    /** The names of the object's extended attributes that the file lacks. */
-    List<String> missingAttributes() throws IOException {
-        List<String> present = extended.isEmpty() ? List.of() : Posix.attributeNames(path);
-        return extended.keySet().stream().filter(name -> !present.contains(name)).toList();
-    }
-
-    private static boolean setOwner(Path file, int uid, int gid) throws IOException {
-        try {
-            if (uid != -1 || gid != -1) {
-                Posix.setOwner(file, uid, gid);
-            }
-            return true;
-        } catch (FileSystemException _) {
-            return false;
-        }
+    /** Sets the times, and then calls {@link ExportedAttributes#apply}. */
+    boolean setAttributes(Path file, boolean isNew) throws IOException {
+        Posix.setTimes(file, accessed, modified);
+        return attributes.apply(file, isNew);
     }
 }

@@ -1,4 +1,4 @@
-package io.spillway.transfer.folder;
+package io.spillway.transfer.export;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectContent;
@@ -31,12 +32,19 @@ import io.spillway.transfer.PartsDigest;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Count;
 import io.spillway.transfer.Transfer;
+import io.spillway.transfer.Transfer.Item;
+import io.spillway.transfer.Transfer.Items;
+import io.spillway.transfer.Transfer.Notice;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.TransferRequest.Folder;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.bucket.Bucket;
-import io.spillway.transfer.folder.ExportWriter.Destination;
+import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.ForeignEntry;
+import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.folder.SourceFile;
 
 /** Copies the current objects of a bucket into a folder, with their times, modes and owners. Deletes nothing there. */
 public final class FolderExport implements Transfer {
@@ -49,12 +57,14 @@ public final class FolderExport implements Transfer {
     private final AllowedFolders allowed;
     private final Bucket bucket;
     private final Throttle throttle;
+    private final FormatLevel level;
     /** The bytes that the batches of this job may hold. Ten batches, in a heap of 320 MiB, fill 1 Gbit/s at 60 ms. */
     private final Semaphore memory = new Semaphore(
             Math.clamp(Hardware.detect().heap() / 8, 2 * ItemBatch.MAX_BYTES, 64 * ItemBatch.MAX_BYTES), true);
 
     public FolderExport(TransferRequest request, Folder folder, AllowedFolders allowed, Bucket bucket,
-            Throttle throttle) {
+            Throttle throttle, FormatLevel level) {
+        this.level = level;
         this.request = request;
         this.folder = folder;
         this.allowed = allowed;
@@ -97,7 +107,7 @@ public final class FolderExport implements Transfer {
         Path root = allowed.open(folder);
         Destination destination;
         try {
-            destination = Destination.of(root, allowed.ownFolders());
+            destination = new Destination(root, allowed.ownFolders(), request.source(), this::find);
         } catch (IOException e) {
             throw unreachable(e);
         }
@@ -126,6 +136,11 @@ public final class FolderExport implements Transfer {
             }
         };
         return ItemBatch.group(objects, BATCH_FILES, throttle, members -> new Batch(members, destination));
+    }
+
+    private Optional<ObjectStat> find(String relative) throws ObjectStoreException {
+        Optional<ObjectKey> other = bucket.key(relative);
+        return other.isPresent() ? bucket.current(other.get()) : Optional.empty();
     }
 
     @Override
@@ -254,7 +269,7 @@ public final class FolderExport implements Transfer {
         }
 
         private ExportedFile file(String path, ObjectStat object) {
-            return new ExportedFile(destination.root(), destination.permissions(), path, object);
+            return destination.resolve(path, object);
         }
 
         /** As in the mount, any empty object yields to a folder of its name. */
@@ -263,13 +278,8 @@ public final class FolderExport implements Transfer {
                     && (ExportedFile.foreign(relative, object).isPresent() || bucket.hasFolder(relative));
         }
 
-        private Optional<ObjectStat> find(String relative) throws ObjectStoreException {
-            Optional<ObjectKey> other = bucket.key(relative);
-            return other.isPresent() ? bucket.current(other.get()) : Optional.empty();
-        }
-
         private boolean isForbidden(ExportedFile file) {
-            return destination.own().stream().anyMatch(file.path()::startsWith);
+            return destination.isForbidden(file.path());
         }
 
         /**
@@ -286,7 +296,11 @@ public final class FolderExport implements Transfer {
                 return Optional.of(Count.NEW);
             }
             if (file.difference(existing.get(), object.size()).isEmpty()) {
-                return Optional.of(Count.UNCHANGED);
+                // The destination may be unable to hold what is missing, so only --overwrite tries again.
+                boolean retry = request.has(Option.OVERWRITE)
+                        && file.attributes().findOmissions(file.path(), existing.get()).keySet().stream()
+                                .anyMatch(kind -> kind != Kind.HARD_LINK);
+                return Optional.of(retry ? Count.CHANGED : Count.UNCHANGED);
             }
             if (shouldKeepExisting(file, existing.get())) {
                 tally.report(Kind.NEWER, name, "the file was modified " + existing.get().modified());
@@ -333,7 +347,9 @@ public final class FolderExport implements Transfer {
             Optional<ObjectStat> object = statWithSegments(tally);
             if (object.isPresent()) {
                 try {
-                    Optional<Count> work = examine(object.get(), file(object.get()), tally);
+                    ExportedFile file = file(object.get());
+                    Optional<Count> work = examine(object.get(), file, tally);
+                    warnOfUnknownAcl(file, tally);
                     work.ifPresent(count -> tally.add(count, object.get().size()));
                     if (object.get().isArchived() && work.filter(count -> count != Count.UNCHANGED).isPresent()) {
                         reportArchived(tally);
@@ -341,6 +357,13 @@ public final class FolderExport implements Transfer {
                 } catch (IOException e) {
                     tally.report(Kind.UNWRITABLE, name, Posix.reason(e));
                 }
+            }
+        }
+
+        private void warnOfUnknownAcl(ExportedFile file, Tally tally) {
+            if (file.attributes().mayGrantMore()) {
+                tally.report(level.isAtLeast(FormatLevel.V26) ? Kind.ACL_UNKNOWN : Kind.ACL, name,
+                        "an earlier release imported it; if it had an ACL, check who can read the copy");
             }
         }
 
@@ -363,6 +386,7 @@ public final class FolderExport implements Transfer {
                 ExportedFile file = file(object.get());
                 Optional<Count> work = examine(object.get(), file, tally);
                 if (work.equals(Optional.of(Count.UNCHANGED)) && !inDoubt && contentsMatch(file, object.get())) {
+                    relink(file);
                     tally.add(Count.UNCHANGED, object.get().size());
                 } else if (work.isPresent()) {
                     write(tally);
@@ -381,6 +405,16 @@ public final class FolderExport implements Transfer {
                             "the disk of " + folder.path() + " is full; make space there");
                 }
                 tally.report(Kind.UNWRITABLE, name, Posix.reason(e));
+            }
+        }
+
+        private void relink(ExportedFile file) throws IOException {
+            if (file.linkIdentity().isPresent()) {
+                try (ExportWriter writer = new ExportWriter(destination, 1)) {
+                    if (writer.relink(file, throttle)) {
+                        writer.publish(!request.has(Option.OVERWRITE));
+                    }
+                }
             }
         }
 
@@ -435,15 +469,17 @@ public final class FolderExport implements Transfer {
             ExportedFile file = file(object);
             tally.add(Count.TOTAL, object.size());
             try {
+                destination.links().deleteIndex();
                 Optional<FileStatus> existing = isForbidden(file) ? Optional.empty() : finalizeAndStat(file, tally);
-                Optional<String> difference = existing.flatMap(status -> file.difference(status, object.size()));
+                Optional<String> difference = existing.isEmpty()
+                        ? Optional.empty()
+                        : file.difference(existing.get(), object.size());
                 if (existing.isEmpty()) {
                     tally.report(Kind.MISSING, name, "");
                 } else if (difference.isEmpty() && contentsMatch(file, object)) {
-                    List<String> missing = file.missingAttributes();
-                    if (!missing.isEmpty()) {
-                        tally.report(Kind.EXTENDED_ATTRIBUTES, name, String.join(", ", missing));
-                    }
+                    file.attributes().findOmissions(file.path(), existing.get())
+                            .forEach((kind, detail) -> tally.report(kind, name, detail));
+                    warnOfUnknownAcl(file, tally);
                     tally.add(Count.IDENTICAL, object.size());
                     return;
                 } else {
@@ -462,14 +498,14 @@ public final class FolderExport implements Transfer {
          * forbid writing.
          */
         private Optional<FileStatus> finalizeAndStat(ExportedFile file, Tally tally) throws IOException {
-            // A folder's attributes are set through its path, so the path is checked for symbolic links again.
-            Optional<FileStatus> existing = file
-                    .existing(file.type() == FileStatus.FOLDER ? new HashMap<>() : realFolders);
+            Optional<FileStatus> existing = file.existing(realFolders);
             if (file.type() != FileStatus.FOLDER || existing.filter(it -> it.type() == FileStatus.FOLDER).isEmpty()) {
                 return existing;
             }
-            if (!file.setAttributes(file.path())) {
-                tally.report(Kind.OWNER_NOT_SET, name, "");
+            try (OpenFolder opened = OpenFolder.open(file.path())) {
+                if (!file.setAttributes(opened.handle(), /* isNew= */ false)) {
+                    tally.report(Kind.OWNER_NOT_SET, name, "");
+                }
             }
             return file.existing(realFolders);
         }

@@ -1,4 +1,4 @@
-package io.spillway.transfer.folder;
+package io.spillway.transfer.export;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -9,6 +9,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
+import io.spillway.transfer.folder.SourceFile;
+
 /**
  * Syncs a large file while it is written. Otherwise the disk would start only when the download is over. For one
  * thread.
@@ -16,18 +18,30 @@ import java.util.concurrent.FutureTask;
 final class Writeback {
 
     private static final int SYNC_INTERVAL_BYTES = 16 << 20;
+    private static final ByteBuffer ZEROS = ByteBuffer.allocate(SourceFile.MIN_HOLE_BYTES);
 
     private final FileChannel file;
+    private final boolean sparse;
+    private long position;
     private Future<?> sync = CompletableFuture.completedFuture(true);
     private long unsynced;
 
-    Writeback(FileChannel file) {
+    /** @param sparse whether blocks of zeros become holes */
+    Writeback(FileChannel file, boolean sparse) {
+        this.sparse = sparse;
         this.file = file;
     }
 
     void write(ByteBuffer bytes) throws IOException {
         while (bytes.hasRemaining()) {
-            unsynced += file.write(bytes);
+            int length = sparse ? measureRun(bytes, /* zeros= */ true) : 0;
+            if (length == 0) {
+                length = file.write(bytes.slice(bytes.position(),
+                        sparse ? measureRun(bytes, /* zeros= */ false) : bytes.remaining()), position);
+                unsynced += length;
+            }
+            position += length;
+            bytes.position(bytes.position() + length);
         }
         if (unsynced >= SYNC_INTERVAL_BYTES && sync.isDone()) {
             awaitSync();
@@ -38,6 +52,28 @@ final class Writeback {
             });
             Thread.ofPlatform().daemon().name("export-sync").start(next);
             sync = next;
+        }
+    }
+
+    /** Returns the length of the leading blocks that all hold only zeros, or that all hold data. */
+    private int measureRun(ByteBuffer bytes, boolean zeros) {
+        int length = 0;
+        while (length < bytes.remaining()) {
+            int block = Math.min(bytes.remaining() - length,
+                    ZEROS.limit() - (int) ((position + length) % ZEROS.limit()));
+            if (bytes.slice(bytes.position() + length, block).equals(ZEROS.slice(0, block)) != zeros) {
+                break;
+            }
+            length += block;
+        }
+        return length;
+    }
+
+    /** Gives the file its size if its last bytes were skipped. A channel can only truncate, so it first overshoots. */
+    void endWithHole() throws IOException {
+        if (sparse && file.size() < position) {
+            file.write(ByteBuffer.allocate(1), position + ZEROS.limit());
+            file.truncate(position);
         }
     }
 

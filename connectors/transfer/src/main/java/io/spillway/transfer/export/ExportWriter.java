@@ -1,10 +1,8 @@
-package io.spillway.transfer.folder;
+package io.spillway.transfer.export;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -12,14 +10,14 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.pace.Throttle;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Posix;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,44 +35,6 @@ final class ExportWriter implements Closeable {
     private final Map<Path, List<ExportedFile>> unpublished = new LinkedHashMap<>();
     private @Nullable OpenFolder current;
 
-    /**
-     * The folder of an export.
-     *
-     * @param own the appliance's own folders, which may lie inside it
-     * @param sharesSyncs whether a sync of its file system is as reliable as a sync of each file
-     */
-    record Destination(Path root, int permissions, Set<Path> own, boolean sharesSyncs) {
-        static Destination of(Path root, Set<Path> own) throws IOException {
-            return new Destination(root, FileStatus.of(root).mode() & 0777, own,
-                    Set.of("ext4", "xfs").contains(Files.getFileStore(root).type())
-                            && !System.getProperty("os.version").matches("([2-4]|5\\.[0-7])\\..*"));
-        }
-    }
-
-    /** @param handle leads to the open folder, whatever happens to its name */
-    private record OpenFolder(Path path, int descriptor, Path handle, Object device) implements Closeable {
-        static OpenFolder open(Path path) throws IOException {
-            int descriptor = Posix.open(path);
-            try {
-                Path handle = Path.of("/proc/self/fd/" + descriptor);
-                // A share that ignores case may spell the folder differently.
-                Path real = Files.readSymbolicLink(handle);
-                if (!real.equals(path) && !FileNames.text(real).equalsIgnoreCase(FileNames.text(path))) {
-                    throw new IOException("its folder was replaced by a symbolic link");
-                }
-                return new OpenFolder(path, descriptor, handle, Files.getAttribute(handle, "unix:dev"));
-            } catch (IOException e) {
-                Posix.close(descriptor, path);
-                throw e;
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            Posix.close(descriptor, path);
-        }
-    }
-
     /** @param files how many will be written */
     ExportWriter(Destination destination, int files) throws IOException {
         this.destination = destination;
@@ -91,25 +51,39 @@ final class ExportWriter implements Closeable {
     boolean write(ExportedFile file, ObjectContent content, Throttle throttle)
             throws IOException, ObjectStoreException {
         if (file.type() == FileStatus.FOLDER) {
-            createFolders(file.path());
+            destination.createFolders(file.path(), file);
             return true;
         }
         if (!unpublished.containsKey(file.folder())) {
-            createFolders(file.folder());
+            destination.createFolders(file.folder(), file);
         }
         OpenFolder folder = enter(file.folder());
         Path temporary = folder.handle().resolve(file.temporaryName());
         // Another file system may be mounted below the destination.
-        boolean sync = syncRoot.isEmpty() || !syncRoot.get().device().equals(folder.device());
+        // Another batch may publish a hard link to this file before this batch syncs.
+        boolean sync = file.linkIdentity().isPresent() || syncRoot.isEmpty()
+                || !syncRoot.get().device().equals(folder.device());
         boolean owned;
         try {
             owned = file.write(temporary, content, throttle, sync);
+            boolean _ = destination.links().linkToTwin(file, temporary, temporary, throttle);
         } catch (IOException | ObjectStoreException | RuntimeException e) {
             Files.deleteIfExists(temporary);
             throw e;
         }
         unpublished.computeIfAbsent(file.folder(), _ -> new ArrayList<>()).add(file);
         return owned;
+    }
+
+    /** Indexes an existing file. If it is separate from its other names, {@link #publish} replaces it by a link. */
+    boolean relink(ExportedFile file, Throttle throttle) throws IOException {
+        Path folder = enter(file.folder()).handle();
+        boolean separate = destination.links().linkToTwin(file, folder.resolve(file.path().getFileName()),
+                folder.resolve(file.temporaryName()), throttle);
+        if (separate) {
+            unpublished.computeIfAbsent(file.folder(), _ -> new ArrayList<>()).add(file);
+        }
+        return separate;
     }
 
     /**
@@ -132,6 +106,10 @@ final class ExportWriter implements Closeable {
                 }
                 Files.move(folder.resolve(file.temporaryName()), folder.resolve(file.path().getFileName()),
                         StandardCopyOption.ATOMIC_MOVE);
+                if (file.linkIdentity().isPresent()) {
+                    // Renaming one name of a file to another of its names leaves both.
+                    Files.deleteIfExists(folder.resolve(file.temporaryName()));
+                }
             }
             FileTrees.sync(folder);
         }
@@ -151,25 +129,6 @@ final class ExportWriter implements Closeable {
         current = null;
         if (open != null) {
             open.close();
-        }
-    }
-
-    private void createFolders(Path folder) throws IOException {
-        if (folder.equals(destination.root())) {
-            return;
-        }
-        Path parent = Objects.requireNonNull(folder.getParent());
-        createFolders(parent);
-        if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
-            try {
-                Files.createDirectory(folder);
-                Files.setAttribute(folder, "unix:mode", destination.permissions(), LinkOption.NOFOLLOW_LINKS);
-                FileTrees.sync(parent);
-            } catch (FileAlreadyExistsException e) {
-                if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
-                    throw new IOException(FileNames.name(folder) + " is a file or a symbolic link, not a folder", e);
-                }
-            }
         }
     }
 

@@ -1,0 +1,153 @@
+package io.spillway.transfer.export;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.folder.FileAcls;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Xattrs;
+
+/** The folder of an export, and the folders that the export creates in it. Thread-safe. */
+final class Destination {
+    /** The workers of all jobs use the same temporary name for a folder. */
+    private static final List<Object> CREATION_LOCKS = Stream.generate(Object::new).limit(64).toList();
+
+    private final Path root;
+    private final Set<Path> ownFolders;
+    private final FolderObjects folderObjects;
+    private final HardLinks links;
+    private final int permissions;
+    private final int permissionsWithoutAcl;
+    private final boolean sharesSyncs;
+
+    /** Finds the object that holds a folder's attributes, by a relative name that ends in a slash. */
+    interface FolderObjects {
+        Optional<ObjectStat> find(String name) throws ObjectStoreException;
+    }
+
+    /**
+     * @param ownFolders the appliance's own folders, which may lie inside the root
+     * @param source tells this export from others to the same root
+     */
+    Destination(Path root, Set<Path> ownFolders, String source, FolderObjects folderObjects) throws IOException {
+        this.root = root;
+        this.ownFolders = ownFolders;
+        this.folderObjects = folderObjects;
+        links = new HardLinks(root, source);
+        int mode = FileStatus.of(root).mode() & 0777;
+        Map<String, String> xattrs = new Xattrs(root).readAll();
+        permissionsWithoutAcl = FileAcls.narrow(mode, xattrs);
+        // The group bits of a POSIX ACL are its mask, which is safe only for files that inherit an ACL.
+        permissions = xattrs.containsKey(FileAcls.POSIX) && !xattrs.containsKey(FileAcls.POSIX_DEFAULT)
+                ? permissionsWithoutAcl
+                : mode;
+        sharesSyncs = Set.of("ext4", "xfs").contains(Files.getFileStore(root).type())
+                && !System.getProperty("os.version").matches("([2-4]|5\\.[0-7])\\..*");
+    }
+
+    Path root() {
+        return root;
+    }
+
+    HardLinks links() {
+        return links;
+    }
+
+    /** Returns whether a sync of the file system is as reliable as a sync of each file. */
+    boolean sharesSyncs() {
+        return sharesSyncs;
+    }
+
+    ExportedFile resolve(String name, ObjectStat object) {
+        return new ExportedFile(root, permissions, name, object);
+    }
+
+    /** Returns whether the path lies in a folder that only the appliance may fill. */
+    boolean isForbidden(Path path) {
+        for (int i = root.getNameCount(); i < path.getNameCount(); i++) {
+            String segment = path.getName(i).toString().toLowerCase(Locale.ROOT);
+            if (segment.equals(ShareNames.QUARANTINE) || segment.startsWith(ShareNames.LINK_INDEX_PREFIX)) {
+                return true;
+            }
+        }
+        return ownFolders.stream().anyMatch(path::startsWith);
+    }
+
+    /** Creates the folders that a file needs. Each has its owner and its ACL before it gets its name. */
+    void createFolders(Path folder, ExportedFile file) throws IOException, ObjectStoreException {
+        if (folder.equals(root)) {
+            return;
+        }
+        Path parentPath = Objects.requireNonNull(folder.getParent());
+        createFolders(parentPath, file);
+        if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        String name = relativeName(folder);
+        Optional<ExportedFile> stored = folderObjects.find(name).map(object -> resolve(name, object));
+        try (OpenFolder parent = OpenFolder.open(parentPath)) {
+            create(parent, folder, stored, file);
+            FileTrees.sync(parent.handle());
+        } catch (FileAlreadyExistsException e) {
+            if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+                throw new IOException(FileNames.name(folder) + " is a file or a symbolic link, not a folder", e);
+            }
+        }
+    }
+
+    private String relativeName(Path folder) {
+        return folder.equals(root)
+                ? ""
+                : relativeName(Objects.requireNonNull(folder.getParent())) + FileNames.name(folder) + "/";
+    }
+
+    private void create(OpenFolder parent, Path folder, Optional<ExportedFile> stored, ExportedFile file)
+            throws IOException {
+        String temporary = ExportedFile.temporaryName(folder);
+        synchronized (CREATION_LOCKS.get(Math.floorMod(folder.hashCode(), CREATION_LOCKS.size()))) {
+            if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+                return;
+            }
+            Files.deleteIfExists(parent.handle().resolve(temporary));
+            parent.createPrivate(temporary);
+            try (OpenFolder created = OpenFolder.open(folder.resolveSibling(temporary))) {
+                initialize(created.handle(), stored, file);
+                parent.renameWithoutReplacing(temporary, folder);
+            } catch (IOException e) {
+                Files.deleteIfExists(parent.handle().resolve(temporary));
+                throw e;
+            }
+        }
+    }
+
+    private void initialize(Path folder, Optional<ExportedFile> stored, ExportedFile file) throws IOException {
+        if (stored.isPresent()) {
+            boolean _ = stored.get().setAttributes(folder, /* isNew= */ true);
+            if (!Files.isWritable(folder) || !Files.isExecutable(folder) || !Files.isReadable(folder)) {
+                // The comparison sets the final mode, after the folder is filled.
+                ExportedAttributes.setMode(folder, FileStatus.read(folder).mode() | 0700);
+            }
+        } else if (file.attributes().isFromImport()) {
+            // The import would have stored a folder that had an ACL.
+            ExportedAttributes.removeAcls(folder);
+            ExportedAttributes.setMode(folder, permissionsWithoutAcl);
+        } else {
+            ExportedAttributes.setMode(folder, permissions);
+        }
+    }
+}

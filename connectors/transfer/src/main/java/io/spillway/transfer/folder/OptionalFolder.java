@@ -1,0 +1,35 @@
+package io.spillway.transfer.folder;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.Transfer;
+import io.spillway.transfer.TransferException;
+
+/** A folder that gets an object only if it has an ACL or extended attributes, or had some at an earlier import. */
+record OptionalFolder(ImportedFile folder) implements Transfer.Item {
+    @Override
+    public String name() {
+        return folder.name();
+    }
+
+    @Override
+    public void plan(Tally tally) throws ObjectStoreException {
+        if (folder.hasOrHadXattrs()) {
+            folder.plan(tally);
+        }
+    }
+
+    @Override
+    public void copy(Tally tally) throws TransferException, ObjectStoreException {
+        if (folder.hasOrHadXattrs()) {
+            folder.copy(tally);
+        }
+    }
+
+    @Override
+    public void compare(Tally tally) throws TransferException, ObjectStoreException {
+        if (folder.hasOrHadXattrs()) {
+            folder.compare(tally);
+        }
+    }
+}
