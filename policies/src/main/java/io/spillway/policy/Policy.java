@@ -146,6 +146,12 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         return conditions().flatMap(Predicate::folderDepths).distinct().toList();
     }
 
+    /** Returns whether an expiry rule asks about folders, or a hold or retention that could stop it does. */
+    public boolean expiryNeedsFolders(Rule expiry) {
+        return rules.stream().filter(rule -> rule.equals(expiry) || rule.isHold() || rule.retains())
+                .anyMatch(rule -> rule.when().folderDepths().findAny().isPresent());
+    }
+
     /** Returns the folder statistics that the rules' conditions use. */
     public Stream<Folder.Figure> folderFigures() {
         return conditions().flatMap(Predicate::leaves).filter(leaf -> leaf.folderDepths().findAny().isPresent())

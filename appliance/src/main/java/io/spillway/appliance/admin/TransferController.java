@@ -8,6 +8,7 @@ import io.micronaut.http.HttpResponse;
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Delete;
 import io.micronaut.http.annotation.Error;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.PathVariable;
@@ -18,6 +19,7 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AllowedFoldersAnswer;
 import io.spillway.admin.ErrorAnswer;
+import io.spillway.admin.OffloadedShareAnswer;
 import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.TransferAnswer.FindingAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
@@ -31,6 +33,7 @@ import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.state.UnreadableRowException;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.targets.LineSpeeds;
@@ -57,6 +60,54 @@ public class TransferController {
     @Needs(Role.OPERATOR)
     TransferAnswer planImport(@Body WantedImport wanted) throws Refused, JobRefusedException, ObjectStoreException {
         return TransferAnswers.of(requests.plan(RequestNamespace.current(), wanted));
+    }
+
+    /** Plans an offload of the files that are due. Nothing is copied or scheduled before the transfer is resumed. */
+    @Post("/offloads")
+    @Needs(Role.OPERATOR)
+    TransferAnswer planOffload(@Body TransferRequests.WantedOffload wanted)
+            throws Refused, JobRefusedException, ObjectStoreException {
+        return TransferAnswers.of(requests.plan(RequestNamespace.current(), wanted));
+    }
+
+    /** Lists the offloaded shares, with their schedules and last results. */
+    @Get("/offloads")
+    @Needs(Role.VIEWER)
+    List<OffloadedShareAnswer> offloadedShares() {
+        return requests.jobs().shares().list().stream()
+                .filter(share -> RequestNamespace.contains(share.last().request().account())).map(TransferAnswers::of)
+                .toList();
+    }
+
+    /** Ends the schedule of an offloaded share, and lists the shares. */
+    @Delete("/offloads/{id}/schedule")
+    @Needs(Role.OPERATOR)
+    List<OffloadedShareAnswer> unscheduleShare(@PathVariable String id) throws ObjectStoreException {
+        requests.jobs().shares().unschedule(requireShare(id));
+        return offloadedShares();
+    }
+
+    /** Forgets an offloaded share, and lists the others. Its objects stay. */
+    @Delete("/offloads/{id}")
+    @Needs(Role.OPERATOR)
+    List<OffloadedShareAnswer> forgetShare(@PathVariable String id) throws ObjectStoreException {
+        requests.jobs().shares().remove(requireShare(id));
+        return offloadedShares();
+    }
+
+    private String requireShare(String id) {
+        boolean visible;
+        try {
+            visible = requests.jobs().shares().find(id)
+                    .filter(share -> RequestNamespace.contains(share.last().request().account())).isPresent();
+        } catch (UnreadableRowException _) {
+            visible = RequestNamespace.current().isDefault();
+        }
+        if (!visible) {
+            throw new HttpStatusException(HttpStatus.NOT_FOUND,
+                    "there is no offloaded share " + id + "; spillway bucket source list shows them");
+        }
+        return id;
     }
 
     /** Plans an export to a folder. Nothing is copied before the transfer is resumed. */

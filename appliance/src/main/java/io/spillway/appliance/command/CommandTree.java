@@ -37,6 +37,7 @@ import io.spillway.cli.data.UsageCommand;
 import io.spillway.cli.data.WebhookCommand;
 import io.spillway.cli.job.ActivityCommand;
 import io.spillway.cli.job.JobCommand;
+import io.spillway.cli.job.SourceCommand;
 import io.spillway.cli.protect.HistoryCommand;
 import io.spillway.cli.protect.ProtectionCommand;
 import io.spillway.cli.protect.RollbackCommand;
@@ -81,6 +82,8 @@ final class CommandTree {
                             new Branch("insights", InsightsCommand::new),
                             new Branch("access", AccessCommand::new),
                             new Branch("import", ImportCommand::new),
+                            new Branch("offload", OffloadCommand::new),
+                            new Branch("source", SourceCommand::new),
                             new Branch("export", ExportCommand::new),
                             new Branch("mount", MountCommand::new),
                             new Branch("protection", ProtectionCommand::new),

@@ -20,7 +20,7 @@ final class EmptyArguments implements IExecutionStrategy {
     private static final Set<String> HARMLESS = Set.of("access", "alert", "audit", "check", "convert", "diff",
             "doctor",
             "explain", "export", "failures", "history", "import", "init", "insights", "jobs", "list", "logs", "lost",
-            "mount",
+            "mount", "offload",
             "outlook", "pace", "limit", "plan", "prices", "probe", "recall", "recalls", "search", "serve", "show",
             "simulate",
             "stats", "activity",

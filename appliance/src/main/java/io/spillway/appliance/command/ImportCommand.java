@@ -2,7 +2,6 @@ package io.spillway.appliance.command;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -106,23 +105,9 @@ final class ImportCommand extends ConsoleCommand implements Callable<Integer> {
             throw new RefusedException("--source-ca " + authorities.get() + " cannot be read: " + e);
         }
         if (!source.startsWith("s3://") && transfer.isLocal()) {
-            nameFolder(request);
+            transfer.nameSourceFolder(request, source, "name a folder, or s3://BUCKET");
         }
         return transfer.run(TransferCalls::planImport, request, err());
     }
 
-    private void nameFolder(Map<String, Object> request) throws RefusedException {
-        try {
-            Path folder = Path.of(source);
-            if (source.isEmpty() || !Files.isDirectory(folder)) {
-                throw new RefusedException("there is no folder " + source + "; name a folder, or s3://BUCKET");
-            }
-            // Opening it shows that the caller may read it.
-            try (var _ = Files.newDirectoryStream(folder)) {
-                transfer.nameLocalFolder(request, "source", folder);
-            }
-        } catch (IOException | InvalidPathException e) {
-            throw new RefusedException("the folder " + source + " cannot be read: " + e);
-        }
-    }
 }

@@ -2,6 +2,8 @@ package io.spillway.appliance.command;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -101,6 +103,21 @@ final class TransferOptions {
         request.put(field, text);
         masterKey().ifPresent(
                 key -> request.put("grant", FolderGrant.issue(new MasterSeal(key), text, inode, Instant.now())));
+    }
+
+    void nameSourceFolder(Map<String, Object> request, String source, String remedy) throws RefusedException {
+        try {
+            Path folder = Path.of(source);
+            if (source.isEmpty() || !Files.isDirectory(folder)) {
+                throw new RefusedException("there is no folder " + source + "; " + remedy);
+            }
+            // Opening it shows that the caller may read it.
+            try (var _ = Files.newDirectoryStream(folder)) {
+                nameLocalFolder(request, "source", folder);
+            }
+        } catch (IOException | InvalidPathException e) {
+            throw new RefusedException("the folder " + source + " cannot be read: " + e);
+        }
     }
 
     /** Reads the master key. Without it, only the configured folders are allowed, as for any API client. */

@@ -64,6 +64,7 @@ import io.spillway.tiering.status.MeteredTransitions.Moves;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.targets.OpenTargets;
 import io.spillway.tiering.targets.admin.TargetAdministration;
+import io.spillway.transfer.job.OffloadedShare;
 import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJobs;
 
@@ -232,13 +233,13 @@ public final class StateMetrics {
     }
 
     private void transfers() {
-        Map.of("import", sources.transfers().imported(), "export", sources.transfers().exported())
-                .forEach((kind, copied) -> {
-                    setCounter("transfer.copied.objects", "Objects that imports and exports have copied on this node.",
-                            Tags.of("kind", kind), copied.objects());
-                    setCounter("transfer.copied.bytes", "Bytes that imports and exports have copied on this node.",
-                            Tags.of("kind", kind), copied.bytes());
-                });
+        List.of("import", "export", "offload").forEach(kind -> {
+            var copied = sources.transfers().copied(kind);
+            setCounter("transfer.copied.objects", "Objects that imports and exports have copied on this node.",
+                    Tags.of("kind", kind), copied.objects());
+            setCounter("transfer.copied.bytes", "Bytes that imports and exports have copied on this node.",
+                    Tags.of("kind", kind), copied.bytes());
+        });
         List<TransferJob> jobs = sources.transfers().list();
         Map<Tags, Number> states = new LinkedHashMap<>();
         for (JobState state : EnumSet.complementOf(EnumSet.of(JobState.CANCELLING, JobState.IDLE))) {
@@ -246,6 +247,10 @@ public final class StateMetrics {
                     jobs.stream().filter(job -> job.state() == state).count());
         }
         setGauge("transfers", "Imports and exports that are open, and the last 20 finished ones.", states);
+        List<OffloadedShare> shares = sources.transfers().shares().list();
+        setGauge("offload.shares.failed", "Offloaded shares whose last offload failed or is incomplete.",
+                untagged(shares.stream().filter(share -> share.failure().isPresent()).count()));
+        setGauge("offload.shares", "Offloaded shares.", untagged(shares.size()));
         setGauge("transfer.problems", "Findings of imports and exports that indicate an incomplete copy.",
                 untagged(jobs.stream().mapToLong(TransferJob::problems).sum()));
     }

@@ -36,22 +36,29 @@ public record EngineDirectTargets(PolicyRegistry policies, PolicyScheduler runs,
 
     @Override
     public Optional<DirectPack> open(TransferRequest request, PolicyVersion policy, Tally.Effect move, long bytes) {
-        var cause = new Intent.Cause.ByRule(move.policy(), policy.number(), move.rule(),
-                clock.instant().truncatedTo(ChronoUnit.MILLIS));
         return directory.findContainer(request.bucket()).filter(_ -> isAllowed(request, policy))
                 .flatMap(bucket -> uploads.open(
                         new Candidates.ContainerEntry(bucket.ref(), bucket.account(), bucket.name()),
-                        move.target().orElseThrow(), bytes, cause, () -> isAllowed(request, policy)));
+                        move.target().orElseThrow(), bytes, causeOf(policy, move), () -> isAllowed(request, policy)));
+    }
+
+    Intent.Cause causeOf(PolicyVersion policy, Tally.Effect move) {
+        return new Intent.Cause.ByRule(move.policy(), policy.number(), move.rule(),
+                clock.instant().truncatedTo(ChronoUnit.MILLIS));
+    }
+
+    boolean isInForce(TransferRequest request, PolicyVersion policy) {
+        return policies.governingPolicy(request.account().value(), request.bucket().value())
+                .filter(current -> current.number() == policy.number()
+                        && current.policy().name().equals(policy.policy().name()))
+                .isPresent();
     }
 
     /** A second site would have to download each object from the target again, and the provider bills that. */
     private boolean isAllowed(TransferRequest request, PolicyVersion policy) {
         Instant now = clock.instant();
         return directory.levels().current().isAtLeast(FormatLevel.V26) && registry.sites().isEmpty()
-                && policies.governingPolicy(request.account().value(), request.bucket().value())
-                        .filter(current -> current.number() == policy.number()
-                                && current.policy().name().equals(policy.policy().name()))
-                        .isPresent()
+                && isInForce(request, policy)
                 && runs.nextRunTime(policy.policy().name()).isPresent() && !policy.policy().window().nextOpenTime(now)
                         .isAfter(now);
     }

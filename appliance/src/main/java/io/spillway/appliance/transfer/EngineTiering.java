@@ -19,12 +19,13 @@ import io.spillway.tiering.policy.BucketLifecycles;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
 import io.spillway.transfer.bucket.DirectTargets;
+import io.spillway.transfer.bucket.OffloadTargets;
 import io.spillway.transfer.bucket.Tiering;
 
 /** The policies and the tiering engine, as imports use them. */
 public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, TieringEngine engine,
         Transitions transitions, ContainerEntries containers, Supplier<Capacity> disks,
-        DirectTargets directTargets, Clock clock) implements Tiering {
+        DirectTargets directTargets, OffloadTargets offloadTargets, Clock clock) implements Tiering {
     @Override
     public List<PolicyVersion> governingPolicies(AccountName account, ContainerName bucket)
             throws ObjectStoreException {

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.admin.OffloadedShareAnswer;
 import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.TransferAnswer.FindingAnswer;
 import io.spillway.admin.TransferAnswer.FindingCount;
@@ -17,12 +18,15 @@ import io.spillway.admin.TransferAnswer.Report;
 import io.spillway.admin.TransferAnswer.RuleEffect;
 import io.spillway.admin.TransferAnswer.Volume;
 import io.spillway.cluster.api.text.DataSize;
+import io.spillway.policy.DurationText;
 import io.spillway.tiering.targets.LineSpeeds;
 import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.Tally.Count;
 import io.spillway.transfer.Transfer.Notice;
+import io.spillway.transfer.TransferRequest;
+import io.spillway.transfer.job.OffloadedShare;
 import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJob.Phase;
 
@@ -38,6 +42,7 @@ public final class TransferAnswers {
 
     /** @param download replaces the assumed duration if it is longer */
     public static TransferAnswer of(TransferJob job, Optional<LineSpeeds.Estimate> download) {
+        Tally plan = job.progress().of(Phase.PLAN);
         Tally copy = job.progress().of(Phase.COPY);
         Tally compared = job.progress().of(Phase.COMPARE);
         Report report = job.progress().phase() == Phase.COMPARE
@@ -46,7 +51,7 @@ public final class TransferAnswers {
                         toObjectsAndBytes(compared, Count.EXTRA))
                 : null;
         Volume done = toObjectsAndBytes(copy.get(Count.TOTAL).plus(new Amount(0, job.progress().bytesInFlight())));
-        return new TransferAnswer(job.id(), job.request().isExport() ? "export" : "import", job.request().source(),
+        return new TransferAnswer(job.id(), job.request().kind(), job.request().source(),
                 job.request().endpoint().map(URI::toString).orElse(null), job.request().destination(),
                 job.request().account().value(), kebabCaseName(job.state()), kebabCaseName(job.progress().phase()),
                 job.begun().toString(), job.ended().map(Instant::toString).orElse(null), job.rate(),
@@ -56,7 +61,18 @@ public final class TransferAnswers {
                 report, job.found().entrySet().stream().map(found -> new FindingCount(kebabCaseName(found.getKey()),
                         found.getKey().outcome(), found.getKey().isProblem(), found.getValue(),
                         found.getKey().isCaveat())).toList(),
-                job.problems());
+                job.problems(),
+                job.request().offload().map(terms -> new TransferAnswer.Selection(terms.policy(), terms.version(),
+                        toObjectsAndBytes(plan, Count.DUE), toObjectsAndBytes(plan, Count.NOT_DUE),
+                        toObjectsAndBytes(plan, Count.EXPIRING))).orElse(null));
+    }
+
+    public static OffloadedShareAnswer of(OffloadedShare share) {
+        TransferRequest request = share.last().request();
+        return new OffloadedShareAnswer(share.id(), request.source(), request.bucket().value(), request.prefix(),
+                request.excludes(),
+                share.every().map(DurationText::format).orElse(null),
+                share.nextRun().map(Instant::toString).orElse(null), of(share.last()));
     }
 
     public static FindingAnswer of(Finding finding) {
@@ -92,7 +108,7 @@ public final class TransferAnswers {
                     : ("No rule moves %s by age or name, and the local disks can take %s. When they are"
                             + " full, the import"
                             + " waits until a rule makes space.").formatted(new DataSize(staying), new DataSize(free)));
-        } else if (job.toCopy().bytes() > free) {
+        } else if (job.toCopy().bytes() > free && job.request().offload().isEmpty()) {
             notes.add("The local disks can take " + new DataSize(free) + ". Whenever they are full, the import runs the"
                     + " bucket's policy and releases the local copies of what has moved.");
         }

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +29,14 @@ import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.keys.MasterKey;
 import io.spillway.line.pace.Throttle;
 import io.spillway.line.pace.Ticker;
+import io.spillway.policy.DurationText;
+import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.TransferRequest.Route;
 import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.job.OffloadedShares;
 import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJobs;
 import io.spillway.transfer.job.Transfers;
@@ -81,6 +85,16 @@ public final class TransferRequests {
     public record WantedExport(@Nullable String bucket, @Nullable String prefix, @Nullable String folder,
             @Nullable Long rate, @Nullable List<String> exclude, @Nullable Boolean overwrite,
             @Nullable Boolean checksum,
+            @Nullable String grant) {}
+
+    /**
+     * An offload of the files in the folder {@code source} that the policy of {@code bucket} would tier. {@code every} is
+     * an interval such as {@code 1d}, at which it repeats once it has started. The other fields are as for an import.
+     */
+    @Serdeable
+    public record WantedOffload(@Nullable String source, @Nullable String bucket, @Nullable String prefix,
+            @Nullable String account, @Nullable Long rate, @Nullable List<String> exclude, @Nullable Boolean overwrite,
+            @Nullable Boolean checksum, @Nullable Boolean includeSnapshots, @Nullable String every,
             @Nullable String grant) {}
 
     public TransferRequests(TransferJobs jobs, Transfers transfers, RegistryDirectory directory, Path masterKey) {
@@ -161,6 +175,32 @@ public final class TransferRequests {
                 new TransferRequest(new Route.ToFolder(transfers.destinations().admit(folder, granted)), account,
                         bucket, prefix, excludes, options(wanted.overwrite(), wanted.checksum())),
                 Map.of(), rate);
+    }
+
+    public TransferJob plan(NamespaceName namespace, WantedOffload wanted)
+            throws Refused, JobRefusedException, ObjectStoreException {
+        directory.levels().require(FormatLevel.V26, "offload");
+        String source = requireField("source", wanted.source());
+        ContainerName bucket = parseBucket(namespace, wanted.bucket());
+        Set<Option> options = options(wanted.overwrite(), wanted.checksum());
+        if (isSet(wanted.includeSnapshots())) {
+            options.add(Option.SNAPSHOTS);
+        }
+        Optional<Duration> every = Optional.ofNullable(wanted.every()).flatMap(DurationText::parse)
+                .filter(interval -> interval.compareTo(OffloadedShares.CHECK_INTERVAL) >= 0
+                        && interval.toDays() <= 366);
+        if (wanted.every() != null && every.isEmpty()) {
+            throw new Refused("--every takes an interval from 1m to 1y, such as 12h or 7d");
+        }
+        Route route = new Route.FromFolder(
+                transfers.sources().admit(source, verifyFolderGrant(wanted.grant(), source)));
+        try {
+            return jobs.shares().plan(new TransferRequest(route, resolveAccount(bucket, wanted.account()), bucket,
+                    validatePrefix(wanted.prefix()), validateExcludes(wanted.exclude()), options), every,
+                    validateRate(wanted.rate()));
+        } catch (TransferException e) {
+            throw new Refused(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Validates a rate limit and returns it in bytes per second; 0 means unlimited. */

@@ -58,6 +58,7 @@ import io.spillway.tiering.policy.PolicyScheduler;
 import io.spillway.tiering.status.ServiceAlarms;
 import io.spillway.tiering.targets.MountMonitor;
 import io.spillway.tiering.targets.admin.EvacuationJobs;
+import io.spillway.transfer.job.OffloadedShares;
 
 /** A running node: a Micronaut context with the beans of this package's factories. */
 public final class Appliance implements AutoCloseable {
@@ -109,6 +110,9 @@ public final class Appliance implements AutoCloseable {
             context.getBean(RollbackJobs.class).start();
             context.getBean(ClusterNode.class).salvages().start(context.getBean(RemoteRemains.Finder.class));
             context.getBean(FunctionTriggers.class).start();
+            context.getBean(ShutdownStack.class).add("offload schedules", PeriodicTask.of("offload schedules",
+                    OffloadedShares.CHECK_INTERVAL, context.getBean(TransferRequests.class).jobs().shares()::startDue)
+                    .start());
             watchJobs(context);
         }
         context.getBean(TransferRequests.class).jobs().start();

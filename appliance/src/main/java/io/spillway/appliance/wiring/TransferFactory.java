@@ -11,6 +11,7 @@ import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.TransferConfiguration;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.transfer.EngineDirectTargets;
+import io.spillway.appliance.transfer.EngineOffloadTargets;
 import io.spillway.appliance.transfer.EngineTiering;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
@@ -59,7 +60,7 @@ final class TransferFactory {
                 () -> {
                     PoolUse usable = capacity.usable();
                     return new Tiering.Capacity(usable.total(), usable.free());
-                }, direct, clock);
+                }, direct, new EngineOffloadTargets(direct, engine, cluster.directory().documents()), clock);
     }
 
     @Singleton

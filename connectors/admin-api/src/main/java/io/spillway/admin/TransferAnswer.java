@@ -8,7 +8,7 @@ import io.spillway.cluster.api.text.DataSize;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An import or an export, as its {@code kind} says. Its {@code state} is {@code planning}, {@code ready} (it starts
+ * An import, offload or export, as its {@code kind} says. Its {@code state} is {@code planning}, {@code ready} (it starts
  * when it is resumed), {@code running}, {@code paused}, {@code done}, {@code failed} or {@code cancelled}; its
  * {@code phase} is {@code plan}, {@code copy} or {@code compare}. {@code rate} is its limit in bytes a second, or 0.
  * {@code problem} says why it failed or what it waits for. {@code report} is null until the comparison begins. A job
@@ -20,7 +20,24 @@ import org.jspecify.annotations.Nullable;
 public record TransferAnswer(String transfer, String kind, String source, @Nullable String endpoint, String destination,
         String account, String state, String phase, String created, @Nullable String ended, long rate,
         @Nullable String problem, Plan plan, Progress progress, @Nullable Report report, List<FindingCount> findings,
-        long problems) {
+        long problems, @Nullable Selection selection) {
+    /** The constructor of format 25. */
+    public TransferAnswer(String transfer, String kind, String source, @Nullable String endpoint, String destination,
+            String account, String state, String phase, String created, @Nullable String ended, long rate,
+            @Nullable String problem, Plan plan, Progress progress, @Nullable Report report,
+            List<FindingCount> findings,
+            long problems) {
+        this(transfer, kind, source, endpoint, destination, account, state, phase, created, ended, rate, problem, plan,
+                progress, report, findings, problems, null);
+    }
+
+    /**
+     * How a {@code version} of a {@code policy} divides the files of an offload. Those that are {@code due} are copied,
+     * unless the bucket has them. The others stay on the share; a rule would delete the {@code expiring} ones on arrival.
+     */
+    @Serdeable
+    public record Selection(String policy, long version, Volume due, Volume notDue, Volume expiring) {}
+
     /** Objects and their bytes. */
     @Serdeable
     public record Volume(long objects, long bytes) {
@@ -75,7 +92,11 @@ public record TransferAnswer(String transfer, String kind, String source, @Nulla
     public String verdict() {
         return problems > 0
                 ? "the copy is incomplete"
-                : "the copy matches the source"
+                : (selection == null
+                        ? "the copy matches the source"
+                        : selection.due().objects() == 0
+                                ? "no file is due"
+                                : "the due files are verified in the target and named by a backup")
                         + (findings.stream().anyMatch(FindingCount::caveat) ? ", except as noted below" : "");
     }
 

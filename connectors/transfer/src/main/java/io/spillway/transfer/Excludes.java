@@ -14,6 +14,7 @@ public final class Excludes {
     private final List<Pattern> patterns;
 
     private final Set<Pattern> matched = new HashSet<>();
+    private boolean withoutSnapshots;
 
     private record Pattern(String given, List<String> segments, boolean anchored) {
         static Pattern of(String given) {
@@ -25,6 +26,17 @@ public final class Excludes {
 
     public Excludes(List<String> patterns) {
         this.patterns = patterns.stream().map(Pattern::of).toList();
+    }
+
+    /** Makes a walk leave out and report the snapshot folders of a NAS, and returns this object. */
+    public Excludes withoutSnapshots() {
+        withoutSnapshots = true;
+        return this;
+    }
+
+    /** Returns whether a folder of this name is left out as a snapshot. Any thread may ask. */
+    public boolean isSnapshot(String segment) {
+        return withoutSnapshots && ShareNames.isSnapshotFolder(segment);
     }
 
     /** A notice for each pattern that has matched no name so far. */

@@ -54,7 +54,10 @@ public record Finding(Kind kind, String name, String detail) {
 
         UNLISTED(false, "omitted or misplaced by one of the source's listings: found by another"),
         /** From format level 26. */
-        ACL_UNKNOWN(false, "imported by a release that kept no ACLs: the copy of a file that had one may grant more");
+        ACL_UNKNOWN(false, "imported by a release that kept no ACLs: the copy of a file that had one may grant more"),
+        SNAPSHOT_FOLDER(false, "snapshot folders: left out; --include-snapshots copies them"),
+        NO_LONGER_DUE(false, "files of the plan that were read, changed or removed before their turn: not copied"),
+        NOT_IN_TARGET(true, "in the bucket, but in no target");
 
         private final boolean problem;
         private final String outcome;
@@ -71,7 +74,7 @@ public record Finding(Kind kind, String name, String detail) {
 
         /** Whether "the copy matches the source" holds only with this exception. */
         public boolean isCaveat() {
-            return this == UNVERIFIED || (needsLevel25() && this != UNLISTED);
+            return this == UNVERIFIED || (needsLevel25() && this != UNLISTED && this != SNAPSHOT_FOLDER && !problem);
         }
 
         /** Whether format 24 cannot read this name. */

@@ -36,7 +36,13 @@ public final class Tally {
         /** Current objects of the bucket whose keys the source has too. */
         SHARED,
         /** Current objects of the bucket whose keys the source lacks. */
-        EXTRA
+        EXTRA,
+        /** Files that an offload selects, whether or not the bucket has them already. */
+        DUE,
+        /** Files and links that an offload leaves on the share, because no rule would tier them. */
+        NOT_DUE,
+        /** Files that an offload leaves on the share, because a rule would delete their objects. */
+        EXPIRING
     }
 
     public record Amount(long objects, long bytes) {

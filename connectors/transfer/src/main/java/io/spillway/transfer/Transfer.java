@@ -51,7 +51,7 @@ public interface Transfer extends AutoCloseable {
     }
 
     /** Adds results that belong to no item, such as extra objects, to a finished comparison. */
-    void finishComparison(Tally compared) throws ObjectStoreException;
+    void finishComparison(Tally compared) throws TransferException, ObjectStoreException;
 
     @Override
     default void close() {}

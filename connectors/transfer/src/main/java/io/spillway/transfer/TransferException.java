@@ -1,5 +1,7 @@
 package io.spillway.transfer;
 
+import java.time.Duration;
+
 /** A transfer cannot continue. The message names the cause and the remedy. */
 public abstract sealed class TransferException extends Exception {
     private TransferException(String message) {
@@ -17,6 +19,20 @@ public abstract sealed class TransferException extends Exception {
     public static final class Unreachable extends TransferException {
         public Unreachable(String message) {
             super(message);
+        }
+    }
+
+    /** The job has to wait for something that is no fault, such as a policy's window. */
+    public static final class Deferred extends TransferException {
+        private final Duration pause;
+
+        public Deferred(String message, Duration pause) {
+            super(message);
+            this.pause = pause;
+        }
+
+        public Duration pause() {
+            return pause;
         }
     }
 

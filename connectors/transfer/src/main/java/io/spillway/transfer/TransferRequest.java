@@ -1,6 +1,7 @@
 package io.spillway.transfer;
 
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,9 +16,15 @@ import io.spillway.line.meter.Wait;
  * @param account owns the bucket, or will own it if the import creates it
  * @param prefix of the keys in the bucket; empty, or ending in a slash
  * @param excludes patterns of names to leave out, see {@link Excludes}
+ * @param offload present if an import of a folder copies only the files that are due
  */
 public record TransferRequest(Route route, AccountName account, ContainerName bucket, String prefix,
-        List<String> excludes, Set<Option> options) {
+        List<String> excludes, Set<Option> options, Optional<Offload> offload) {
+    public TransferRequest(Route route, AccountName account, ContainerName bucket, String prefix, List<String> excludes,
+            Set<Option> options) {
+        this(route, account, bucket, prefix, excludes, options, Optional.empty());
+    }
+
     public TransferRequest {
         prefix = asFolder(prefix);
         excludes = List.copyOf(excludes);
@@ -42,7 +49,38 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
         /** Accepts bytes that contradict their ETag if a second download gives the same. From format level 25. */
         OPAQUE_ETAGS,
         /** Counts the bucket's default retention from each object's own date. From format level 25. */
-        RETAIN_FROM_MTIME
+        RETAIN_FROM_MTIME,
+        /** Lets an offload enter snapshot folders. From format level 26. */
+        SNAPSHOTS
+    }
+
+    /**
+     * The terms of an offload, which stay the same for all its passes. From format level 26.
+     *
+     * @param version the version of the policy that selects the files
+     * @param mounts the mount points at, above and below the share that must be mounted
+     * @param every the interval that the share's schedule gets when this job starts
+     * @param scheduled whether a schedule created the job, which then starts without confirmation
+     */
+    public record Offload(String policy, long version, List<String> mounts, Optional<Duration> every,
+            boolean scheduled) {
+        public Offload {
+            mounts = List.copyOf(mounts);
+        }
+    }
+
+    public TransferRequest with(Offload terms) {
+        return new TransferRequest(route, account, bucket, prefix, excludes, options, Optional.of(terms));
+    }
+
+    /** Returns the kind of job: import, export or offload. */
+    public String kind() {
+        return isExport() ? "export" : offload.isPresent() ? "offload" : "import";
+    }
+
+    public Excludes newExcludes() {
+        Excludes patterns = new Excludes(excludes);
+        return offload.isPresent() && !has(Option.SNAPSHOTS) ? patterns.withoutSnapshots() : patterns;
     }
 
     /** The direction, and the end that is not the appliance. */

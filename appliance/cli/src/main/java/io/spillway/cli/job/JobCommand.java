@@ -96,7 +96,7 @@ public final class JobCommand extends ConsoleCommand {
     }
 
     private static boolean isTransfer(BackgroundJobAnswer job) {
-        return job.kind().equals("import") || job.kind().equals("export");
+        return job.kind().equals("import") || job.kind().equals("offload") || job.kind().equals("export");
     }
 
     @Command(description = "Lists what an import or export has skipped or changed, up to 5,000 names of each kind.",

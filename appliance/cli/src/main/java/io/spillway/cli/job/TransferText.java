@@ -27,7 +27,17 @@ public final class TransferText {
         Plan plan = job.plan();
         StringBuilder text = new StringBuilder("Plan: %s %s to %s%n".formatted(job.kind(), Shell.quote(job.source()),
                 Shell.quote(job.destination())));
-        appendRow(text, "source", new Volume(plan.objects(), plan.bytes())
+        TransferAnswer.Selection selection = job.selection();
+        if (selection != null) {
+            appendRow(text, "policy", selection.policy() + ", version " + selection.version());
+            appendRow(text, "due", selection.due());
+            appendRow(text, "not due", selection.notDue());
+            if (selection.expiring().objects() > 0) {
+                appendRow(text, "left out", selection.expiring() + ", which a rule would delete on arrival");
+            }
+        }
+        appendRow(text, selection == null ? "source" : "selected", new Volume(plan.objects(), plan.bytes())
+                + (selection == null ? "" : ", with parent folders")
                 + (plan.deleteMarkers() > 0
                         ? ", including " + Plural.count(plan.deleteMarkers(), "delete marker")
                         : ""));
@@ -36,14 +46,15 @@ public final class TransferText {
         appendRowIfNonzero(text, "unchanged", plan.unchanged());
         appendRow(text, "time", "about " + ActivityAnswer.time(plan.seconds()) + ", " + plan.assumption());
         plan.rules()
-                .forEach(rule -> appendRow(text, "next run", "rule \"%s/%s\" %s %s%s".formatted(rule.policy(),
-                        rule.rule(),
-                        rule.target() == null ? "EXPIRES" : "moves", new Volume(rule.objects(), rule.bytes()),
-                        rule.target() == null ? "" : " to " + rule.target())));
+                .forEach(rule -> appendRow(text, selection == null || rule.target() == null ? "next run" : "upload",
+                        "rule \"%s/%s\" %s %s%s".formatted(rule.policy(),
+                                rule.rule(),
+                                rule.target() == null ? "EXPIRES" : "moves", new Volume(rule.objects(), rule.bytes()),
+                                rule.target() == null ? "" : " to " + rule.target())));
         if (plan.rules().isEmpty() && job.kind().equals("import")) {
             appendRow(text, "next run", "no rule in force moves or expires anything");
         }
-        if (!plan.rules().isEmpty()) {
+        if (!plan.rules().isEmpty() && selection == null) {
             text.append("Rules act at their next run; spillway policy run NAME starts one at once.\n");
         }
         plan.notes().forEach(note -> text.append(Paragraph.of(note)));
@@ -96,7 +107,7 @@ public final class TransferText {
             if (report.extra().objects() > 0) {
                 appendRow(text, "extra", report.extra() + ", only in the bucket");
             }
-            if (job.kind().equals("import") && job.progress().unchanged().objects() > 0) {
+            if (!job.kind().equals("export") && job.progress().unchanged().objects() > 0) {
                 text.append(Paragraph.of("Unchanged objects were compared by their metadata; their stored data was not"
                         + " read. If they are tiered, run spillway target audit before you delete the source."));
             }

@@ -5,6 +5,7 @@ import java.util.Map;
 import io.spillway.admin.ActivityAnswer;
 import io.spillway.admin.AllowedFoldersAnswer;
 import io.spillway.admin.Call;
+import io.spillway.admin.OffloadedShareAnswer;
 import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.TransferAnswer.FindingAnswer;
 
@@ -14,6 +15,22 @@ public final class TransferCalls {
 
     public static Call<TransferAnswer> planImport(Map<String, ?> fields) {
         return Call.post(TransferAnswer.class, "/v1/imports").with(fields);
+    }
+
+    public static Call<TransferAnswer> planOffload(Map<String, ?> fields) {
+        return Call.post(TransferAnswer.class, "/v1/offloads").with(fields);
+    }
+
+    public static Call<OffloadedShareAnswer[]> shares() {
+        return Call.get(OffloadedShareAnswer[].class, "/v1/offloads");
+    }
+
+    public static Call<OffloadedShareAnswer[]> unschedule(String share) {
+        return Call.delete(OffloadedShareAnswer[].class, "/v1/offloads/%s/schedule", share);
+    }
+
+    public static Call<OffloadedShareAnswer[]> forget(String share) {
+        return Call.delete(OffloadedShareAnswer[].class, "/v1/offloads/%s", share);
     }
 
     public static Call<TransferAnswer> planExport(Map<String, ?> fields) {

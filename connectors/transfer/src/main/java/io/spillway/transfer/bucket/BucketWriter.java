@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 
+import io.spillway.cluster.api.imports.DirectObject;
 import io.spillway.cluster.api.imports.DirectPack;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ContainerName;
@@ -53,6 +54,7 @@ public final class BucketWriter {
     private final FreeSpace space;
     private final Throttle throttle;
     private final Instant created;
+    private final boolean storesLocally;
     private final Wait externalWait;
     private final Semaphore large = new Semaphore(MAX_CONCURRENT_LARGE_WRITES, true);
     /** Limits concurrent medium-sized objects, so that a source is not opened long before it is read. */
@@ -78,6 +80,7 @@ public final class BucketWriter {
         this.space = space;
         this.throttle = throttle;
         this.created = created;
+        this.storesLocally = request.offload().isEmpty();
         this.externalWait = request.externalWait();
     }
 
@@ -115,7 +118,9 @@ public final class BucketWriter {
         if (size > SourceHistory.MAX_BYTES) {
             return Optional.of("an object has at most 5 TiB");
         }
-        return size > space.maxObjectBytes() ? Optional.of("it is larger than the local disks") : Optional.empty();
+        return storesLocally && size > space.maxObjectBytes()
+                ? Optional.of("it is larger than the local disks")
+                : Optional.empty();
     }
 
     /** Whether this job wrote a version, before a crash took it back to its last checkpoint. */
@@ -196,6 +201,16 @@ public final class BucketWriter {
                 return imports.importObject(context, request, history, throttled(source));
             } finally {
                 buffers.release();
+            }
+        }
+
+        void putRemote(PutRequest request, SourceHistory history, ObjectSource source, DirectObject.Content again,
+                DirectObject target) throws ObjectStoreException, IOException {
+            try (var _ = Work.waitFor(Wait.LINE)) {
+                imports.importRemote(context, request, history, throttled(source), again, target);
+            } catch (IOException e) {
+                throttle.throwIfStopped();
+                throw e;
             }
         }
 

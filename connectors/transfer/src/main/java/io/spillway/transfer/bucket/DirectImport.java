@@ -12,10 +12,14 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.encryption.CipherFormat;
+import io.spillway.cluster.api.imports.DirectObject;
 import io.spillway.cluster.api.imports.DirectPack;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.transition.AgeClass;
 import io.spillway.line.meter.Wait;
 import io.spillway.line.meter.Work;
@@ -30,7 +34,8 @@ import io.spillway.transfer.TransferRequest;
 
 /**
  * Writes new files that a rule would tier on arrival straight into packs. Files that a pack does not take, for whatever
- * reason, are stored locally as usual, and the policy's next run moves them.
+ * reason, are stored locally as usual, and the policy's next run moves them. An offload gives each of them a pack of its own
+ * instead.
  */
 public record DirectImport(TransferRequest request, Forecast forecast, BucketWriter writer, DirectTargets targets) {
     /** Fewer files do not justify partly filled packs and a metadata backup. */
@@ -45,6 +50,9 @@ public record DirectImport(TransferRequest request, Forecast forecast, BucketWri
         Instant modified();
 
         Facts facts();
+
+        /** Returns the move for which an offload has selected the file. */
+        Optional<Tally.Effect> offloadMove();
 
         void assignTo(PacksAhead.Upload upload);
 
@@ -65,7 +73,10 @@ public record DirectImport(TransferRequest request, Forecast forecast, BucketWri
     /** Returns the moves of a plan that can skip the local disks now. */
     public Map<Tally.Effect, DirectTargets.PackSize> findMoves(Tally plan) {
         Map<Tally.Effect, DirectTargets.PackSize> moves = new LinkedHashMap<>();
-        if (forecast.policies().size() == 1 && !forecast.locks().hasDefault()) {
+        if (request.offload().isPresent()) {
+            plan.effects().keySet().stream().filter(move -> !move.expires()).forEach(move -> targets
+                    .packSize(request, forecast.policies().getFirst(), move).ifPresent(size -> moves.put(move, size)));
+        } else if (forecast.policies().size() == 1 && !forecast.locks().hasDefault()) {
             PolicyVersion version = forecast.policies().getFirst();
             largeMoves(plan).stream().filter(move -> allowsDirectImport(version.policy(), move)).forEach(
                     move -> targets.packSize(request, version, move).ifPresent(size -> moves.put(move, size)));
@@ -94,8 +105,9 @@ public record DirectImport(TransferRequest request, Forecast forecast, BucketWri
         Instant now = forecast.clock().instant();
         Map<Tally.Effect, List<Source>> due = new HashMap<>();
         for (Source file : files) {
-            forecast.effectOf(file.facts()).ifPresent(move -> due.computeIfAbsent(move, _ -> new ArrayList<>())
-                    .add(file));
+            (request.offload().isPresent() ? file.offloadMove() : forecast.effectOf(file.facts()))
+                    .ifPresent(move -> due.computeIfAbsent(move, _ -> new ArrayList<>())
+                            .add(file));
         }
         List<Group> groups = new ArrayList<>();
         moves.forEach((move, size) -> splitIntoPacks(due.getOrDefault(move, List.of()), size, now)
@@ -124,6 +136,18 @@ public record DirectImport(TransferRequest request, Forecast forecast, BucketWri
     /** Each pack costs requests, so one that is less than a quarter full also takes files of the next age class. */
     private static boolean isWorthClosing(List<Source> pack, long bytesLeft, DirectTargets.PackSize size) {
         return pack.size() >= size.objects() / 4 || size.bytes() - bytesLeft >= size.bytes() / 4;
+    }
+
+    /** Sends one file of an offload as a pack of its own. */
+    public void uploadAlone(Tally.Effect move, BucketWriter.Write write, PutRequest put, SourceHistory history,
+            ObjectSource source,
+            DirectObject.Content again) throws TransferException, ObjectStoreException, IOException {
+        long bytes = source.length().orElseThrow();
+        try (DirectObject target = ((OffloadTargets) targets).openObject(request, forecast.policies().getFirst(), move,
+                bytes)) {
+            write.putRemote(put, history, source, again, target);
+        }
+        targets.count(move, new Tally.Amount(1, bytes));
     }
 
     /** Sends one pack, and returns the keys that are committed. */

@@ -16,7 +16,8 @@ public interface DirectTargets {
     Optional<PackSize> packSize(TransferRequest request, PolicyVersion policy, Tally.Effect move);
 
     /** Begins a pack for at most this many stored bytes, unless the policy or the target forbids that by now. */
-    Optional<DirectPack> open(TransferRequest request, PolicyVersion policy, Tally.Effect move, long bytes);
+    Optional<DirectPack> open(TransferRequest request, PolicyVersion policy, Tally.Effect move, long bytes)
+            throws TransferException, ObjectStoreException;
 
     /** Adds committed objects to the statistics of moves. */
     void count(Tally.Effect move, Tally.Amount committed);

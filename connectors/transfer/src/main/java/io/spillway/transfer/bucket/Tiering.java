@@ -44,6 +44,8 @@ public interface Tiering {
 
     DirectTargets directTargets();
 
+    OffloadTargets offloadTargets();
+
     /** Returns a lookup of lost objects, valid for one attempt of a job. */
     Losses losses() throws ObjectStoreException;
 

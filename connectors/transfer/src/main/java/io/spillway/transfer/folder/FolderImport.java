@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.imports.ObjectImports;
@@ -32,6 +33,7 @@ import io.spillway.transfer.bucket.BucketWriter;
 import io.spillway.transfer.bucket.DirectImport;
 import io.spillway.transfer.bucket.DirectTargets;
 import io.spillway.transfer.bucket.Forecast;
+import io.spillway.transfer.bucket.OffloadTargets;
 import io.spillway.transfer.bucket.PacksAhead;
 import io.spillway.transfer.folder.FolderWalk.Entry;
 
@@ -53,7 +55,7 @@ public final class FolderImport implements Transfer {
     final boolean rulesReadMetadata;
     private final Folder folder;
     private final AllowedFolders allowed;
-    private final DirectImport direct;
+    final DirectImport direct;
     private volatile boolean sawReads;
 
     public FolderImport(TransferRequest request, Folder folder, AllowedFolders allowed, Bucket bucket,
@@ -101,12 +103,10 @@ public final class FolderImport implements Transfer {
 
     @Override
     public Items items(String after, Excludes excludes) throws TransferException {
-        FolderWalk walk;
+        FolderWalk walk = walk(after, excludes);
         int rootMode;
         try {
             rootMode = FileStatus.of(allowed.open(folder)).mode();
-            walk = new FolderWalk(allowed.open(folder), after, excludes, allowed.ownFolders(),
-                    FolderWalk.BATCH);
         } catch (IOException e) {
             throw new TransferException.Unreachable(unreadable(e));
         }
@@ -119,12 +119,27 @@ public final class FolderImport implements Transfer {
             requireMounted();
             return Optional.empty();
         };
+        return inBatches(entries);
+    }
+
+    public FolderWalk walk(String after, Excludes excludes) throws TransferException {
+        try {
+            return new FolderWalk(allowed.open(folder), after, excludes, allowed.ownFolders(), FolderWalk.BATCH);
+        } catch (IOException e) {
+            throw new TransferException.Unreachable(unreadable(e));
+        }
+    }
+
+    public Items inBatches(Items entries) {
         return ItemBatch.group(entries, BATCH_FILES, throttle, Batch::new);
     }
 
     @Override
     public Items itemsToCopy(String after, Excludes excludes, Tally plan) throws TransferException {
-        Items batches = items(after, excludes);
+        return withPacks(items(after, excludes), after, plan);
+    }
+
+    public Items withPacks(Items batches, String after, Tally plan) {
         return direct.findMoves(plan).isEmpty() ? batches : new PacksAhead(batches, after, direct, plan);
     }
 
@@ -134,8 +149,9 @@ public final class FolderImport implements Transfer {
     }
 
     /** Fails the attempt if the share is unmounted, instead of reporting each file as a failure. */
-    void requireMounted() throws TransferException {
+    public void requireMounted() throws TransferException {
         Path _ = allowed.open(folder);
+        Mounts.require(request.offload().map(TransferRequest.Offload::mounts).orElse(List.of()));
     }
 
     /** Records that a file was read after its last change, so the share keeps access times. */
@@ -153,14 +169,20 @@ public final class FolderImport implements Transfer {
                     && bucket.key(found.name()).isPresent()
                     && !request.has(Option.ALL_FOLDERS) && (rootMode & ~found.status()
                             .mode() & GROUP_OTHER_READ_SEARCH) == 0 ->
-                new OptionalFolder(new ImportedFile(this, found, bucket.key(found.name()).orElseThrow()));
-            case Entry.Found found -> bucket.key(found.name())
-                    .<Item>map(key -> writer.tooLargeReason(found.status().length())
-                            .<Item>map(why -> new Skipped(found.name(), Kind.TOO_LARGE, why))
-                            .orElseGet(() -> new ImportedFile(this, found, key)))
-                    .orElseGet(() -> new Skipped(found.name(), Kind.BAD_NAME,
-                            "a key has at most " + ObjectKey.MAX_BYTES + " bytes"));
+                new OptionalFolder(new ImportedFile(this, found, bucket.key(found.name()).orElseThrow(),
+                        Optional.empty()));
+            case Entry.Found found -> itemOf(found, Optional.empty());
         };
+    }
+
+    /** Returns the item that stores an entry as an object: locally, or by the move for which an offload selected it. */
+    public Item itemOf(Entry.Found found, Optional<Tally.Effect> offloadMove) {
+        return bucket.key(found.name())
+                .<Item>map(key -> writer.tooLargeReason(found.status().length())
+                        .<Item>map(why -> new Skipped(found.name(), Kind.TOO_LARGE, why))
+                        .orElseGet(() -> new ImportedFile(this, found, key, offloadMove)))
+                .orElseGet(() -> new Skipped(found.name(), Kind.BAD_NAME,
+                        "a key has at most " + ObjectKey.MAX_BYTES + " bytes"));
     }
 
     @Override
@@ -213,6 +235,36 @@ public final class FolderImport implements Transfer {
             }
             files = files.stream().filter(file -> !file.isStored()).toList();
             super.copy(tally);
+            if (direct.targets() instanceof OffloadTargets targets) {
+                targets.moveLocal(request.bucket(), offloaded().stream()
+                        .collect(Collectors.toMap(ImportedFile::key, file -> file.offloadMove().orElseThrow())));
+            }
+        }
+
+        @Override
+        public void plan(Tally tally) throws TransferException, ObjectStoreException {
+            super.plan(tally);
+            offloaded().forEach(file -> tally.add(Tally.Count.DUE, file.bytes()));
+        }
+
+        @Override
+        public void compare(Tally tally) throws TransferException, ObjectStoreException {
+            if (direct.targets() instanceof OffloadTargets targets) {
+                Set<ObjectKey> local = targets.findLocal(request.bucket(),
+                        offloaded().stream().map(ImportedFile::key).toList());
+                for (ImportedFile file : offloaded()) {
+                    tally.add(Tally.Count.DUE, file.bytes());
+                    if (local.contains(file.key())) {
+                        tally.report(Kind.NOT_IN_TARGET, file.name(),
+                                "spillway object explain shows what keeps it local");
+                    }
+                }
+            }
+            super.compare(tally);
+        }
+
+        private List<ImportedFile> offloaded() {
+            return files.stream().filter(file -> file.offloadMove().isPresent()).toList();
         }
 
         @Override
@@ -234,7 +286,9 @@ public final class FolderImport implements Transfer {
             try (ObjectImports.Batch batch = writer.beginBatch()) {
                 try {
                     for (ImportedFile file : files) {
-                        file.addTo(batch, file.bytes());
+                        if (file.offloadMove().isEmpty()) {
+                            file.addTo(batch, file.bytes());
+                        }
                     }
                 } catch (TransferException.NoSpace | ObjectStoreException.InsufficientStorage _) {
                     // What has fitted is committed, so that a policy can move it.

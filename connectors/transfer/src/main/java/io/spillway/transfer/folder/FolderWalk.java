@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
+import io.spillway.transfer.ShareNames;
 
 /**
  * Walks a tree depth first, each folder in the order of its names, so that one name is enough to resume. Follows no
@@ -130,7 +131,8 @@ public final class FolderWalk {
             } else if (level.names.hasNext()) {
                 level.last = level.names.next();
                 Visit visit = new Visit(level, level.last);
-                if (!excludes.matches(visit.name) && (!visit.seen || level.resumeInside)) {
+                if (!excludes.matches(visit.name) && !ShareNames.isWrittenBySpillway(visit.segment)
+                        && (!visit.seen || level.resumeInside)) {
                     window.add(visit);
                 }
             } else if (level.more) {
@@ -206,6 +208,9 @@ public final class FolderWalk {
             String prefix = name + "/";
             if (own.contains(path)) {
                 return new Entry.LeftOut(prefix, Kind.OWN_FOLDER, "");
+            }
+            if (excludes.isSnapshot(segment)) {
+                return new Entry.LeftOut(prefix, Kind.SNAPSHOT_FOLDER, "");
             }
             if (prefix.length() > ObjectKey.MAX_BYTES) {
                 return new Entry.LeftOut(prefix, Kind.BAD_NAME, "a key has at most " + ObjectKey.MAX_BYTES + " bytes");

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.imports.DirectObject;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.BatchReads;
@@ -47,6 +48,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     private final FolderImport job;
     private final Entry.Found entry;
     private final ObjectKey key;
+    private final Optional<Tally.Effect> offloadMove;
     /** The current object. It has its tags only after {@link #reloadObject}. */
     private Optional<ObjectStat> object = Optional.empty();
     private boolean lost;
@@ -57,7 +59,8 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     private boolean stored;
     private Optional<PacksAhead.Upload> upload = Optional.empty();
 
-    ImportedFile(FolderImport job, Entry.Found entry, ObjectKey key) {
+    ImportedFile(FolderImport job, Entry.Found entry, ObjectKey key, Optional<Tally.Effect> offloadMove) {
+        this.offloadMove = offloadMove;
         this.job = job;
         this.entry = entry;
         this.key = key;
@@ -78,6 +81,11 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         object = Optional.of(listed.stat());
         lost = isLost;
         knownRead = listed.lastRead().orElse(Instant.EPOCH);
+    }
+
+    @Override
+    public Optional<Tally.Effect> offloadMove() {
+        return offloadMove;
     }
 
     boolean isInPack() {
@@ -152,7 +160,10 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         if (object.isPresent()) {
             reloadObject();
         }
-        job.forecast.count(facts().withTags(tags(object).pairs()), tally);
+        offloadMove.ifPresent(move -> tally.add(move, new Tally.Amount(1, file.length())));
+        if (job.request.offload().isEmpty()) {
+            job.forecast.count(facts().withTags(tags(object).pairs()), tally);
+        }
         if (object.isPresent()) {
             job.bucket.factsWhenNoncurrent(object.get(), lastModified(file), job.forecast.clock().instant())
                     .filter(job.forecast::expires).ifPresent(facts -> job.forecast.count(facts, tally));
@@ -234,11 +245,14 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
                 }
                 copy(file, tally);
                 return;
-            } catch (SourceFile.Changed | ObjectStoreException.PreconditionFailed
+            } catch (SourceFile.Changed | DirectObject.ChangedException | ObjectStoreException.PreconditionFailed
                     | ObjectStoreException.NoSuchKey _) {
                 // The file or the object has changed since it was looked at.
                 job.throttle.throwIfStopped();
                 reloadObject();
+            } catch (DirectObject.TooLargeException e) {
+                tally.report(Kind.TOO_LARGE, name(), String.valueOf(e.getMessage()));
+                return;
             } catch (ObjectStoreException.RetentionTooLong e) {
                 tally.report(Kind.UNWRITABLE, name(), String.valueOf(e.getMessage()));
                 return;
@@ -259,6 +273,14 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
                 job.writer.noteRead(object.get(), read.get());
             }
             tally.add(job.writer.isWrittenByThisJob(object.get()) ? Count.COPIED : Count.UNCHANGED, file.length());
+        } else if (offloadMove.isPresent() && file.length() > 0 && mayWrite(file)) {
+            try (BucketWriter.Write write = job.writer.begin(file.length(), 0);
+                    SourceFile source = SourceFile.open(entry.path(), file)) {
+                job.direct.uploadAlone(offloadMove.get(), write, putRequest(file, source), history(file), source,
+                        new FileContent(entry.path(), file, job.throttle));
+            }
+            tally.add(Count.COPIED, file.length());
+            tally.add(offloadMove.get(), new Tally.Amount(1, file.length()));
         } else if (mayWrite(file)) {
             try (BucketWriter.Write write = job.writer.begin(file.length());
                     SourceFile source = SourceFile.open(entry.path(), file)) {
@@ -276,7 +298,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         FileStatus file = entry.status();
         tally.add(Count.TOTAL, file.length());
         if (object.isEmpty()) {
-            boolean expired = job.forecast.surelyExpires(facts());
+            boolean expired = offloadMove.isEmpty() && job.forecast.surelyExpires(facts());
             tally.add(expired ? Count.EXPIRED : Count.DIFFERENT, file.length());
             if (!expired) {
                 tally.report(Kind.MISSING, name(), "");

@@ -79,6 +79,11 @@ final class JobText {
         });
         request.excludes().forEach(pattern -> lines.add(line("exclude", pattern)));
         request.options().stream().sorted().forEach(option -> lines.add(line("option", option)));
+        request.offload().ifPresent(terms -> {
+            lines.add(line("offload", terms.policy(), terms.version(), terms.every().map(Duration::toString).orElse(""),
+                    terms.scheduled()));
+            terms.mounts().forEach(mount -> lines.add(line("mount", mount)));
+        });
         lines.add(line("progress", progress.phase(), progress.cursor(), progress.copying().toMillis(),
                 progress.survey().free(), progress.survey().headroom()));
         progress.survey().notices()
@@ -102,7 +107,10 @@ final class JobText {
         Words bucket = one(lines, "bucket");
         TransferRequest request = new TransferRequest(route(one(lines, "route")), new AccountName(bucket.text(1)),
                 new ContainerName(bucket.text(2)), bucket.text(3), all(lines, "exclude").map(it -> it.text(1)).toList(),
-                all(lines, "option").map(it -> Option.valueOf(it.text(1))).collect(Collectors.toSet()));
+                all(lines, "option").map(it -> Option.valueOf(it.text(1))).collect(Collectors.toSet()),
+                all(lines, "offload").findFirst().map(it -> new TransferRequest.Offload(it.text(1), it.number(2),
+                        all(lines, "mount").map(mount -> mount.text(1)).toList(), it.optional(3).map(Duration::parse),
+                        Boolean.parseBoolean(it.text(4)))));
         Map<Phase, Tally> tallies = new EnumMap<>(Phase.class);
         all(lines, "count").forEach(it -> tally(tallies, it).add(Count.valueOf(it.text(2)), it.amount(3)));
         all(lines, "effect")

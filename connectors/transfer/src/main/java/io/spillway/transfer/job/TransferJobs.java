@@ -42,10 +42,11 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     private final Transfers transfers;
     private final BiConsumer<String, Optional<String>> alarms;
     private final RandomGenerator random;
+    private final OffloadedShares shares;
     /** The runs that are between attempts. They hold no buffers, so they give up their slots. */
     private final Set<JobRun<TransferJob>> idle = ConcurrentHashMap.newKeySet();
-    /** The totals copied, keyed by true for exports and false for imports. */
-    private final Map<Boolean, Amount> copied = new ConcurrentHashMap<>();
+    /** The totals copied, by the kind of job. */
+    private final Map<String, Amount> copied = new ConcurrentHashMap<>();
 
     /** @param alarms raises the alarm of a subject, or clears it if there is no message */
     public TransferJobs(JobStore store, Transfers transfers, Host host, BiConsumer<String, Optional<String>> alarms,
@@ -55,6 +56,11 @@ public final class TransferJobs extends JobRunner<TransferJob> {
         this.transfers = transfers;
         this.alarms = alarms;
         this.random = random;
+        this.shares = new OffloadedShares(this, transfers, host, alarms);
+    }
+
+    public OffloadedShares shares() {
+        return shares;
     }
 
     /** Returns the plan's findings until the job starts copying, then those of the copy and the comparison. */
@@ -63,14 +69,14 @@ public final class TransferJobs extends JobRunner<TransferJob> {
         return job.reportedPhases().stream().flatMap(phase -> store.findings(job, phase).stream()).toList();
     }
 
-    /** Returns the amount imported on this node since it started. */
+    /** Returns the amount imported or offloaded on this node since it started. */
     public Amount imported() {
-        return copied.getOrDefault(false, Amount.NONE);
+        return copied("import").plus(copied("offload"));
     }
 
-    /** Returns the amount exported on this node since it started. */
-    public Amount exported() {
-        return copied.getOrDefault(true, Amount.NONE);
+    /** Returns the amount that jobs of one kind have copied on this node since it started. */
+    public Amount copied(String kind) {
+        return copied.getOrDefault(kind, Amount.NONE);
     }
 
     /**
@@ -121,6 +127,9 @@ public final class TransferJobs extends JobRunner<TransferJob> {
         if (action == JobAction.CANCEL) {
             alarm(id, Optional.empty());
         }
+        if (resumes && job.state() == JobState.READY && job.request().offload().isPresent()) {
+            shares.record(job, /* starts= */ true);
+        }
         return super.control(id, action);
     }
 
@@ -148,6 +157,9 @@ public final class TransferJobs extends JobRunner<TransferJob> {
         String row = super.store(job.state().isOver() ? job.endedAt(transfers.clock().instant()) : job);
         if (job.state().isOver()) {
             store.removeCredentials(job.id());
+            if (job.request().offload().isPresent()) {
+                shares.record(read(job.id(), row), /* starts= */ false);
+            }
         }
         return row;
     }
@@ -163,7 +175,7 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     @Override
     protected PeriodicTask.Work createStep(JobRun<TransferJob> run) {
         var transfer = new TransferRun(run, store, transfers, host().ticker(),
-                amount -> copied.merge(run.job().request().isExport(), amount, Amount::plus));
+                amount -> copied.merge(run.job().request().kind(), amount, Amount::plus));
         return () -> {
             while (!tryAcquireSlot(run)) {
                 run.reportWait("it is queued behind other transfers", false);

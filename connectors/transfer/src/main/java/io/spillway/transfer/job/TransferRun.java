@@ -31,6 +31,7 @@ import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.bucket.FreeSpace;
 import io.spillway.transfer.job.TransferJob.Phase;
 import io.spillway.transfer.job.TransferJob.Progress;
+import io.spillway.transfer.offload.Selection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +60,7 @@ final class TransferRun {
     /** Findings that no checkpoint counts yet. */
     private final List<Finding> unsaved = new ArrayList<>();
     private final EarlyRuns earlyRuns;
+    private final Selection selection = new Selection();
     private final long attemptBegun;
     private Progress progress;
 
@@ -72,8 +74,9 @@ final class TransferRun {
         this.ticker = ticker;
         this.copied = copied;
         this.progress = job.progress();
-        this.excludes = new Excludes(job.request().excludes());
-        this.earlyRuns = new EarlyRuns(progress.of(Phase.PLAN), this::runEarly);
+        this.excludes = job.request().newExcludes();
+        this.earlyRuns = new EarlyRuns(job.request().offload().isPresent() ? new Tally() : progress.of(Phase.PLAN),
+                this::runEarly);
         this.attemptBegun = ticker.nanos();
     }
 
@@ -82,11 +85,15 @@ final class TransferRun {
         // A job that was planned on nearly full disks leaves clients more as space is freed.
         progress = progress.with(progress.survey().withMinHeadroom(FreeSpace.headroom(transfers.tiering().capacity())));
         FreeSpace space = new FreeSpace(transfers.tiering(), progress.survey().headroom());
-        try (Transfer transfer = transfers.open(job, store.credentials(job.id()), space, throttle)) {
+        try (Transfer transfer = transfers.open(job, store.credentials(job.id()), space, throttle, selection)) {
             advance(transfer);
         } catch (TransferException.NoSpace e) {
             idle.run();
             awaitSpace(space, e.bytes());
+        } catch (TransferException.Deferred e) {
+            idle.run();
+            run.reportWait(String.valueOf(e.getMessage()), false);
+            throttle.sleep(e.pause());
         } catch (ObjectStoreException.InsufficientStorage e) {
             // One volume, or the directory's disk, can be full while the sum of the volumes is not.
             new SpaceRequest().requestSpace();
@@ -107,7 +114,9 @@ final class TransferRun {
                         .withNotices(transfer.planNotices()));
             }
             progress = progress.with(progress.survey().withNotices(transfer.describePlan(progress.of(Phase.PLAN))));
-            run.checkpoint(now -> now.with(progress.begin(Phase.COPY)).withState(JobState.READY));
+            boolean scheduled = job.request().offload().filter(TransferRequest.Offload::scheduled).isPresent();
+            run.checkpoint(now -> now.with(progress.begin(Phase.COPY))
+                    .withState(scheduled ? JobState.RUNNING : JobState.READY));
             return;
         }
         if (progress.phase() == Phase.COPY) {
@@ -135,7 +144,8 @@ final class TransferRun {
         try (var thread = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("import-backup")
                 .factory())) {
             Future<?> backup = thread.submit(() -> {
-                if (!job.request().isExport()) {
+                // An offload backs up after its comparison, which may wait for moves.
+                if (!job.request().isExport() && job.request().offload().isEmpty()) {
                     transfers.tiering().directTargets().backUp(job.request().bucket());
                 }
                 return null;

@@ -29,6 +29,8 @@ import io.spillway.transfer.export.FolderExport;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FolderImport;
 import io.spillway.transfer.job.TransferJob.Survey;
+import io.spillway.transfer.offload.FolderOffload;
+import io.spillway.transfer.offload.Selection;
 import io.spillway.transfer.s3.S3Import;
 import io.spillway.transfer.s3.S3Source;
 
@@ -42,7 +44,8 @@ import io.spillway.transfer.s3.S3Source;
 public record Transfers(ObjectStore store, ObjectImports imports, BatchReads reads, Tiering tiering,
         AllowedFolders sources, AllowedFolders destinations,
         int threads, InstantSource clock, FormatLevels levels) {
-    Transfer open(TransferJob job, Map<String, String> credentials, FreeSpace space, Throttle throttle)
+    Transfer open(TransferJob job, Map<String, String> credentials, FreeSpace space, Throttle throttle,
+            Selection selection)
             throws TransferException, ObjectStoreException {
         TransferRequest request = job.request();
         Bucket bucket = new Bucket(store, reads, request, tiering.losses());
@@ -51,6 +54,11 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
         Forecast forecast = new Forecast(tiering.governingPolicies(request.account(), request.bucket()), clock,
                 new ImportLocks(request, bucket.defaultRetention(), clock));
         return switch (request.route()) {
+            case Route.FromFolder(Folder folder) when request.offload().isPresent() ->
+                new FolderOffload(request, job.begun(), job.progress().of(TransferJob.Phase.PLAN),
+                        new FolderImport(request, folder, sources, bucket, writer, forecast, throttle,
+                                tiering.offloadTargets()),
+                        bucket, forecast.policies(), tiering.offloadTargets(), selection, throttle);
             case Route.FromFolder(Folder folder) ->
                 new FolderImport(request, folder, sources, bucket, writer, forecast, throttle,
                         tiering.directTargets());

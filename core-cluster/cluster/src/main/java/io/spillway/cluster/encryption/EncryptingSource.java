@@ -29,6 +29,13 @@ public final class EncryptingSource implements ObjectSource {
         cipher = new BlockCipher(key);
     }
 
+    /** Encrypts the rest of a body again, from the start of a block. The plaintext must be the same as before. */
+    public static EncryptingSource fromBlock(long block, BodyKey key, ObjectSource rest) {
+        var source = new EncryptingSource(key, rest, (_, _) -> {});
+        source.block = block;
+        return source;
+    }
+
     @Override
     public OptionalLong length() {
         return source.length().stream().map(format::storedLength).findFirst();
@@ -54,7 +61,7 @@ public final class EncryptingSource implements ObjectSource {
         if (length == 0) {
             return false;
         }
-        if (block == 0) {
+        if (stored.capacity() == 0) {
             stored = ByteBuffer.allocate(length + format.tagBytes());
         }
         digest.accept(plain.array(), length);

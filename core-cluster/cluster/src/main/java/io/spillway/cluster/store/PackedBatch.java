@@ -92,7 +92,7 @@ final class PackedBatch implements ObjectImports.Batch {
         appended.add(new Appended(version, head, new BlockCrcs(crcs), history));
     }
 
-    private static InputStream asStream(ObjectSource source, RunningChecksums.DigestFeeder.Digest digest) {
+    static InputStream asStream(ObjectSource source, RunningChecksums.DigestFeeder.Digest digest) {
         return new BulkInput() {
             @Override
             public int read(byte[] into, int offset, int length) throws IOException {
@@ -105,7 +105,10 @@ final class PackedBatch implements ObjectImports.Batch {
 
     @Override
     public Set<ObjectKey> commit() throws ObjectStoreException {
-        Optional<DirectPack.Uploaded> uploaded = appended.isEmpty() ? Optional.empty() : pack.upload();
+        long bytes = appended.stream().mapToLong(object -> object.head.size()).sum();
+        // A pack that exceeds a quota would be uploaded in vain at each retry.
+        Optional<DirectPack.Uploaded> uploaded = appended.isEmpty()
+                || bytes > node.directory().capacityByQuota(container).available() ? Optional.empty() : pack.upload();
         int step = VersionImports.MAX_OBJECTS_PER_COMMAND;
         for (int from = 0; uploaded.isPresent() && from < appended.size(); from += step) {
             commitRange(uploaded.get(), from, Math.min(appended.size(), from + step));

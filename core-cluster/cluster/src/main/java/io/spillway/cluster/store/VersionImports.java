@@ -8,10 +8,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.imports.DirectObject;
 import io.spillway.cluster.api.imports.DirectPack;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ContainerName;
@@ -39,6 +42,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.encryption.BodyKey;
 import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.placement.StoragePolicies;
 
@@ -46,6 +50,8 @@ import io.spillway.cluster.placement.StoragePolicies;
 final class VersionImports implements ObjectImports {
     /** Bounds a command's size, because the bucket's clients wait while it is applied. */
     static final int MAX_OBJECTS_PER_COMMAND = 256;
+    /** Each takes about 2 KiB of a log entry. */
+    private static final int MAX_REMOTE_METACHUNKS_PER_COMMAND = 16;
 
     private final LocalNode node;
     private final Directory directory;
@@ -73,6 +79,41 @@ final class VersionImports implements ObjectImports {
         VersionId version = node.newVersion();
         try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key())) {
             return commitSingle(context, writeBody(context, write, version, request, history, source));
+        }
+    }
+
+    @Override
+    public ObjectStat importRemote(RequestContext context, PutRequest request, SourceHistory history,
+            ObjectSource source, DirectObject.Content again, DirectObject target)
+            throws ObjectStoreException, IOException {
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.WRITE_OBJECT, request.container(),
+                request.key());
+        long size = source.length().orElseThrow();
+        // Only the commit is exact, but it follows an upload that may take hours.
+        if (size > directory.capacityByQuota(container).available()) {
+            throw new ObjectStoreException.QuotaExceeded("the quota of bucket " + container.name()
+                    + " or of its account leaves no space for " + size + " more bytes; raise it");
+        }
+        Optional<BodyKey> key = encryption.newKey(container, context.encryption());
+        var body = new StreamedBody(source, again, key, node.settings().metachunkBytes());
+        var head = new ObjectHead(request.key(), size, body.etag(),
+                Envelope.replace(request.attributes(), key.map(BodyKey::envelope)),
+                request.tags(), List.of(), node.choosePolicy(container, request.storagePolicy()).name(), List.of(),
+                ObjectLock.NONE);
+        VersionId version = node.newVersion();
+        DirectPack.Uploaded pack = target.upload(request.key(), version, body.extents(), body);
+        try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key())) {
+            for (int index = 0; index < pack.entries().size(); index++) {
+                if (index % MAX_REMOTE_METACHUNKS_PER_COMMAND == 0) {
+                    write.stage();
+                }
+                write.add(body.locate(index, pack));
+            }
+            ImportObject object = prepareCommit(
+                    new UncommittedVersion(write, version, head, request.condition(), history));
+            return head.stat(container.name(), Proposals.requireWritten(write.commit(Origin.Way.DIRECT,
+                    new ObjectCommand.ImportRemote(object, pack.receipt()),
+                    CommandSubject.of(container.name(), request.key(), request.condition()))));
         }
     }
 

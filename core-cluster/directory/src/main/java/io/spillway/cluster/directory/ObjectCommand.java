@@ -197,6 +197,22 @@ public sealed interface ObjectCommand extends ContainerCommand {
         }
     }
 
+    /**
+     * Commits a version whose only copy is a verified pack of its own. Its metachunks, staged or not, are remote. Returns
+     * {@link Outcome.Written}.
+     */
+    record ImportRemote(ImportObject object, DirectPack.Receipt pack) implements ObjectCommand {
+        @Override
+        public ContainerRef container() {
+            return object.container();
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V26;
+        }
+    }
+
     /** A version that is one metachunk, and its position in a pack. */
     record PackedObject(VersionId version, ObjectHead head, BlockCrcs blocks, PackEntry entry, Instant modified,
             Optional<Instant> lastRead) {}

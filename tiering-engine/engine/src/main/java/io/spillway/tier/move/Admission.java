@@ -95,6 +95,11 @@ public final class Admission {
                 && breaker.admits(target) && breaker.hasFreeSpace(target, bytes));
     }
 
+    /** Returns the target if it answers and has space. An offload has no local path, so it asks for no more. */
+    Optional<Target> admitOffload(String name, long bytes) {
+        return targets.find(name).filter(target -> breaker.admits(target) && breaker.hasFreeSpace(target, bytes));
+    }
+
     private boolean isEvacuationCancelled(Intent intent, Movement.Tier movement) {
         // The intent of an object with a local copy does not name the target that is evacuated.
         return intent.cause() instanceof Cause.ByRequest(String request, var _) && Evacuation.isRequest(request)

@@ -62,11 +62,16 @@ public record Uploader(Attempts attempts, IntentJournal journal, MoveThrottle cl
     /** Uploads the bytes and compares their checksum with the target's answer. The release asks the target again. */
     Upload upload(ContainerRef container, Target target, Attempt attempt, CloudSource bytes)
             throws ObjectStoreException, CloudException, IOException {
-        CloudKey key = target.cloudKey(attempt.remoteKey());
         long note = journal.expectUpload(container, target, attempt, now().plus(settings.longestUpload()));
+        return upload(note, target, target.cloudKey(attempt.remoteKey()), bytes, new InMemoryUploadJournal());
+    }
+
+    /** Uploads to a key that a garbage note covers already, and continues with the parts that have arrived. */
+    Upload upload(long note, Target target, CloudKey key, CloudSource bytes, UploadJournal parts)
+            throws CloudException, IOException {
         StoredObject stored;
         try {
-            stored = put(target, key, bytes, new InMemoryUploadJournal());
+            stored = put(target, key, bytes, parts);
         } catch (CloudException.OutcomeUnknown | CloudException.PreconditionFailed e) {
             // The object may have arrived all the same, and nobody else writes to its key.
             try {

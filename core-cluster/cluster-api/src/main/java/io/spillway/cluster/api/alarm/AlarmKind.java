@@ -171,6 +171,8 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
             new AlarmKind(WARNING, "job .+", "/work",
                     "$0 needs an operator",
                     "Correct the cause; a blocked job then resumes, and a failed one has to be repeated"),
+            new AlarmKind(WARNING, "offloaded share (\\S+)", "/transfers", 
+"A scheduled offload has failed", "Correct the cause and repeat the offload, or end its schedule"),
             new AlarmKind(WARNING, "transfer (\\S+)", "/transfers/$1",
                     "$0 is blocked", "Correct the cause; it resumes automatically"),
             new AlarmKind(WARNING, "(webhook \\S+), missed events", "/settings/webhooks",

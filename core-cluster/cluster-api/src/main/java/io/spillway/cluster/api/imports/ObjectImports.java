@@ -37,6 +37,17 @@ public interface ObjectImports {
     ObjectStat importObject(RequestContext context, ObjectWriter.PutRequest request, SourceHistory history,
             ObjectSource source) throws ObjectStoreException, IOException;
 
+    /**
+     * Stores a new current version only in a target, which needs format level 26 and no local space. The version has no
+     * lock or parts, and its source must know its length, which is not zero.
+     *
+     * @param source is read first, for the checksums
+     * @param again yields the same bytes for the upload
+     */
+    ObjectStat importRemote(RequestContext context, ObjectWriter.PutRequest request, SourceHistory history,
+            ObjectSource source, DirectObject.Content again, DirectObject target)
+            throws ObjectStoreException, IOException;
+
     /** Begins a batch of small objects. The caller must be allowed to write every key of the bucket. */
     Batch beginBatch(RequestContext context, ContainerName container) throws ObjectStoreException;
 

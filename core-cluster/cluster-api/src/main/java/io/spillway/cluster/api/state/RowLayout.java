@@ -22,6 +22,7 @@ public enum RowLayout {
     // spotless:off
     RECALL("recall/ID", Notation.PROPERTIES),
     TRANSFER("transfer/ID", Notation.ENCODED_WORDS),
+    OFFLOADED_SHARE("offload/ID", Notation.LINES, "job every text*"),
     TRANSFER_FINDINGS("transfer-findings/ID/PHASE/POSITION", Notation.ENCODED_WORDS, "kind name detail"),
     TRANSFER_CREDENTIALS("transfer-credentials/ID", Notation.ENCODED_WORDS, "name value"),
     ROLLBACK("rollback/ID", Notation.ESCAPED_LINES),

@@ -109,6 +109,8 @@ public enum StateKind {
             settings(JOB, LEADER, "recall/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     TRANSFERS("imports and exports",
             settings(JOB, LEADER, "transfer/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    OFFLOADED_SHARES("offloaded shares and their schedules",
+            settings(JOB, LEADER, "offload/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     TRANSFER_FINDINGS("findings of imports and exports",
             settings(TRANSFER, LEADER, "transfer-findings/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     TRANSFER_CREDENTIALS("credentials of running imports",

@@ -54,6 +54,7 @@ final class TypeNames {
             Map.entry(ObjectCommand.ImportObject.class, "import"),
             Map.entry(ObjectCommand.ImportObjects.class, "import-objects"),
             Map.entry(ObjectCommand.ImportPack.class, "import-pack"),
+            Map.entry(ObjectCommand.ImportRemote.class, "import-remote"),
             Map.entry(ObjectCommand.EncryptObject.class, "encrypt"),
             Map.entry(ObjectCommand.ImportMarker.class, "import-marker"),
             Map.entry(FileCommand.SetDocument.class, "document"),

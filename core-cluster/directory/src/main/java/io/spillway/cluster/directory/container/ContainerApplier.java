@@ -112,6 +112,7 @@ public final class ContainerApplier {
             case ObjectCommand.CommitObject commit -> ObjectCommands.commit(tx, commit);
             case ObjectCommand.ImportObject imported ->
                 ObjectCommands.importObject(tx, imported);
+            case ObjectCommand.ImportRemote remote -> PackImport.apply(tx, remote);
             case ObjectCommand.ImportPack pack -> tx.inBatch(() -> PackImport.apply(tx, pack));
             case ObjectCommand.ImportObjects batch -> tx.inBatch(() -> ObjectCommands.importObjects(tx, batch));
             case ObjectCommand.EncryptObject encrypt -> ObjectCommands.encrypt(tx, encrypt);
@@ -237,7 +238,7 @@ public final class ContainerApplier {
     private static boolean isWrite(ContainerCommand command) {
         return switch (command) {
             case StreamCommand.ApplyDivergent _,ObjectCommand.MoveObject _,ObjectCommand.ImportObjects _ -> true;
-            case ObjectCommand.ImportPack _ -> true;
+            case ObjectCommand.ImportPack _,ObjectCommand.ImportRemote _ -> true;
             case TieringCommand.CommitRecalls _ -> false;
             case HistoryCommand.RecreateFile _,HistoryCommand.ReopenFile _,HistoryCommand.PurgeHistory _ -> false;
             case HistoryCommand _ -> true;

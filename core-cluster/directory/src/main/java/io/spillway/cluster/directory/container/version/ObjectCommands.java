@@ -302,7 +302,7 @@ public final class ObjectCommands {
         return current;
     }
 
-    static boolean isConditionMet(WriteCondition condition, Optional<VersionRow> current) {
+    public static boolean isConditionMet(WriteCondition condition, Optional<VersionRow> current) {
         return switch (condition) {
             case WriteCondition.Always _ -> true;
             case WriteCondition.IfAbsent _ -> current.isEmpty();

@@ -114,7 +114,7 @@ public final class DirectoryDiskSpace {
                     UpkeepCommand.IndexFileTimes _, UpkeepCommand.IndexChunks _ ->
                 true;
             // spotless:on
-            case ObjectCommand.ImportObjects _,ObjectCommand.ImportPack _ -> true;
+            case ObjectCommand.ImportObjects _,ObjectCommand.ImportPack _,ObjectCommand.ImportRemote _ -> true;
             case UpkeepCommand.FillTotals _ -> true;
             case TieringCommand.CommitRecalls commit -> commit.versions().stream()
                     .anyMatch(version -> version.metachunk().location() instanceof Location.Inline);

@@ -1,0 +1,54 @@
+package io.spillway.appliance.command;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+import io.spillway.admin.call.TransferCalls;
+import io.spillway.cli.common.ConsoleCommand;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "offload", description = {
+        "Copies the cold files of a share straight to a target.",
+        "The bucket's policy selects the files. They need no space on the appliance's disks. The job is done when they are"
+                + " verified in the target and named by a backup, and it continues after a restart. The share is never changed."},
+        footer = {"%nExamples:",
+                "  spillway bucket offload /mnt/share archive --plan",
+                "  spillway bucket offload /mnt/share archive --every 7d --wait"})
+final class OffloadCommand extends ConsoleCommand implements Callable<Integer> {
+    @Parameters(index = "0", paramLabel = "DIR", description = "The share, as mounted on the appliance's machine.")
+    private String source = "";
+
+    @Parameters(index = "1", paramLabel = "BUCKET[/PREFIX]",
+            description = "Where the objects go. A policy must govern the bucket, which is created if it does not exist.")
+    private String destination = "";
+
+    @Option(names = "--account", paramLabel = "ACCOUNT",
+            description = "The account that owns a new bucket (default: default).")
+    private Optional<String> account = Optional.empty();
+
+    @Option(names = "--every", paramLabel = "DURATION",
+            description = "Repeat the offload at this interval, such as 7d; see \"spillway bucket source list\".")
+    private Optional<String> every = Optional.empty();
+
+    @Option(names = "--include-snapshots", description = "Also enter snapshot folders, such as .snapshot and .zfs.")
+    private boolean includeSnapshots;
+
+    @Mixin
+    private final TransferOptions transfer = new TransferOptions();
+
+    @Override
+    public Integer call() throws Exception {
+        Map<String, Object> request = transfer.toRequestFields(destination);
+        request.putAll(Map.of("source", source, "includeSnapshots", includeSnapshots));
+        account.ifPresent(name -> request.put("account", name));
+        every.ifPresent(interval -> request.put("every", interval));
+        if (transfer.isLocal()) {
+            transfer.nameSourceFolder(request, source, "mount the share");
+        }
+        return transfer.run(TransferCalls::planOffload, request, err());
+    }
+}
