@@ -20,6 +20,7 @@ import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.ledger.AcknowledgedWrites;
 import io.spillway.system.ledger.Writers;
+import io.spillway.system.transfer.AttributeTree;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,8 +82,12 @@ class SecondSiteIT {
                 assertThat(ask(first, "site", "status").get("role").asText()).isEqualTo("FOLLOWS");
                 there.put("after", new byte[]{1});
             }
+            Path share = AttributeTree.create(folder.resolve("share"));
+            ask(second, "bucket", "import", share, BUCKET + "/share", "--all-folders", "--wait");
             assertThat(ask(first, "site", "drill").get("ready").asBoolean()).isTrue();
             assertThat(ask(first, "site", "fail-back", "--yes").get("equal").asBoolean()).isTrue();
+            ask(first, "bucket", "export", BUCKET + "/share", folder.resolve("copy"), "--wait");
+            AttributeTree.assertSame(share, folder.resolve("copy"));
 
             // The first site goes on alone and is lost; the second one is chosen, and takes what it alone had.
             b.kill();
