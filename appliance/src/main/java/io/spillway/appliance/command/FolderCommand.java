@@ -3,12 +3,15 @@ package io.spillway.appliance.command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.call.TransferCalls;
+import io.spillway.appliance.configuration.TransferConfiguration;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.ConsoleCommand;
@@ -20,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "folder", description = {"Allows folders for imports and exports through the dashboard and the API.",
+@Command(name = "folder", description = {"Allows folders for imports and exports through the dashboard and the API, and for freeing.",
         "Run it on each node. It needs no restart."}, footer = {"%nExample:", "  spillway node folder add /mnt/share"})
 final class FolderCommand extends ConsoleCommand {
     static final class Choice {
@@ -30,16 +33,22 @@ final class FolderCommand extends ConsoleCommand {
         @Option(names = "--export", description = "For exports, which write to it, instead of imports.")
         private boolean export;
 
+        @Option(names = "--free", description = "For bucket free-source, which removes files from it, and bucket put-back.")
+        private boolean free;
+
         @Option(names = "--data", paramLabel = "DIR", defaultValue = "${env:SPILLWAY_DATA:-spillway-data}",
                 description = "This node's data directory (default: ${DEFAULT-VALUE}).")
         private Path data = Path.of("");
 
         private String setting() {
-            return export ? "export.folders" : "import.folders";
+            return free ? TransferConfiguration.FREE_FOLDERS : export ? "export.folders" : "import.folders";
         }
 
         private boolean editFolderList(BiPredicate<Set<Path>, Path> edit) throws RefusedException {
-            if (!Files.exists(data.resolve("identity"))) {
+            if (free && export) {
+ throw new RefusedException("--free and --export are separate lists; run the command once for each");
+}
+if (!Files.exists(data.resolve("identity"))) {
                 throw new RefusedException(data
                         + " is not a data directory that you may open; name it with --data, as root or the"
                         + " service's user");
@@ -85,7 +94,8 @@ final class FolderCommand extends ConsoleCommand {
             TextTable table = new TextTable("FOR", "FOLDER");
             allowed.imports().forEach(folder -> table.add("import", folder));
             allowed.exports().forEach(folder -> table.add("export", folder));
-            return table.toString();
+            Objects.requireNonNullElse(allowed.free(), List.<String>of()).forEach(folder -> table.add("free", folder));
+return table.toString();
         });
     }
 }

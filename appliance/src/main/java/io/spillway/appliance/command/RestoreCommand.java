@@ -236,7 +236,14 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                 problems.isEmpty(), rehearse, seconds, restored.report().settingsAsOf().orElse(null),
                 List.copyOf(restored.report().reach().fenced().keySet()),
                 Stream.concat(branches.stream(), RestoreProblems.notes(restored).stream()).toList(),
-                restored.view().map(ReadOnlyView::safeUntil).orElse(null));
+                restored.view().map(ReadOnlyView::safeUntil).orElse(null),
+                earnsReceipt(restored) ? restored.receipt() : null);
+    }
+
+    /** Objects that were never tiered do not count against a rehearsal, but unusable backups and packs do. */
+    private boolean earnsReceipt(NodeRestore.RestoreResult restored) {
+        return rehearse && formerOwner.isEmpty() && restored.report().namespace().isPresent()
+                && restored.report().notBrought().isEmpty() && !restored.doubtful().containsKey(name);
     }
 
     private String formatSummary(RestoreAnswer restored, Path data, String moved) {
@@ -268,6 +275,9 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                         .formatted(
                                 Duration.ofSeconds(restored.seconds()).toString().substring(2).toLowerCase(Locale.ROOT))
                 : "start it with: spillway serve --data " + Shell.quote(data) + options.toArguments() + "\n");
+        if (restored.receipt() != null) {
+            text.append("receipt for spillway bucket free-source: --rehearsal ").append(restored.receipt()).append('\n');
+        }
         return text.toString();
     }
 
@@ -275,14 +285,14 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
      * The result of a restore; {@code problems} describes what was not restored. {@code newestCopy} is the time of the
      * newest backup, after which changes are unknown. {@code lostObjects} remain listed but unreadable, and are named
      * in the file {@code lostList}. A {@code rehearsal} restores nothing, and {@code seconds} is its estimate. Only a
-     * read-only view has {@code safeUntil}.
+     * read-only view has {@code safeUntil}. A rehearsal that could use all backups has a {@code receipt}.
      */
     @Serdeable
     record RestoreAnswer(String cluster, String node, String target, long ownerEpoch, Instant newestCopy,
             List<Bucket> buckets, long objects, long bytes, long lostObjects, long lostBytes, @Nullable String lostList,
             List<String> problems, boolean complete, boolean rehearsal, long seconds, @Nullable Instant settingsAsOf,
             List<String> fencedTargets,
-            List<String> notes, @Nullable Instant safeUntil) {
+            List<String> notes, @Nullable Instant safeUntil, @Nullable String receipt) {
 
         /**
          * A restored bucket, as of its backup in {@code target}. A protected one has all writes before

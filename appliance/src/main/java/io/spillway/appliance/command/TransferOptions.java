@@ -97,11 +97,15 @@ final class TransferOptions {
 
     /** Names a folder of this machine in a request, with a grant for it if the caller can read the master key. */
     void nameLocalFolder(Map<String, Object> request, String field, Path folder) throws IOException {
-        Path real = folder.toRealPath();
+        nameLocalFolder(appliance, request, field, folder);
+}
+
+static void nameLocalFolder(ApplianceOptions appliance, Map<String, Object> request, String field, Path folder) throws IOException {
+Path real = folder.toRealPath();
         long inode = AllowedFolders.inode(real);
         String text = FileNames.text(real);
         request.put(field, text);
-        masterKey().ifPresent(
+        masterKey(appliance).ifPresent(
                 key -> request.put("grant", FolderGrant.issue(new MasterSeal(key), text, inode, Instant.now())));
     }
 
@@ -121,7 +125,7 @@ final class TransferOptions {
     }
 
     /** Reads the master key. Without it, only the configured folders are allowed, as for any API client. */
-    private Optional<MasterKey> masterKey() {
+    private static Optional<MasterKey> masterKey(ApplianceOptions appliance) {
         try {
             return Optional.of(MasterKey.forReadAccessCheck(appliance.localData().orElseThrow()
                     .resolve(NodeFolders.MASTER_KEY),

@@ -11,6 +11,8 @@ import io.spillway.appliance.configuration.Configuration.ConfigurationException;
 public record TransferConfiguration(List<Path> importFolders, List<Path> exportFolders) {
     public static final String IMPORT_FOLDERS = "import.folders";
     public static final String EXPORT_FOLDERS = "export.folders";
+    /** This list is only a file of the data directory, so that a copied configuration allows no deletion. */
+    public static final String FREE_FOLDERS = "free.folders";
 
     public TransferConfiguration {
         importFolders = List.copyOf(importFolders);

@@ -65,6 +65,7 @@ import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.targets.OpenTargets;
 import io.spillway.tiering.targets.admin.TargetAdministration;
 import io.spillway.transfer.job.OffloadedShare;
+import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJobs;
 
@@ -97,7 +98,7 @@ public final class StateMetrics {
     public record Sources(ClusterView view, Garbage garbage, TargetAdministration targets, PolicyRegistry policies,
             TieringEngine engine, MeteredTransitions moves, TierStatistics census, BackupScheduler backups,
             Webhooks webhooks, Alerts alerts, AccountKeys keys,
-            TransferJobs transfers, Supplier<Map<String, Job.Progress>> jobs,
+            TransferJobs transfers, FreeJobs freeJobs, Supplier<Map<String, Job.Progress>> jobs,
             Supplier<Map<List<String>, Integer>> jobCounts, Map<String, Path> certificates,
             Path directory,
             Supplier<Map<String, Long>> droppedLines, LongSupplier uncountedReads,
@@ -117,6 +118,7 @@ public final class StateMetrics {
         refreshTiering(census);
         webhooks();
         transfers();
+        FreeMetrics.refresh(this::setGauge, sources.freeJobs());
         LineMetrics.refresh(this, sources.targets().lines());
         ProtectionMetrics.refresh(this::setGauge, sources.protection().get(), sources.clock().instant());
         PromiseMetrics.refresh(this, sources.promises().compareAll());

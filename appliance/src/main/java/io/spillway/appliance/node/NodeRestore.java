@@ -64,6 +64,7 @@ import io.spillway.tier.restore.RestoreReport;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.backup.BackupSchedule;
 import io.spillway.tiering.keys.RecoveredKeys;
+import io.spillway.tiering.keys.Rehearsals;
 import io.spillway.tiering.status.LostObjectList;
 import io.spillway.tiering.targets.PackCheck;
 import io.spillway.tiering.targets.RestoreSource;
@@ -99,12 +100,13 @@ public final class NodeRestore {
     * @param doubtful by target, the buckets of which it lacks a pack, or its last audit could not read one
      * @param unchecked by target, why it is not known whether it has all packs
      * @param unread by bucket, a target that holds some of its packs and could not be read
+     * @param receipt names the cluster, the target and the recovery key, for {@link Rehearsals}
     */
     public record RestoreResult(NodeIdentity identity, String from, RestoreReport report,
             List<RebuildResult.Target> missingTargets,
             Optional<Path> lostList, boolean newEndpoint, Map<String, List<String>> doubtful,
             Map<String, String> unchecked, Map<ContainerRef, String> unread, boolean paired,
-            Optional<ReadOnlyView> view) {
+            Optional<ReadOnlyView> view, String receipt) {
         public RestoreResult {
             missingTargets = List.copyOf(missingTargets);
         }
@@ -168,7 +170,8 @@ public final class NodeRestore {
                     .toList();
             RestoreResult restored;
             try (var targets = new RestoreTargets(from, keys, master, recovery, plain, kept.plain())) {
-                restored = restore(data, identity, from, targets, chunks, secrets, purpose);
+                restored = restore(data, identity, from, targets, chunks, secrets, purpose, Rehearsals.computeReceipt(cluster,
+ from.target().fingerprint(), kept.recoveryKey().or(keys::key).map(RecoveryKey::publicHalf)));
             }
             AccountKeys own = AccountKeys.open(data, master, random, clock);
             if (kept.recoveryKey().isPresent() && own.recovery().isEmpty()) {
@@ -231,7 +234,7 @@ public final class NodeRestore {
     }
 
     private RestoreResult restore(Path data, NodeIdentity identity, RestoreSource from, RestoreTargets targets,
-            List<ChunkFiles> volumes, Secrets secrets, Purpose purpose)
+            List<ChunkFiles> volumes, Secrets secrets, Purpose purpose, String receipt)
             throws IOException, CloudException, RestoreException, StartException {
         Set<VolumeId> availableVolumes = new HashSet<>();
         volumes.forEach(volume -> availableVolumes.add(volume.identity().volume()));
@@ -263,7 +266,7 @@ public final class NodeRestore {
                 view.get().write(data);
             }
             return new RestoreResult(identity, from.target().name(), report, known.missing(), lost.file(),
-                    from.hasNewEndpoint(), known.doubtful(), known.unchecked(), known.unread(), known.paired(), view);
+                    from.hasNewEndpoint(), known.doubtful(), known.unchecked(), known.unread(), known.paired(), view, receipt);
         }
     }
 

@@ -37,6 +37,7 @@ import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.TransferRequest.Route;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.job.OffloadedShares;
+import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJobs;
 import io.spillway.transfer.job.Transfers;
@@ -53,6 +54,7 @@ public final class TransferRequests {
     private static final long MIN_RATE = 1000;
 
     private final TransferJobs jobs;
+    private final FreeJobs freeJobs;
     private final Transfers transfers;
     private final RegistryDirectory directory;
     private final Path masterKey;
@@ -97,8 +99,9 @@ public final class TransferRequests {
             @Nullable Boolean checksum, @Nullable Boolean includeSnapshots, @Nullable String every,
             @Nullable String grant) {}
 
-    public TransferRequests(TransferJobs jobs, Transfers transfers, RegistryDirectory directory, Path masterKey) {
+    public TransferRequests(TransferJobs jobs, FreeJobs freeJobs, Transfers transfers, RegistryDirectory directory, Path masterKey) {
         this.jobs = jobs;
+        this.freeJobs = freeJobs;
         this.transfers = transfers;
         this.directory = directory;
         this.masterKey = masterKey;
@@ -106,7 +109,8 @@ public final class TransferRequests {
 
     public AllowedFoldersAnswer folders() {
         return new AllowedFoldersAnswer(transfers.sources().roots().get().stream().map(FileNames::text).toList(),
-                transfers.destinations().roots().get().stream().map(FileNames::text).toList());
+                transfers.destinations().roots().get().stream().map(FileNames::text).toList(),
+ freeJobs.access().writable().roots().get().stream().map(FileNames::text).toList());
     }
 
     public TransferJobs jobs() {
@@ -212,7 +216,7 @@ public final class TransferRequests {
         return rate == null ? 0 : rate;
     }
 
-    private OptionalLong verifyFolderGrant(@Nullable String grant, String folder) {
+    public OptionalLong verifyFolderGrant(@Nullable String grant, String folder) {
         try {
             return grant == null
                     ? OptionalLong.empty()
@@ -287,7 +291,7 @@ public final class TransferRequests {
                 .orElseThrow(() -> new Refused("there is no account " + wanted + "; spillway account list shows them"));
     }
 
-    private static ContainerName parseBucket(NamespaceName namespace, @Nullable String name) throws Refused {
+    public static ContainerName parseBucket(NamespaceName namespace, @Nullable String name) throws Refused {
         try {
             return namespace.bucket(requireField("bucket", name));
         } catch (IllegalArgumentException e) {
@@ -295,7 +299,7 @@ public final class TransferRequests {
         }
     }
 
-    private static String validatePrefix(@Nullable String prefix) throws Refused {
+    public static String validatePrefix(@Nullable String prefix) throws Refused {
         try {
             return prefix == null || prefix.isEmpty() ? "" : new ObjectKey(prefix).value();
         } catch (IllegalArgumentException e) {
@@ -303,7 +307,7 @@ public final class TransferRequests {
         }
     }
 
-    private static List<String> validateExcludes(@Nullable List<String> patterns) throws Refused {
+    public static List<String> validateExcludes(@Nullable List<String> patterns) throws Refused {
         List<String> all = patterns == null ? List.of() : patterns;
         if (all.size() > MAX_EXCLUDES
                 || all.stream().anyMatch(pattern -> pattern == null || pattern.isEmpty() || pattern.length() > 255)) {
@@ -322,7 +326,7 @@ public final class TransferRequests {
         return flag != null && flag;
     }
 
-    private static String requireField(String name, @Nullable String value) throws Refused {
+    public static String requireField(String name, @Nullable String value) throws Refused {
         if (value == null || value.isEmpty() || value.length() > MAX_TEXT) {
             throw new Refused("the request needs a " + name + " of 1 to " + MAX_TEXT + " characters");
         }

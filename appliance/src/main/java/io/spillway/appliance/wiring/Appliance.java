@@ -59,6 +59,7 @@ import io.spillway.tiering.status.ServiceAlarms;
 import io.spillway.tiering.targets.MountMonitor;
 import io.spillway.tiering.targets.admin.EvacuationJobs;
 import io.spillway.transfer.job.OffloadedShares;
+import io.spillway.transfer.free.FreeJobs;
 
 /** A running node: a Micronaut context with the beans of this package's factories. */
 public final class Appliance implements AutoCloseable {
@@ -116,6 +117,7 @@ public final class Appliance implements AutoCloseable {
             watchJobs(context);
         }
         context.getBean(TransferRequests.class).jobs().start();
+        context.getBean(FreeJobs.class).start();
         this.shutdown = context.getBean(ShutdownStack.class);
         this.loginUri = Doctor.isRemote(context.getBean(AdminConfiguration.class).address())
                 ? Optional.empty()

@@ -38,6 +38,7 @@ import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.targets.admin.TargetAdministration;
+import io.spillway.transfer.free.FreeJobs;
 import jakarta.inject.Singleton;
 
 /** Assembles the Prometheus metrics and the history. */
@@ -63,12 +64,12 @@ final class MetricsFactory {
     Metrics metrics(ClusterView view, TargetAdministration targets, PolicyRegistry policies, TieringEngine engine,
             MeteredTransitions moves, TierStatistics statistics, BackupScheduler backups, Webhooks webhooks,
             Alerts alerts, AccountKeys keys,
-            TransferRequests transfers, Logs logs, SitePairs pairs, ReadCache cache, Promises promises,
+            TransferRequests transfers, FreeJobs freeJobs, Logs logs, SitePairs pairs, ReadCache cache, Promises promises,
             BeanProvider<JobCounts> jobs,
             BeanProvider<ProtectionSurvey> protection) {
         return shutdown.add("metrics",
                 new Metrics(new StateMetrics.Sources(view, directory.garbage(), targets, policies, engine, moves,
-                        statistics, backups, webhooks, alerts, keys, transfers.jobs(),
+                        statistics, backups, webhooks, alerts, keys, transfers.jobs(), freeJobs,
                         cluster.upkeep()::progress,
                         () -> directory.isLeader() ? jobs.get().count(directory.namespaces()) : Map.of(),
                         certificateFiles(), configuration.node().data().resolve(NodeFolders.DIRECTORY), logs::dropped,

@@ -9,6 +9,8 @@ import java.util.function.Supplier;
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.TransferConfiguration;
+import io.spillway.appliance.free.EngineOffsiteCopies;
+import io.spillway.appliance.free.FreeRequests;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.transfer.EngineDirectTargets;
 import io.spillway.appliance.transfer.EngineOffloadTargets;
@@ -17,9 +19,13 @@ import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.job.JobRunner;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.keys.AccountKeys;
 import io.spillway.policy.fact.PoolUse;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.keys.Rehearsals;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
 import io.spillway.tiering.status.LocalCapacity;
@@ -28,6 +34,10 @@ import io.spillway.tiering.targets.TargetProviders;
 import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FolderList;
+import io.spillway.transfer.free.FreeAccess;
+import io.spillway.transfer.free.FreeJobs;
+import io.spillway.transfer.free.FreedSpace;
+import io.spillway.transfer.free.SafeLists;
 import io.spillway.transfer.job.JobStore;
 import io.spillway.transfer.job.TransferJobs;
 import io.spillway.transfer.job.Transfers;
@@ -65,7 +75,7 @@ final class TransferFactory {
 
     @Singleton
     TransferRequests transfers(Tiering tiering, JobStore store, TargetProviders providers, TargetRecords targets,
-            AlarmBook alarms) {
+            AlarmBook alarms, FreeJobs freeJobs) {
         Supplier<List<Path>> own = () -> providers.ownFolders(targets);
         var transfers = new Transfers(cluster.store(), cluster.imports(), cluster.batchReads(), tiering,
                 allowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
@@ -80,8 +90,31 @@ final class TransferFactory {
                 (subject, message) -> message.ifPresentOrElse(text -> alarms.raise(subject, text),
                         () -> alarms.clear(subject)),
                 random));
-        return new TransferRequests(jobs, transfers, cluster.directory(),
+        return new TransferRequests(jobs, freeJobs, transfers, cluster.directory(),
                 configuration.node().data().resolve(NodeFolders.MASTER_KEY));
+    }
+
+    @Singleton
+    Rehearsals rehearsals(NodeIdentity identity, TargetRecords targets, AccountKeys keys) {
+        return new Rehearsals(identity.cluster(), targets, keys, cluster.directory().stateStore());
+    }
+
+    @Singleton
+    FreeJobs freeJobs(Tiering tiering, TieringEngine engine, Rehearsals rehearsals, TargetProviders providers, TargetRecords targets) {
+        Supplier<List<Path>> own = () -> providers.ownFolders(targets);
+        var access = new FreeAccess(
+                allowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
+                allowedFolders(TransferConfiguration.FREE_FOLDERS, List.of(), own));
+        StateStore state = cluster.directory().stateStore();
+        return shutdown.add("free-source jobs", new FreeJobs(cluster.store(), cluster.batchReads(),
+                bucket -> new EngineOffsiteCopies(bucket, cluster, engine, tiering, rehearsals), access,
+                new SafeLists(configuration.node().data().resolve("safe-lists")), new FreedSpace(state),
+                new JobRunner.Host(state, cluster.directory()::isLeader, clock), random));
+    }
+
+    @Singleton
+    FreeRequests freeRequests(FreeJobs jobs, TransferRequests transfers, Rehearsals rehearsals) {
+        return new FreeRequests(jobs, transfers, rehearsals, cluster.directory());
     }
 
     private AllowedFolders allowedFolders(String setting, List<Path> configured, Supplier<List<Path>> own) {

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import io.micronaut.context.ApplicationContext;
 import io.spillway.appliance.admin.AdminServer;
 import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.free.FreeRequests;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.metrics.StateMetrics;
 import io.spillway.appliance.protect.ProtectionSurvey;
@@ -246,7 +247,7 @@ public final class TierOnDisk implements AutoCloseable {
                 beans.getBean(Alerts.class),
                 beans.getBean(TransferRequests.class), beans.getBean(TransferActivity.class),
                 beans.getBean(LineSpeeds.class), beans.getBean(RollbackJobs.class),
-                beans.getBean(EvacuationJobs.class), beans.getBean(TargetForks.class));
+                beans.getBean(EvacuationJobs.class), beans.getBean(TargetForks.class), beans.getBean(FreeRequests.class));
     }
 
     /** What the routes of the tier ask. */
@@ -260,7 +261,7 @@ public final class TierOnDisk implements AutoCloseable {
             TierStatistics census, CostEstimates bills, PriceCatalog prices, Insights insights, AccountKeys keys,
             KeyRotation encryption,
             Webhooks webhooks, Alerts alerts, TransferRequests transfers, TransferActivity activity,
-            LineSpeeds lines, RollbackJobs rollbacks, EvacuationJobs emptying, TargetForks forks) {}
+            LineSpeeds lines, RollbackJobs rollbacks, EvacuationJobs emptying, TargetForks forks, FreeRequests free) {}
 
     /** The cluster as it is, for tests that need more than a view that is made up. */
     public ClusterView view(NodeIdentity identity) {
@@ -273,7 +274,7 @@ public final class TierOnDisk implements AutoCloseable {
         Tier routes = routes();
         return new Metrics(new StateMetrics.Sources(view, cluster.directory().garbage(), routes.targets(),
                 routes.policies(), routes.engine(), routes.moves(), routes.census(), routes.backups(),
-                routes.webhooks(), routes.alerts(), routes.keys(), routes.transfers().jobs(), Map::of,
+                routes.webhooks(), routes.alerts(), routes.keys(), routes.transfers().jobs(), routes.free().jobs(), Map::of,
                 () -> Map.of(List.of("backup", "done"), 1),
                 Map.of("s3", Path.of("../connectors/s3-gateway/src/test/resources/tls/rsa.crt")), directory,
                 () -> Map.of("requests", 0L), cluster.readNotes()::uncountedReads,

@@ -31,6 +31,7 @@ record RouteRules(String method, String path) {
     /** Fields of strict routes in which the empty text has a meaning of its own. */
     private static final Map<String, Set<String>> MAY_BE_EMPTY = Map.ofEntries(
             Map.entry("expired/*/restore", Set.of("prefix")),
+            Map.entry("free-jobs", Set.of("prefix")),
             Map.entry("functions", Set.of("module", "on", "filter", "role", "hosts", "memory", "timeout", "maxOutput")),
             // The route refuses it, since leaving it out is no remedy.
             Map.entry("keys/*/revoke", Set.of("since")),

@@ -144,7 +144,7 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
         if (!granted && allowed.stream().map(AllowedFolders::resolved).noneMatch(path::startsWith)) {
             throw new Refused("this folder is not in " + setting + (allowed.isEmpty() ? "" : " (now " + allowed + ")")
                     + "; allow it on each node with: spillway node folder add "
-                    + (setting.startsWith("export") ? "--export " : "") + "DIR");
+                    + (setting.startsWith("import") ? "" : "--" + setting.replace(".folders", " ")) + "DIR");
         }
         if (ownFolders().stream().anyMatch(path::startsWith)) {
             throw new Refused(FileNames.text(path)

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -80,6 +81,25 @@ record ClusterBatchReads(LocalNode node, AccessCheck access, ObjectEncryption en
     @Override
     public List<Optional<ObjectContent>> fetch(ContainerName bucket, List<ObjectStat> versions)
             throws ObjectStoreException {
+        return fetch(bucket, versions, Optional::of);
+    }
+
+    @Override
+    public List<Optional<ObjectContent>> fetchFromTargets(ContainerName bucket, List<ObjectStat> versions)
+            throws ObjectStoreException {
+        return fetch(bucket, versions, StoredContent::withoutLocalCopy);
+    }
+
+    @Override
+    public ObjectContent openInTarget(ContainerName bucket, ObjectStat version) throws ObjectStoreException {
+        StoredContent stored = StoredContent.open(node, access.find(bucket).ref(), version)
+                .orElseThrow(() -> new ObjectStoreException.NoSuchVersion(version.ref()));
+        stored.ignoreLocalCopies();
+        return encryption.decrypt(stored, Optional.empty(), () -> {});
+    }
+
+    private List<Optional<ObjectContent>> fetch(ContainerName bucket, List<ObjectStat> versions,
+            Function<Metachunk, Optional<Metachunk>> source) throws ObjectStoreException {
         ContainerRef container = access.find(bucket).ref();
         List<Optional<Metachunk>> rows = new ArrayList<>();
         for (int from = 0; from < versions.size(); from += ROWS_PER_QUERY) {
@@ -91,7 +111,7 @@ record ClusterBatchReads(LocalNode node, AccessCheck access, ObjectEncryption en
         List<Integer> owners = new ArrayList<>();
         for (int i = 0; i < versions.size(); i++) {
             int index = i;
-            Metachunk row = rows.get(index).orElse(null);
+            Metachunk row = rows.get(index).flatMap(source).orElse(null);
             if (row == null) {
                 bodies.put(index, new byte[0]);
             } else if (row.location() instanceof Location.Remote(RemoteCopy copy)) {

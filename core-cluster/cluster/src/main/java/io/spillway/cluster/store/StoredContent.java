@@ -59,6 +59,7 @@ final class StoredContent implements ObjectContent {
     private Optional<TieredRead> tiered = Optional.empty();
     private @Nullable LongConsumer firstReadListener;
     private boolean byKey;
+    private boolean ignoresLocalCopies;
 
     private StoredContent(LocalNode node, ContainerRef container, ObjectStat stat) {
         this.node = node;
@@ -102,6 +103,15 @@ final class StoredContent implements ObjectContent {
      */
     void markRequestedByKey() {
         byKey = true;
+    }
+
+    void ignoreLocalCopies() {
+        ignoresLocalCopies = true;
+    }
+
+    static Optional<Metachunk> withoutLocalCopy(Metachunk row) {
+        return row.location().remoteCopy()
+                .map(copy -> new Metachunk(row.index(), row.offset(), row.length(), row.blocks(), new Location.Remote(copy)));
     }
 
     /** Registers a listener for the offset of the first read. */
@@ -238,6 +248,9 @@ final class StoredContent implements ObjectContent {
                         : new ObjectStoreException.NoSuchVersion(stat.ref());
             }
             at = upcoming.removeFirst();
+            if (ignoresLocalCopies) {
+                at = withoutLocalCopy(at).orElseThrow(() -> new ObjectStoreException.NoSuchVersion(stat.ref()));
+            }
             metachunk = at;
         }
         return at;

@@ -229,6 +229,12 @@ public final class BackupCheck implements AutoCloseable {
         checker(target).check(target, _ -> true, () -> {});
     }
 
+    /** Checks in this thread, and compares the checksums of the files that a restore of one bucket reads. */
+    public void verifyBucket(Target target, ContainerRef bucket) throws ObjectStoreException, CloudException {
+        Predicate<String> needed = Set.of(bucket.value(), NAMESPACE, KEYS)::contains;
+        checker(target).check(target, needed.or(verdict(target)::isDamaged), () -> markPacksSuspect(target.name()));
+    }
+
     /** Puts the audit's stored findings into the target, where a restore reads them. */
     public void publishFindings(Target target) {
         try {

@@ -55,6 +55,7 @@ import io.spillway.tier.evacuate.RestorePrefetcher;
 import io.spillway.tier.evidence.PackEvidence;
 import io.spillway.tier.evidence.Readability;
 import io.spillway.tier.evidence.RecoveryClaims;
+import io.spillway.tier.evidence.RestoreEvidence;
 import io.spillway.tier.evidence.Segments;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.journal.PlanNotices;
@@ -586,6 +587,10 @@ public final class TieringEngine implements AutoCloseable {
     /** Marks a target's packs as unconfirmed until they are listed again, which begins within seconds. */
     public void markPacksSuspect(String target) throws ObjectStoreException {
         backupCheck.markPacksSuspect(target);
+    }
+
+    public RestoreEvidence newRestoreEvidence() {
+        return new RestoreEvidence(readability.packs(), backups, backupCheck);
     }
 
     public RecoveryClaims claims() {

@@ -32,4 +32,15 @@ public interface BatchReads {
      *         archived, damaged, a manifest, or has several metachunks
      */
     List<Optional<ObjectContent>> fetch(ContainerName bucket, List<ObjectStat> versions) throws ObjectStoreException;
+
+    /** Works like {@link #fetch}, but reads only the copies in targets, even where local ones exist. */
+    List<Optional<ObjectContent>> fetchFromTargets(ContainerName bucket, List<ObjectStat> versions)
+            throws ObjectStoreException;
+
+    /**
+     * Opens a version's copy in its target, past local copies and the read cache.
+     *
+     * @throws ObjectStoreException.NoSuchVersion if no target has the version, also during the read
+     */
+    ObjectContent openInTarget(ContainerName bucket, ObjectStat version) throws ObjectStoreException;
 }

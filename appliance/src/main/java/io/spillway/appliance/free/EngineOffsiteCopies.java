@@ -1,0 +1,157 @@
+package io.spillway.appliance.free;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ArchivedObjects;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.RemoteObjects.Held;
+import io.spillway.policy.Policy;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Rule;
+import io.spillway.policy.evaluation.Evaluator;
+import io.spillway.policy.evaluation.Verdict;
+import io.spillway.policy.fact.Facts;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.evidence.Loss;
+import io.spillway.tier.evidence.Readability;
+import io.spillway.tier.evidence.RestoreEvidence;
+import io.spillway.tier.run.FolderFacts;
+import io.spillway.tiering.keys.Rehearsals;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.bucket.Tiering;
+import io.spillway.transfer.free.CheckedFile;
+import io.spillway.transfer.free.OffsiteCopies;
+import io.spillway.transfer.free.Outcome;
+
+/** Judges a bucket's objects by the records of the directory, its policies, and the evidence of its targets. */
+public final class EngineOffsiteCopies implements OffsiteCopies {
+    private static final RequestContext CONTEXT = new RequestContext(
+            new RequestContext.Principal.SystemPrincipal("free-source"), "free-source", Instant.MAX);
+
+    private final ContainerName name;
+    private final ClusterNode cluster;
+    private final Readability readability;
+    private final RestoreEvidence evidence;
+    private final Tiering tiering;
+    private final Rehearsals rehearsals;
+
+    public EngineOffsiteCopies(ContainerName name, ClusterNode cluster, TieringEngine engine, Tiering tiering, Rehearsals rehearsals) {
+        this.name = name;
+        this.cluster = cluster;
+        this.readability = engine.readability();
+        this.evidence = engine.newRestoreEvidence();
+        this.tiering = tiering;
+        this.rehearsals = rehearsals;
+    }
+
+    private ContainerEntry findBucket() throws ObjectStoreException {
+        return cluster.directory().findContainer(name).map(found -> new ContainerEntry(found.ref(), found.account(), name))
+                .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
+    }
+
+    @Override
+    public void checkRecords(List<CheckedFile> files, Instant horizon) throws ObjectStoreException {
+        if (files.isEmpty()) {
+            return;
+        }
+        ContainerEntry bucket = findBucket();
+        Map<CheckedFile, Candidate> tiered = findTiered(bucket, files);
+        List<Candidate> versions = List.copyOf(tiered.values());
+        Map<VersionId, Loss> losses = readability.findLosses(bucket, versions);
+        List<PolicyVersion> policies = tiering.governingPolicies(bucket.account(), name);
+        var folders = new FolderFacts(readability.candidates(), bucket, policies.stream().map(PolicyVersion::policy).toArray(Policy[]::new));
+        folders.prefetch(versions);
+        Map<String, Boolean> rehearsed = new HashMap<>();
+        for (Map.Entry<CheckedFile, Candidate> entry : tiered.entrySet()) {
+            CheckedFile file = entry.getKey();
+            String target = entry.getValue().target().orElseThrow();
+            file.setTarget(target);
+            Optional.ofNullable(losses.get(file.object().version()))
+                    .ifPresent(loss -> file.keep(Outcome.DAMAGED, "its object " + loss.describe()));
+            findExpiry(policies, folders.of(entry.getValue()), horizon).ifPresent(rule -> file.keep(Outcome.EXPIRING, rule));
+            if (!rehearsed.computeIfAbsent(target, rehearsals::isRehearsed)) {
+                file.keep(Outcome.NOT_REHEARSED, "target " + NamespaceName.local(target));
+            }
+        }
+    }
+
+    @Override
+    public boolean needsRestore(ObjectStat object) throws ObjectStoreException {
+        return object.isArchived() && cluster.store().restoration(CONTEXT, ObjectRef.current(name, object.ref().key()))
+                .filter(ArchivedObjects.Restoration.Done.class::isInstance).isEmpty();
+    }
+
+    /** Returns the files whose objects are current, and tiered to a target of this site. It keeps the others. */
+    private Map<CheckedFile, Candidate> findTiered(ContainerEntry bucket, List<CheckedFile> files) throws ObjectStoreException {
+        List<Optional<Candidate>> current = readability.candidates().current(bucket.ref(),
+                files.stream().map(file -> file.object().ref().key()).toList());
+        Map<CheckedFile, Candidate> tiered = new LinkedHashMap<>();
+        for (int i = 0; i < files.size(); i++) {
+            CheckedFile file = files.get(i);
+            Optional<Candidate> same = current.get(i).filter(found -> found.generation().version().equals(file.object().version()));
+            if (same.isEmpty()) {
+                file.keep(Outcome.NOT_OFFLOADED, "its object was replaced or deleted meanwhile");
+            } else if (same.get().tieredTo().flatMap(readability.packs().targets()::find).isEmpty()) {
+                file.keep(Outcome.NOT_IN_TARGET, "");
+            } else {
+                tiered.put(file, same.get());
+            }
+        }
+        return tiered;
+    }
+
+    private Optional<String> findExpiry(List<PolicyVersion> policies, Facts facts, Instant horizon) {
+        for (PolicyVersion policy : policies) {
+            for (Instant time : List.of(readability.packs().clock().instant(), horizon)) {
+                if (Evaluator.evaluate(policy, facts, time) instanceof Verdict.Apply verdict && verdict.then() instanceof Rule.Action.Expire) {
+                    return Optional.of("rule " + verdict.rule() + " of policy " + verdict.policy());
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public List<String> listExpiryRules() throws ObjectStoreException {
+        return tiering.governingPolicies(findBucket().account(), name).stream().map(PolicyVersion::policy)
+                .flatMap(policy -> policy.rules().stream().filter(rule -> rule.then() instanceof Rule.Action.Expire)
+                        .map(rule -> rule.name() + " of policy " + policy.name())).toList();
+    }
+
+    @Override
+    public void checkTargets(List<CheckedFile> files) throws TransferException.Unreachable, ObjectStoreException {
+        if (files.isEmpty()) {
+            return;
+        }
+        ContainerRef bucket = findBucket().ref();
+        Map<Held, List<CheckedFile>> byPack = new HashMap<>();
+        for (CheckedFile file : files) {
+            readability.packs().objects().findByVersion(bucket, file.object().version()).ifPresentOrElse(
+                    pack -> byPack.computeIfAbsent(pack, _ -> new ArrayList<>()).add(file),
+                    () -> file.keep(Outcome.NOT_IN_TARGET, "its object was recalled or deleted meanwhile"));
+        }
+        try {
+            evidence.findDamagedPacks(bucket, byPack.keySet()).forEach(
+                    (pack, why) -> byPack.getOrDefault(pack, List.of()).forEach(file -> file.keep(Outcome.DAMAGED, why)));
+        } catch (IOException e) {
+            throw new TransferException.Unreachable("no file is removed while " + e.getMessage() + "; see: spillway target list");
+        }
+    }
+}

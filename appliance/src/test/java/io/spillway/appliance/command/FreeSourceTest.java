@@ -1,0 +1,307 @@
+package io.spillway.appliance.command;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.Call;
+import io.spillway.admin.call.FreeCalls;
+import io.spillway.admin.free.FreeJobAnswer;
+import io.spillway.admin.free.FreedSpaceAnswer;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.wiring.Appliance;
+import io.spillway.cli.common.ExitCode;
+import io.spillway.cluster.datadirectory.AdminToken;
+import io.spillway.transfer.ShareNames;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Frees real folders through the commands of one appliance, whose clock the tests advance. */
+@Isolated
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class FreeSourceTest {
+    private static final FileTime OLD = FileTime.from(Instant.parse("2015-01-01T00:00:00Z"));
+    private static final String NOTE = ShareNames.NOTE;
+
+    private Path folder;
+    private Appliance appliance;
+    private volatile Duration ahead = Duration.ZERO;
+    private int serial;
+    private String bucket;
+    private Path share;
+    private String receipt;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws Exception {
+        folder = temporary.toRealPath();
+        serve();
+        saveRecoveryKey(succeed("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"), "--encryption", "on"));
+        succeed("node", "folder", "add", "--free", Files.createDirectory(folder.resolve("shares")));
+    }
+
+    private void serve() throws Exception {
+        InstantSource time = () -> Instant.now().plus(ahead);
+        appliance = Appliance.start(new Configuration.Builder().dataDirectory(folder.resolve("data").toString())
+                .s3("127.0.0.1:0").adminAddress("127.0.0.1:0").build(), "test", Map.of(), time.withZone(ZoneOffset.UTC), Optional.empty());
+    }
+
+    @AfterAll
+    void stop() {
+        appliance.close();
+    }
+
+    @BeforeEach
+    void createShare() throws Exception {
+        bucket = "share-" + ++serial;
+        share = Files.createDirectory(folder.resolve("shares/" + bucket));
+        applyPolicy("");
+    }
+
+    @Test
+    void onlyFilesThatAreSafeAtBothChecksAreDeleted() throws Exception {
+        write("a/gone", "a/-odd\n%name", "a/touched", "a/same-time", "a/chmod", "a/read", "a/open", "a/linked", "a/excluded",
+                "a/written-later", "a/open-later", "a/expires", "a/expires-later", "renamed/file");
+        Files.write(share.resolve("a/large"), new byte[5 << 20]);
+        Files.setLastModifiedTime(share.resolve("a/large"), OLD);
+        offload();
+        write("a/new", ".snapshot/daily/gone");
+        Files.writeString(share.resolve("a/touched"), "newer work");
+        flipByteKeepingTime(share.resolve("a/same-time"));
+        Files.setAttribute(share.resolve("a/chmod"), "unix:mode", 0400);
+        Files.setAttribute(share.resolve("a/read"), "lastAccessTime", FileTime.from(Instant.now()));
+        Files.createLink(folder.resolve("outside-name"), share.resolve("a/linked"));
+        applyPolicy(expireSoon("a/expires"));
+
+        FreeJobAnswer job;
+        try (var _ = FileChannel.open(share.resolve("a/open"), StandardOpenOption.WRITE)) {
+            job = free(ExitCode.DONE, "--grace", "2m", "--exclude", "excluded");
+        }
+        assertThat(kept(job)).containsOnly(Map.entry("a/new", "not_offloaded"), Map.entry("a/touched", "changed"),
+                Map.entry("a/same-time", "changed"), Map.entry("a/chmod", "changed"), Map.entry("a/read", "recently_read"),
+                Map.entry("a/open", "in_use"), Map.entry("a/linked", "hard_link"), Map.entry("a/expires", "expiring"));
+        assertThat(job.quarantined().files()).isEqualTo(7);
+        assertThat(share.resolve("a/" + NOTE)).content().contains("  - gone\n", "  - -odd%0A%25name\n",
+                "spillway bucket put-back " + bucket + " " + share + " a/\n").doesNotContain("touched");
+
+        byte[] changed = flipByteKeepingTime(quarantined(job, "a/written-later"));
+        Files.move(share.resolve("renamed"), share.resolve("elsewhere"));
+        applyPolicy(expireSoon("a/expires-later"));
+        try (var _ = FileChannel.open(quarantined(job, "a/open-later"), StandardOpenOption.WRITE)) {
+            job = endGrace(job);
+        }
+        assertThat(job.state()).isEqualTo("done");
+        assertThat(List.of(job.deleted().files(), job.returned().files(), job.quarantined().files())).containsExactly(4L, 3L, 0L);
+        assertThat(listFiles(share)).containsExactlyInAnyOrder("a/" + NOTE, "elsewhere/" + NOTE, ".snapshot/daily/gone", "a/new",
+                "a/touched", "a/same-time", "a/chmod", "a/read", "a/open", "a/linked", "a/excluded", "a/written-later",
+                "a/open-later", "a/expires", "a/expires-later");
+        assertThat(share.resolve("a/written-later")).hasBinaryContent(changed);
+        assertThat(call(FreeCalls.freedSpace())).contains(new FreedSpaceAnswer(share.toString(), bucket, 4, job.deleted().bytes()));
+    }
+
+    @Test
+    void nothingMovesWithoutRehearsalGrantAndConfirmation() throws Exception {
+        share = Files.createDirectory(folder.resolve("not-granted"));
+        write("file");
+        offload();
+        String former = receipt;
+        assertThat(run("bucket", "free-source", share, bucket, "--yes", "--rehearsal", receipt).err()).containsIgnoringWhitespaces("node folder add --free");
+        free(ExitCode.DONE, "--list", folder.resolve("list"));
+        assertThat(folder.resolve("list")).hasContent(share.resolve("file") + "\0");
+        succeed("node", "folder", "add", "--free", share);
+        assertThat(run("bucket", "free-source", share, bucket).err()).contains("DELETED", "--yes");
+
+        saveRecoveryKey(succeed("key", "recovery", "rotate", "--yes"));
+        CommandRun unrehearsed = run("bucket", "free-source", share, bucket, "--yes");
+        assertThat(unrehearsed.code()).isEqualTo(ExitCode.FAILED);
+        assertThat(unrehearsed.out()).contains("No file is safe", "--rehearse");
+        assertThat(run("bucket", "free-source", share, bucket, "--yes", "--rehearsal", former).err()).contains("fits no target");
+        assertThat(share.toFile().list()).containsExactly("file");
+        assertThat(Files.getAttribute(share.resolve("file"), "lastAccessTime")).isEqualTo(OLD);
+    }
+
+    @Test
+    @Tag("slow")
+    void damageInTheTargetKeepsFilesAlthoughTheApplianceHasGoodCopies() throws Exception {
+        write("one", "two");
+        List<Path> before = findInTarget(".pack");
+        succeed("bucket", "import", share, bucket, "--yes", "--wait");
+        succeed("policy", "run", bucket, "--wait");
+        offload();
+        Path pack = findInTarget(".pack").stream().filter(file -> !before.contains(file)).findFirst().orElseThrow();
+
+        FreeJobAnswer job = free(ExitCode.DONE, "--grace", "2m");
+        flipByteKeepingTime(pack);
+        job = endGrace(job);
+        assertThat(kept(job)).containsOnly(Map.entry("one", "damaged"), Map.entry("two", "damaged"));
+        assertThat(listFiles(share)).containsExactlyInAnyOrder("one", "two");
+
+        job = free(ExitCode.PARTLY, "--grace", "0s");
+        assertThat(job.outcomes()).flatMap(FreeJobAnswer.FileOutcome::examples).as("the read-back itself finds the damage")
+                .noneMatch(file -> file.detail().isEmpty()).anyMatch(file -> !file.detail().contains("not that of the bytes"));
+        assertThat(listFiles(share)).containsExactlyInAnyOrder("one", "two");
+        flipByteKeepingTime(pack);
+        succeed("target", "audit", "cold");
+    }
+
+    @Test
+    @Tag("slow")
+    void aBackupThatWasLostDuringTheGracePeriodIsReplacedBeforeTheDeletion() throws Exception {
+        write("file");
+        offload();
+        FreeJobAnswer job = free(ExitCode.DONE, "--grace", "2m");
+        appliance.close();
+        serve();
+        for (Path backup : findInTarget(".sqlite")) {
+            Files.delete(backup);
+        }
+        assertThat(endGrace(job).deleted().files()).isOne();
+        assertThat(rehearse().buckets()).anyMatch(restored -> restored.name().equals(bucket) && restored.objects() >= 1);
+    }
+
+    @Test
+    @Tag("slow")
+    void cancellingPutsFilesBackWithoutReplacingOrLeavingTheShare() throws Exception {
+        write("a/back", "b/taken", "c/behind-link");
+        offload();
+        FreeJobAnswer job = free(ExitCode.DONE, "--grace", "7d");
+        Files.writeString(share.resolve("b/taken"), "newer work");
+        Path outside = Files.move(share.resolve("c"), folder.resolve("outside"));
+        Files.createSymbolicLink(share.resolve("c"), outside);
+
+        succeed("job", "cancel", job.id());
+        job = awaitEnd(job);
+        assertThat(job.state()).isEqualTo("failed");
+        assertThat(kept(job)).containsOnly(Map.entry("b/taken", "stranded"), Map.entry("c/behind-link", "stranded"));
+        assertThat(share.resolve("a").toFile().list()).containsExactly("back");
+        assertThat(share.resolve("b/taken")).hasContent("newer work");
+        assertThat(outside.toFile().list()).containsExactly(NOTE);
+
+        Files.delete(share.resolve("b/taken"));
+        Files.delete(share.resolve("c"));
+        Files.move(outside, share.resolve("c"));
+        assertThat(free(ExitCode.DONE, "--grace", "0s", "--exclude", "b").deleted().files()).as("the next job takes over").isEqualTo(2);
+        assertThat(share.resolve("b/taken")).hasBinaryContent(DisasterScenario.content("b/taken"));
+    }
+
+    private CommandRun run(Object... words) {
+        return CommandRun.of(Stream.concat(Stream.of(words), Stream.of("--data", folder.resolve("data"))).toArray());
+    }
+
+    private String succeed(Object... words) {
+        CommandRun run = run(words);
+        assertThat(run.code()).as(run.out() + run.err()).isZero();
+        return run.out();
+    }
+
+    private <T> T call(Call<T> call) throws Exception {
+        try (AdminClient client = AdminClient.at(appliance.admin(), AdminToken.read(appliance.data()), Optional.empty())) {
+            return client.call(call);
+        }
+    }
+
+    private void saveRecoveryKey(String output) throws IOException {
+        Files.writeString(folder.resolve("recovery"), Pattern.compile("([A-Z2-7]{4}-){13}[A-Z2-7]{4}").matcher(output).results().findFirst().orElseThrow().group());
+        receipt = null;
+    }
+
+    private static String expireSoon(String key) {
+        return "  - { name: delete, when: 'object.key == \"%s\" && object.age > days(%d)', then: { expire: {} } }\n"
+                .formatted(key, Duration.between(OLD.toInstant(), Instant.now()).toDays() + 30);
+    }
+
+    private void applyPolicy(String moreRules) throws IOException {
+        succeed("policy", "apply", Files.writeString(folder.resolve("policy.yaml"), """
+                apiVersion: spillway/v1
+                policy: %1$s
+                applies: { account: default, containers: [%1$s] }
+                rules:
+                  - { name: old, when: 'object.age > days(365)', then: { tier: cold } }
+                """.formatted(bucket) + moreRules), "--yes");
+    }
+
+    private void write(String... names) throws IOException {
+        for (String name : names) {
+            Files.createDirectories(share.resolve(name).getParent());
+            Files.getFileAttributeView(Files.write(share.resolve(name), DisasterScenario.content(name)), BasicFileAttributeView.class).setTimes(OLD, OLD, null);
+        }
+    }
+
+    private static byte[] flipByteKeepingTime(Path file) throws IOException {
+        var times = Files.readAttributes(file, BasicFileAttributes.class);
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 4] ^= 1;
+        Files.getFileAttributeView(Files.write(file, bytes), BasicFileAttributeView.class).setTimes(times.lastModifiedTime(), times.lastAccessTime(), null);
+        return bytes;
+    }
+
+    private void offload() throws Exception {
+        succeed("bucket", "offload", share, bucket, "--yes", "--wait");
+        receipt = receipt == null ? rehearse().receipt() : receipt;
+    }
+
+    private RestoreCommand.RestoreAnswer rehearse() throws Exception {
+        return DisasterScenario.answer(CommandRun.of("backup", "restore", "--rehearse", "--from", "cold", "--type", "directory", "--path",
+                folder.resolve("cold"), "--recovery-key", folder.resolve("recovery"), "--data", folder.resolve("rehearsal-" + ++serial), "--json"));
+    }
+
+    private FreeJobAnswer free(int exitCode, Object... options) throws Exception {
+        CommandRun run = run(Stream.concat(Stream.of("bucket", "free-source", share, bucket, "--rehearsal", receipt, "--yes", "--wait", "--json"), Stream.of(options)).toArray());
+        assertThat(run.code()).as(run.out() + run.err()).isEqualTo(exitCode);
+        return AdminClient.read(run.out(), FreeJobAnswer.class);
+    }
+
+    private FreeJobAnswer endGrace(FreeJobAnswer job) throws Exception {
+        ahead = ahead.plusMinutes(2);
+        return awaitEnd(job);
+    }
+
+    private FreeJobAnswer awaitEnd(FreeJobAnswer job) throws Exception {
+        var _ = run("job", "wait", job.id());
+        return call(FreeCalls.show(job.id()));
+    }
+
+    private Path quarantined(FreeJobAnswer job, String name) {
+        return share.resolve(ShareNames.QUARANTINE).resolve(job.id()).resolve(name);
+    }
+
+    private static Map<String, String> kept(FreeJobAnswer job) {
+        Map<String, String> reasons = new TreeMap<>();
+        job.outcomes().stream().filter(kind -> !kind.outcome().equals("safe"))
+                .forEach(kind -> kind.examples().forEach(file -> reasons.put(file.name(), kind.outcome())));
+        return reasons;
+    }
+
+    private List<Path> findInTarget(String part) throws IOException {
+        return listFiles(folder.resolve("cold")).stream().filter(name -> name.contains(part)).map(folder.resolve("cold")::resolve).toList();
+    }
+
+    private static List<String> listFiles(Path root) throws IOException {
+        try (Stream<Path> all = Files.walk(root)) {
+            return all.filter(Files::isRegularFile).map(file -> root.relativize(file).toString()).toList();
+        }
+    }
+}

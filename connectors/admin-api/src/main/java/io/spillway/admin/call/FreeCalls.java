@@ -1,0 +1,33 @@
+package io.spillway.admin.call;
+
+import java.util.Map;
+
+import io.spillway.admin.Call;
+import io.spillway.admin.free.FreeJobAnswer;
+import io.spillway.admin.free.FreedSpaceAnswer;
+import io.spillway.admin.free.SafeFilesAnswer;
+
+/** The calls that free a share. {@link JobCalls#control} starts, pauses and cancels their jobs. */
+public final class FreeCalls {
+    private FreeCalls() {}
+
+    public static Call<FreeJobAnswer> plan(Map<String, ?> fields) {
+        return Call.post(FreeJobAnswer.class, "/v1/free-jobs").with(fields);
+    }
+
+    public static Call<FreeJobAnswer[]> list() {
+        return Call.get(FreeJobAnswer[].class, "/v1/free-jobs");
+    }
+
+    public static Call<FreeJobAnswer> show(String id) {
+        return Call.get(FreeJobAnswer.class, "/v1/free-jobs/%s", id);
+    }
+
+    public static Call<SafeFilesAnswer> safeFiles(String id, long offset) {
+        return Call.get(SafeFilesAnswer.class, "/v1/free-jobs/%s/files", id).with(Map.of("offset", offset));
+    }
+
+    public static Call<FreedSpaceAnswer[]> freedSpace() {
+        return Call.get(FreedSpaceAnswer[].class, "/v1/freed-space");
+    }
+}

@@ -1,0 +1,213 @@
+package io.spillway.transfer.free;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Libc;
+import io.spillway.transfer.folder.Posix;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+/** An open file or folder of a share. It was reached without following any symbolic link. */
+final class Descriptor implements Closeable {
+    private static final boolean ARM = System.getProperty("os.arch").equals("aarch64");
+    private static final int O_DIRECTORY = ARM ? 0x4000 : 0x10000;
+    private static final int O_NOFOLLOW = ARM ? 0x8000 : 0x20000;
+    private static final int O_NONBLOCK = 0x800;
+    private static final int O_NOATIME = 0x40000;
+    private static final int O_CLOEXEC = 0x80000;
+    private static final int RENAME_NOREPLACE = 1;
+    private static final int F_SETSIG = 10;
+    private static final int F_SETLEASE = 1024;
+    private static final int F_RDLCK = 0;
+    private static final int F_UNLCK = 2;
+    private static final int SIGURG = 23;
+    private static final int EPERM = 1;
+    private static final int EAGAIN = 11;
+    private static final int EINVAL = 22;
+    private static final MethodHandle OPEN = Libc.function("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
+    private static final MethodHandle FCNTL = Libc.function("fcntl",
+            FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
+    private static final MethodHandle RENAMEAT2 = Libc.function("renameat2",
+            FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, ADDRESS, JAVA_INT));
+
+    private final int number;
+    private final Path handle;
+    private final Path openedAt;
+
+    private Descriptor(Path through, Path openedAt, int type) throws IOException {
+        int flags = type | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC;
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment name = Libc.string(arena, FileNames.bytes(through));
+            number = (int) Libc.call(arena, openedAt, state -> {
+                int opened = (int) OPEN.invokeExact(state, name, flags | O_NOATIME);
+                return opened < 0 && Libc.errno(state) == EPERM ? (int) OPEN.invokeExact(state, name, flags) : opened;
+            });
+        }
+        this.handle = Path.of("/proc/self/fd/" + number);
+        this.openedAt = openedAt;
+    }
+
+    /** Opens a folder by its real path. */
+    static Descriptor openRoot(Path root) throws IOException {
+        var folder = new Descriptor(root, root, O_DIRECTORY);
+        try {
+            folder.requireInPlace();
+            return folder;
+        } catch (IOException e) {
+            folder.close();
+            throw e;
+        }
+    }
+
+    Descriptor openFile(String name) throws IOException {
+        return new Descriptor(child(name), FileNames.resolve(openedAt, name), 0);
+    }
+
+    /** Opens a folder below this one. The empty path opens this folder again. */
+    Descriptor openFolder(String relative) throws IOException {
+        return descend(relative, /* creates= */ false);
+    }
+
+    /** Opens a folder below this one, and durably creates the missing ones with access for their owner alone. */
+    Descriptor createFolder(String relative) throws IOException {
+        return descend(relative, /* creates= */ true);
+    }
+
+    private Descriptor descend(String relative, boolean creates) throws IOException {
+        Descriptor folder = new Descriptor(handle.resolve("."), openedAt, O_DIRECTORY);
+        for (String name : Stream.of(relative.split("/", -1)).filter(segment -> !segment.isEmpty()).toList()) {
+            try (Descriptor parent = folder) {
+                if (creates && !parent.has(name)) {
+                    Files.createDirectory(parent.child(name),
+                            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                    parent.sync();
+                }
+                folder = new Descriptor(parent.child(name), FileNames.resolve(parent.openedAt, name), O_DIRECTORY);
+            }
+        }
+        return folder;
+    }
+
+    /** Returns a path that leads to this file or folder, whatever happens to its name. */
+    Path handle() {
+        return handle;
+    }
+
+    Path child(String name) throws IOException {
+        if (name.isEmpty() || name.equals(".") || name.equals("..") || name.contains("/") || name.contains("\0")) {
+            throw new IOException("\"" + name + "\" is not the name of a file");
+        }
+        return FileNames.resolve(handle, name);
+    }
+
+    boolean has(String name) throws IOException {
+        try {
+            var _ = FileStatus.of(child(name));
+            return true;
+        } catch (NoSuchFileException _) {
+            return false;
+        }
+    }
+
+    FileStatus status() throws IOException {
+        return FileStatus.read(handle);
+    }
+
+    /** Fails if this folder, or one above it, was renamed since it was opened, possibly out of the share. */
+    void requireInPlace() throws IOException {
+        // A share that ignores case may spell the path differently.
+        if (!FileNames.text(Files.readSymbolicLink(handle)).equalsIgnoreCase(FileNames.text(openedAt))) {
+            throw new NoSuchFileException(openedAt.toString());
+        }
+    }
+
+    /** Fills the buffer, except at the end of the file. */
+    ByteBuffer fill(ByteBuffer buffer) throws IOException {
+        while (buffer.hasRemaining() && Posix.read(number, openedAt, buffer) > 0) {
+            // A read may return fewer bytes than were asked for.
+        }
+        return buffer.flip();
+    }
+
+    /** Asks for a read lease, which Linux refuses while any process has the file open or mapped for writing. */
+    boolean hasWriter() throws IOException {
+        try {
+            // A writer that breaks the lease would otherwise send SIGIO, which ends the process.
+            control(F_SETSIG, SIGURG);
+            control(F_SETLEASE, F_RDLCK);
+            control(F_SETLEASE, F_UNLCK);
+            return false;
+        } catch (AccessDeniedException e) {
+            throw new IOException("the service must own the file, or have CAP_LEASE, to see whether it is open", e);
+        } catch (Libc.ErrnoException e) {
+            if (e.errno() == EAGAIN) {
+                return true;
+            }
+            throw e;
+        }
+    }
+
+    private void control(int command, int argument) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            long _ = Libc.call(arena, openedAt, state -> (int) FCNTL.invokeExact(state, number, command, argument));
+        }
+    }
+
+    /**
+     * Moves an entry out of this folder, in which no user may write, to the same name in another folder.
+     *
+     * @throws FileAlreadyExistsException if another file has that name there
+     */
+    void moveWithoutReplacing(String name, Descriptor destination) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment bytes = Libc.string(arena, FileNames.unescape(name));
+            long _ = Libc.call(arena, child(name),
+                    state -> (int) RENAMEAT2.invokeExact(state, number, bytes, destination.number, bytes, RENAME_NOREPLACE));
+            return;
+        } catch (FileAlreadyExistsException e) {
+            // A crash between the link and the deletion below leaves both names.
+            if (!isSameFile(FileStatus.of(child(name)), FileStatus.of(destination.child(name)))) {
+                throw e;
+            }
+        } catch (Libc.ErrnoException e) {
+            if (e.errno() != EINVAL) {
+                throw e;
+            }
+            // NFS does not know the flag, but a link never replaces a file either.
+            Files.createLink(destination.child(name), child(name));
+        }
+        destination.sync();
+        Files.delete(child(name));
+    }
+
+    static boolean isSameFile(FileStatus first, FileStatus second) {
+        return first.device() == second.device() && first.inode() == second.inode() && first.size() == second.size()
+                && first.modified().equals(second.modified());
+    }
+
+    void sync() throws IOException {
+        FileTrees.sync(handle);
+    }
+
+    @Override
+    public void close() throws IOException {
+        Posix.close(number, openedAt);
+    }
+}

@@ -1,0 +1,94 @@
+package io.spillway.transfer.free;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.name.Shell;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.folder.FileStatus;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * The text file that tells a folder's users which files have left, and how to get them back.
+ *
+ * @param owner the user that the service has on the share; a file of anybody else is never changed
+ */
+record FolderNote(Descriptor folder, int owner) {
+    private static final String HEADING = """
+            The files listed below were moved from this folder to the Spillway archive.
+            To get one back, ask your administrator to run the command above its name, or
+            to use "Put back" on the dashboard. A listed file that is here was put back.
+            """;
+    private static final String ITEM = "  - ";
+    private static final int GROUP_AND_OTHER_SEARCH = 0011;
+
+    void append(FreeRequest request, String relative, List<CheckedFile> files, Instant now) throws IOException {
+        String command = Shell.command("spillway", "bucket", "put-back", request.bucketAndPrefix(), request.folder().path())
+                + (relative.isEmpty() ? "" : " " + Shell.quote((relative.startsWith("-") ? "./" : "") + relative))
+                + (request.bucket().namespace().isDefault() ? "" : " --namespace " + request.bucket().namespace());
+        var text = new StringBuilder("\nMoved on %s. This command puts back the whole folder:\n%s\n"
+                .formatted(LocalDate.ofInstant(now, ZoneOffset.UTC), command));
+        files.forEach(file -> text.append(ITEM).append(escape(file.fileName())).append('\n'));
+        folder.requireInPlace();
+        if (!folder.has(ShareNames.NOTE)) {
+            Files.createFile(folder.child(ShareNames.NOTE));
+        }
+        try (Descriptor note = open()) {
+            if (note.status().size() == 0) {
+                text.insert(0, HEADING);
+                // The note must not show names to users who may enter the folder but not list it.
+                int mode = folder.status().mode();
+                Files.setAttribute(note.handle(), "unix:mode", (mode & ~(mode >> 2) & GROUP_AND_OTHER_SEARCH) == 0 ? 0644 : 0600);
+            }
+            Files.writeString(note.handle(), text, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
+        }
+        folder.sync();
+    }
+
+    /** Keeps each name on one line, and control characters away from terminals. */
+    private static String escape(String name) {
+        return name.codePoints().mapToObj(point -> point == '%' || Character.isISOControl(point)
+                ? URLEncoder.encode(Character.toString(point), UTF_8)
+                : Character.toString(point)).collect(Collectors.joining());
+    }
+
+    private Descriptor open() throws IOException {
+        Descriptor note = folder.openFile(ShareNames.NOTE);
+        try {
+            FileStatus status = note.status();
+            if (status.type() != FileStatus.FILE || status.links() != 1 || status.uid() != owner
+                    || !HEADING.startsWith(UTF_8.decode(note.fill(ByteBuffer.allocate(HEADING.length()))).toString())) {
+                throw new IOException("its folder has a foreign file named " + ShareNames.NOTE + "; rename that file");
+            }
+            return note;
+        } catch (IOException e) {
+            note.close();
+            throw e;
+        }
+    }
+
+    void deleteIfNothingIsMissing() throws IOException {
+        try (Descriptor note = open(); BufferedReader lines = Files.newBufferedReader(note.handle())) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (line.startsWith(ITEM)
+                        && !folder.has(URLDecoder.decode(line.substring(ITEM.length()).replace("+", "%2B"), UTF_8))) {
+                    return;
+                }
+            }
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the note was edited", e);
+        }
+        Files.delete(folder.child(ShareNames.NOTE));
+    }
+}

@@ -1,0 +1,126 @@
+package io.spillway.transfer.free;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+import io.spillway.cluster.api.job.JobAction;
+import io.spillway.cluster.api.job.JobRefusedException;
+import io.spillway.cluster.api.job.JobRun;
+import io.spillway.cluster.api.job.JobRunner;
+import io.spillway.cluster.api.job.JobState;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.HexId;
+import io.spillway.cluster.api.name.Shell;
+import io.spillway.cluster.api.object.BatchReads;
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.transfer.TransferRequest.Folder;
+import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.free.FreeProgress.Phase;
+
+/** Runs the jobs that free shares. Cancelling one moves its files from the quarantine back into place. */
+public final class FreeJobs extends JobRunner<FreeJob> {
+    private static final int HISTORY_SIZE = 20;
+
+    final ObjectStore store;
+    final BatchReads reads;
+    final Function<ContainerName, OffsiteCopies> offsite;
+    private final FreeAccess access;
+    private final SafeLists lists;
+    private final FreedSpace freed;
+    private final RandomGenerator random;
+
+    public FreeJobs(ObjectStore store, BatchReads reads, Function<ContainerName, OffsiteCopies> offsite, FreeAccess access,
+            SafeLists lists, FreedSpace freed, Host host, RandomGenerator random) {
+        super("free-source job", FreeJobCodec.CODEC, HISTORY_SIZE, host);
+        this.store = store;
+        this.reads = reads;
+        this.offsite = offsite;
+        this.access = access;
+        this.lists = lists;
+        this.freed = freed;
+        this.random = random;
+    }
+
+    public FreeAccess access() {
+        return access;
+    }
+
+    public SafeLists lists() {
+        return lists;
+    }
+
+    public FreedSpace freed() {
+        return freed;
+    }
+
+    /** Creates a job that makes its plan. If the same request is already moving files, it returns that job. */
+    public synchronized FreeJob plan(FreeRequest request) throws JobRefusedException, ObjectStoreException {
+        for (FreeJob job : list()) {
+            if (job.state() == JobState.RUNNING && job.request().equals(request) && job.progress().graceEnd().isEmpty()) {
+                return job;
+            }
+        }
+        for (FreeJob job : list()) {
+            // Plans that nobody has started must not push finished jobs out of the history.
+            if (job.progress().phase() == Phase.PLAN && (job.state().isOver()
+                    || (job.state() == JobState.READY && job.request().folder().path().equals(request.folder().path())))) {
+                remove(job.id());
+            }
+        }
+        Instant now = host().clock().instant();
+        return add(new FreeJob(HexId.timeOrdered(now.toEpochMilli(), random), request, now, JobState.PLANNING,
+                Optional.empty(), FreeProgress.NONE), MAX_OPEN_JOBS);
+    }
+
+    @Override
+    public Optional<JobState> stateAfter(FreeJob job, JobAction action) {
+        boolean mayHaveMoved = !job.request().listOnly() && (job.state() == JobState.RUNNING || job.state() == JobState.PAUSED);
+        return action == JobAction.CANCEL && mayHaveMoved ? Optional.of(JobState.CANCELLING) : super.stateAfter(job, action);
+    }
+
+    @Override
+    public synchronized FreeJob control(String id, JobAction action) throws JobRefusedException, ObjectStoreException {
+        FreeRequest request = loadJob(id).request();
+        if (action == JobAction.RESUME && !request.listOnly() && !access.mayWrite(request.folder())) {
+            throw new JobRefusedException(describeMissingGrant(request.folder()));
+        }
+        return super.control(id, action);
+    }
+
+    public static String describeMissingGrant(Folder folder) {
+        return "the appliance may not remove files from this folder; allow it on each node with: spillway node folder"
+                + " add --free " + Shell.quote(folder.path());
+    }
+
+    /** A job whose row cannot be read counts as open, so that no other job touches its files. */
+    boolean isOpen(String id) {
+        return unreadable().containsKey(id) || find(id).filter(job -> !job.state().isOver()).isPresent();
+    }
+
+    @Override
+    protected PeriodicTask.Work createStep(JobRun<FreeJob> run) {
+        return () -> new FreeRun(run, this, host().clock()).advance();
+    }
+
+    /** A started job waits for its share and its target. A plan and a cancellation tell the waiting operator. */
+    @Override
+    protected boolean shouldRetry(JobRun<FreeJob> run, Exception failure) {
+        return run.state() == JobState.RUNNING || failure instanceof ObjectStoreException.Unavailable
+                || failure instanceof ObjectStoreException.OutcomeUnknown;
+    }
+
+    @Override
+    protected Optional<String> waitingFor(JobRun<FreeJob> run) {
+        return AllowedFolders.detectHang(run.job().request().folder()).or(run::waitingFor);
+    }
+
+    @Override
+    protected void remove(String id) throws ObjectStoreException {
+        lists.delete(id);
+        super.remove(id);
+    }
+}

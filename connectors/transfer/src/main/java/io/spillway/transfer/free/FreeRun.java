@@ -1,0 +1,349 @@
+package io.spillway.transfer.free;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.imports.ObjectImports;
+import io.spillway.cluster.api.job.JobRun;
+import io.spillway.cluster.api.job.JobState;
+import io.spillway.cluster.api.name.Shell;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.transfer.Excludes;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.Tally.Amount;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferException.Refused;
+import io.spillway.transfer.TransferException.Unreachable;
+import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.free.FreeProgress.Phase;
+import io.spillway.transfer.free.FreeProgress.Total;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes a job through one {@linkplain Phase phase}. Any part of a phase may be repeated after a crash. */
+final class FreeRun {
+    private static final Logger LOG = LoggerFactory.getLogger(FreeRun.class);
+    /** Clients of a file server cache their writes, and an editor may hold a file open for a working day. */
+    private static final Duration MIN_REMOTE_GRACE = Duration.ofDays(1);
+    private static final Duration GRACE_POLL = Duration.ofSeconds(1);
+
+    private final JobRun<FreeJob> run;
+    private final FreeJobs jobs;
+    private final InstantSource clock;
+    private final String id;
+    private final FreeRequest request;
+    private final RequestContext owner;
+
+    FreeRun(JobRun<FreeJob> run, FreeJobs jobs, InstantSource clock) {
+        this.run = run;
+        this.jobs = jobs;
+        this.clock = clock;
+        this.id = run.job().id();
+        this.request = run.job().request();
+this.owner = new RequestContext(new AccountPrincipal(request.account(), ObjectImports.ACCESS_KEY, KeyRights.ALL), id, Instant.MAX);
+    }
+
+    private FreeProgress progress() {
+        return run.job().progress();
+    }
+
+    private void save(FreeProgress progress) throws ObjectStoreException {
+        run.checkpoint(job -> job.with(progress));
+        run.clearWait(true);
+    }
+
+    private boolean onlyReads() {
+        return run.state() == JobState.PLANNING || request.listOnly();
+    }
+
+    /** Fails if the job was stopped, its grant was withdrawn or its share is not mounted. */
+    private Path openShare() throws TransferException {
+        run.throttle().throwIfStopped();
+        return onlyReads() ? jobs.access().openForReading(request.folder()) : jobs.access().openForWriting(request.folder());
+    }
+
+    void advance() throws TransferException, ObjectStoreException, InterruptedException {
+        if (run.state() == JobState.RUNNING && progress().phase() == Phase.GRACE
+                && clock.instant().isBefore(progress().graceEnd().orElseThrow())) {
+            run.throttle().sleep(GRACE_POLL);
+            return;
+        }
+        Path path = openShare();
+        try (Descriptor root = Descriptor.openRoot(path)) {
+            if (run.state() == JobState.PLANNING) {
+                plan(Share.at(path), root);
+            } else if (request.listOnly()) {
+                list(Share.at(path), root);
+            } else {
+                try (Quarantine quarantine = Quarantine.create(root)) {
+                    advance(Share.at(path), root, quarantine);
+                }
+            }
+        } catch (IOException e) {
+            throw new Unreachable("the folder " + request.folder().path() + " cannot be used: " + Posix.reason(e));
+        }
+    }
+
+    private void advance(Share share, Descriptor root, Quarantine quarantine)
+            throws IOException, TransferException, ObjectStoreException, InterruptedException {
+        Phase phase = progress().phase();
+        if (phase != Phase.PLAN && !quarantine.listJobs().contains(id)) {
+            run.checkpoint(job -> job.withState(JobState.FAILED, Optional.of("its folder in " + ShareNames.QUARANTINE
+                    + " was renamed or deleted; spillway bucket put-back gets the files from the bucket")));
+            return;
+        }
+        try (Descriptor own = quarantine.openJob(id)) {
+            boolean cancelled = run.state() == JobState.CANCELLING;
+            if (cancelled && phase.compareTo(Phase.DELETE) < 0) {
+                save(progress().with(Total.QUARANTINED, count(own)).begin(Phase.RETURN));
+                return;
+            }
+            switch (phase) {
+                case PLAN -> prepare(quarantine);
+                case VERIFY -> {
+                    verifyAndMove(share, root, quarantine);
+                    Amount moved = count(own);
+                    save(progress().with(Total.QUARANTINED, moved).begin(Phase.GRACE)
+                            .withGraceEnd(clock.instant().plus(moved.objects() == 0 ? Duration.ZERO : request.grace())));
+                }
+                case GRACE -> save(progress().with(Total.QUARANTINED, count(own)).begin(Phase.DELETE));
+                case DELETE -> {
+                    if (!cancelled) {
+                        checkAndDelete(share, own);
+                    }
+                    recount(Total.DELETED, own);
+                    jobs.freed().add(id, request.bucket(), request.folder().path(), progress().get(Total.DELETED));
+                    save(progress().begin(Phase.RETURN));
+                }
+                case RETURN -> {
+                    save(returnFiles(quarantine, id, progress()));
+                    recount(Total.RETURNED, own);
+                    finish(cancelled ? JobState.CANCELLED : JobState.DONE);
+                    if (run.job().state().isOver()) {
+                        quarantine.removeEmptyFolders(id);
+                    }
+                }
+            }
+        }
+    }
+
+    private Amount count(Descriptor folder) throws IOException {
+        return FileWindows.ofQuarantine(folder, "", run.throttle()).count();
+    }
+
+    /** Attributes to a total what has left the quarantine uncounted, as happens between a checkpoint and a crash. */
+    private void recount(Total total, Descriptor own) throws IOException, ObjectStoreException {
+        Amount left = count(own);
+        save(progress().plus(total, minus(progress().get(Total.QUARANTINED), left)).with(Total.QUARANTINED, left));
+    }
+
+    private static Amount minus(Amount all, Amount part) {
+        return all.objects() <= part.objects()
+                ? Amount.NONE
+                : new Amount(all.objects() - part.objects(), Math.max(0, all.bytes() - part.bytes()));
+    }
+
+    /** A file that could not return is hidden from its owner, so the job fails, which raises an alarm. */
+    private void finish(JobState state) throws ObjectStoreException {
+        long stranded = progress().tally().get(Outcome.STRANDED).objects();
+        run.checkpoint(job -> stranded == 0
+                ? job.withState(state)
+                : job.withState(JobState.FAILED, Optional.of(Plural.count(stranded, "file") + " could not return from "
+                        + request.folder().path() + "/" + ShareNames.QUARANTINE + ", and must be moved out by hand")));
+    }
+
+    private SafetyCheck newCheck(Share share, Descriptor tree) {
+        return new SafetyCheck(run.job(), share, tree, jobs.reads, jobs.offsite.apply(request.bucket()), clock, run.throttle());
+    }
+
+    private Excludes excludes() {
+        return new Excludes(request.excludes()).withoutSnapshots();
+    }
+
+    private FileWindows walk(Share share, Excludes excludes) throws IOException {
+        return FileWindows.ofShare(share.root(), progress().cursor(), excludes, jobs.access().readable().ownFolders(), run.throttle());
+    }
+
+    /** Returns the checkpoint behind a window. An unmounted share ends the attempt, instead of failing each file. */
+    private FreeProgress progressAfter(List<CheckedFile> window, List<CheckedFile> counted) throws TransferException {
+        Path _ = openShare();
+        counted.stream().map(CheckedFile::result)
+                .filter(file -> Set.of(Outcome.DAMAGED, Outcome.FAILED, Outcome.STRANDED).contains(file.outcome()))
+                .forEach(file -> LOG.warn("Job {} keeps {} ({}): {}", id, Shell.quote(file.name()), file.outcome(), file.detail()));
+        return progress().advanceTo(window.getLast().name(), counted);
+    }
+
+    private void plan(Share share, Descriptor root) throws IOException, TransferException, ObjectStoreException {
+        try (Stream<Path> entries = Files.list(root.handle())) {
+            if (entries.findAny().isEmpty()) {
+                throw new Refused(request.folder().path() + " is empty; mount the share");
+            }
+        }
+        if (!share.isLocal() && !request.listOnly() && request.grace().compareTo(MIN_REMOTE_GRACE) < 0) {
+            throw new Refused("files on " + share.fileSystem() + " may be open on other machines, so --grace must be at least 1d");
+        }
+        boolean seesAll = progress().cursor().isEmpty();
+        Excludes excludes = excludes();
+        SafetyCheck check = newCheck(share, root);
+        FileWindows windows = walk(share, excludes);
+        for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
+            check.checkMetadata(files);
+            save(progressAfter(files, files));
+        }
+        Path _ = openShare();
+        List<String> notices = describePlan(share);
+        if (seesAll) {
+            // A mistyped pattern would let files go that the operator means to keep.
+            excludes.unmatched().forEach(notice -> notices.add(notice.text()));
+        }
+        FreeProgress planned = progress().with(Total.PLANNED, progress().tally().get(Outcome.SAFE))
+                .with(Total.LEFT_OVER, request.listOnly() ? Amount.NONE : countLeftovers(share)).withNotices(notices);
+        run.checkpoint(job -> job.with(planned).withState(JobState.READY));
+    }
+
+    private List<String> describePlan(Share share) throws ObjectStoreException {
+        List<String> notices = new ArrayList<>();
+        if (!share.isLocal()) {
+            notices.add("On " + share.fileSystem() + ", open files cannot be seen. A file that is written during the"
+                    + " grace period returns to its folder. The server's snapshots hold the space until they expire.");
+        }
+        if (!request.listOnly() && jobs.store.versioning(owner, request.bucket()) != Versioning.ENABLED) {
+            notices.add("Versioning will be turned on in bucket " + request.bucket().localName() + ", so that a new file"
+                    + " of the same name cannot replace the only copy of a freed one. Deleted and expired objects then"
+                    + " stay as old versions, and are billed, until a rule expires those too.");
+        }
+        jobs.offsite.apply(request.bucket()).listExpiryRules().stream().findFirst().ifPresent(rule -> notices.add(
+                "Rules such as " + rule + " delete objects. Files that are due within " + SafetyCheck.EXPIRY_HORIZON.toDays()
+                        + " days stay on the share; later, a rule may delete the only copy of a freed file."));
+        return notices;
+    }
+
+    private List<String> findAbandonedJobs(Quarantine quarantine) throws IOException {
+        return quarantine.listJobs().stream().filter(job -> !jobs.isOpen(job)).toList();
+    }
+
+    private Amount countLeftovers(Share share) throws IOException {
+        Amount all = Amount.NONE;
+        try (Quarantine quarantine = Quarantine.find(share.root()).orElse(null)) {
+            if (quarantine != null) {
+                for (String job : findAbandonedJobs(quarantine)) {
+                    try (Descriptor folder = quarantine.openJob(job)) {
+                        all = all.plus(count(folder));
+                    }
+                }
+            }
+        }
+        return all;
+    }
+
+    private void list(Share share, Descriptor root) throws IOException, TransferException, ObjectStoreException, InterruptedException {
+        // A new leader lacks the list of the former one, and starts again.
+        if (progress().phase() == Phase.PLAN || !jobs.lists().has(id, progress().get(Total.LISTED).bytes())) {
+            save(progress().begin(Phase.VERIFY).with(Total.LISTED, Amount.NONE));
+        }
+        SafetyCheck check = newCheck(share, root);
+        FileWindows windows = walk(share, excludes());
+        for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
+            check.checkAll(files);
+            save(progressAfter(files, files).plus(Total.LISTED,
+                    jobs.lists().write(id, progress().get(Total.LISTED).bytes(), CheckedFile.stillSafe(files))));
+        }
+        Path _ = openShare();
+        finish(JobState.DONE);
+    }
+
+    /** Nothing says why the files of an unknown job were safe, so they return, and are checked like all others. */
+    private void prepare(Quarantine quarantine) throws IOException, TransferException, ObjectStoreException {
+        enableVersioning();
+        FreeProgress next = progress().begin(Phase.VERIFY);
+        for (String job : findAbandonedJobs(quarantine)) {
+            next = returnFiles(quarantine, job, next).advanceTo("", List.of());
+            quarantine.removeEmptyFolders(job);
+        }
+        save(next);
+    }
+
+    private void enableVersioning() throws ObjectStoreException {
+        if (jobs.store.versioning(owner, request.bucket()) != Versioning.ENABLED) {
+            jobs.store.setVersioning(owner, request.bucket(), Versioning.ENABLED);
+        }
+    }
+
+    private void verifyAndMove(Share share, Descriptor root, Quarantine quarantine)
+            throws IOException, TransferException, ObjectStoreException, InterruptedException {
+        SafetyCheck check = newCheck(share, root);
+        FileWindows windows = walk(share, excludes());
+        for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
+            check.checkAll(files);
+            forEachSafeFolder(files, (folder, members) -> quarantine.moveIn(run.job(), folder, members, share, clock.instant()));
+            save(progressAfter(files, files).plus(Total.QUARANTINED, FileWindows.sum(CheckedFile.stillSafe(files))));
+        }
+        Path _ = openShare();
+    }
+
+    private void checkAndDelete(Share share, Descriptor own)
+            throws IOException, TransferException, ObjectStoreException, InterruptedException {
+        SafetyCheck check = newCheck(share, own);
+        FileWindows windows = FileWindows.ofQuarantine(own, progress().cursor(), run.throttle());
+        for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
+            check.checkAll(files);
+            forEachSafeFolder(files, (folder, members) -> Quarantine.delete(own, folder, members, share));
+            Amount deleted = FileWindows.sum(CheckedFile.stillSafe(files));
+            save(progressAfter(files, files.stream().filter(file -> !file.isSafe()).toList()).plus(Total.DELETED, deleted)
+                    .with(Total.QUARANTINED, minus(progress().get(Total.QUARANTINED), deleted)));
+        }
+    }
+
+    private interface FolderChange {
+        void apply(String folder, List<CheckedFile> files) throws IOException;
+    }
+
+    private void forEachSafeFolder(List<CheckedFile> files, FolderChange change) throws TransferException, ObjectStoreException {
+        // The checkpoint fails on a node that has lost the leadership during the checks.
+        save(progress());
+        Path _ = openShare();
+        CheckedFile.safeByFolder(files).forEach((folder, members) -> {
+            run.throttle().throwIfStopped();
+            try {
+                change.apply(folder, members);
+            } catch (IOException e) {
+                members.forEach(file -> file.keep(e));
+            }
+        });
+    }
+
+    /** Moves a job's files behind the cursor back into place, and counts those that have to stay in the quarantine. */
+    private FreeProgress returnFiles(Quarantine quarantine, String job, FreeProgress before) throws IOException, TransferException {
+        FreeProgress after = before;
+        try (Descriptor folder = quarantine.openJob(job)) {
+            FileWindows windows = FileWindows.ofQuarantine(folder, before.cursor(), run.throttle());
+            for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
+                for (CheckedFile file : files) {
+                    try {
+                        boolean _ = quarantine.takeBack(job, file.name());
+                    } catch (IOException e) {
+                        file.keep(Outcome.STRANDED, Posix.reason(e));
+                    }
+                }
+                Path _ = openShare();
+                CheckedFile.safeByFolder(files).keySet().forEach(quarantine::removeOutdatedNote);
+                after = after.advanceTo(files.getLast().name(), files.stream().filter(file -> !file.isSafe()).toList());
+            }
+        }
+        return after;
+    }
+}

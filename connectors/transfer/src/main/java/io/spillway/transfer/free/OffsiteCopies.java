@@ -1,0 +1,29 @@
+package io.spillway.transfer.free;
+
+import java.time.Instant;
+import java.util.List;
+
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.transfer.TransferException.Unreachable;
+
+/** Judges whether the objects of one bucket would survive the loss of this site. An instance serves one pass. */
+public interface OffsiteCopies {
+    /**
+     * Keeps each file whose object is no longer current, is not tiered, is known to be damaged, expires by the horizon,
+     * or is in a target without a rehearsal. It sets the target of the others, and calls no target.
+     */
+    void checkRecords(List<CheckedFile> files, Instant horizon) throws ObjectStoreException;
+
+    /**
+     * Keeps each file whose pack the target does not confirm by its checksum. When this returns, the target belongs to
+     * this appliance, and holds the keys and a verified backup that names the objects of the others.
+     */
+    void checkTargets(List<CheckedFile> files) throws Unreachable, ObjectStoreException;
+
+    /** Returns whether the object is in an archive class, and has no restored copy that could be read back. */
+    boolean needsRestore(ObjectStat object) throws ObjectStoreException;
+
+    /** Names the rules that can delete objects of the bucket at any time. */
+    List<String> listExpiryRules() throws ObjectStoreException;
+}

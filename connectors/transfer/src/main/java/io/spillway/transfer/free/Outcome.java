@@ -1,0 +1,38 @@
+package io.spillway.transfer.free;
+
+import io.spillway.transfer.ShareNames;
+
+/** What a job decides about a file. The names are stored, and appear in the API in lower case. */
+public enum Outcome {
+    SAFE("safe to remove"),
+    NOT_OFFLOADED("not offloaded"),
+    NOT_IN_TARGET("in the bucket, but not tiered to a target that this site owns"),
+    CHANGED("changed since the copy, or with attributes that the copy lacks; offload them again"),
+    RECENTLY_READ("read recently; --idle 0s frees them too"),
+    IN_USE("open for writing"),
+    HARD_LINK("hard links, which are never removed"),
+    EXPIRING("about to be deleted from the bucket by a rule"),
+    OTHER_FILE_SYSTEM("on another file system; free that folder on its own"),
+    ARCHIVED("in an archive class; restore them there, so that they can be read back"),
+    NOT_REHEARSED("waiting for a restore to be rehearsed with the current recovery key; run spillway backup restore"
+            + " --rehearse, and pass its receipt with --rehearsal"),
+    DAMAGED("missing or damaged in the target; audit the target, and offload them again"),
+    FAILED("unreadable, or not allowed to be moved or deleted"),
+    STRANDED("left in " + ShareNames.QUARANTINE + ", because their name is taken or their folder is gone; they may"
+            + " hold the only copy of a change, so move them out by hand");
+
+    private final String description;
+
+    Outcome(String description) {
+        this.description = description;
+    }
+
+    public String description() {
+        return description;
+    }
+
+    /** Returns whether an operator has to act. */
+    public boolean isProblem() {
+        return this == ARCHIVED || this == NOT_REHEARSED || this == DAMAGED || this == FAILED || this == STRANDED;
+    }
+}

@@ -1,0 +1,137 @@
+package io.spillway.transfer.free;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.BatchReads;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.line.pace.Throttle;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.folder.FileAttributes;
+import io.spillway.transfer.folder.FileMetadata;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.free.FreeProgress.Phase;
+
+/**
+ * Decides which files of one pass are safe to remove.
+ *
+ * @param tree the root of the share, or the job's folder in the quarantine
+ */
+record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, OffsiteCopies offsite,
+        InstantSource clock, Throttle throttle) {
+    /** An operator who frees a share does not expect a rule to delete the last copy this soon. */
+    static final Duration EXPIRY_HORIZON = Duration.ofDays(90);
+    /** Files of a pack are read up to this long before or after their objects get their version IDs. */
+    private static final Duration OWN_READ_WINDOW = Duration.ofMinutes(10);
+
+    /** Makes the checks that read no contents and call no target. */
+    void checkMetadata(List<CheckedFile> files) throws ObjectStoreException {
+        findObjects(CheckedFile.stillSafe(files));
+        CheckedFile.safeByFolder(files).forEach((name, members) -> {
+            try (Descriptor folder = tree.openFolder(name)) {
+                if (folder.status().device() != tree.status().device()) {
+                    members.forEach(file -> file.keep(Outcome.OTHER_FILE_SYSTEM, ""));
+                }
+                members.forEach(file -> checkAttributes(file, folder));
+            } catch (IOException e) {
+                members.forEach(file -> file.keep(e));
+            }
+        });
+        checkRecords(files);
+        for (CheckedFile file : CheckedFile.stillSafe(files)) {
+            if (!isInQuarantine() && offsite.needsRestore(file.object())) {
+                file.keep(Outcome.ARCHIVED, "");
+            }
+        }
+    }
+
+    /** Makes all checks. The caller must still confirm that a file is unused right before it removes the file. */
+    void checkAll(List<CheckedFile> files) throws TransferException, ObjectStoreException, InterruptedException {
+        checkMetadata(files);
+        var contents = new ContentCheck(job.request().bucket(), tree, reads, throttle);
+        if (isInQuarantine()) {
+            contents.compareWithEtags(CheckedFile.stillSafe(files));
+        } else {
+            contents.compareWithTarget(CheckedFile.stillSafe(files));
+        }
+        offsite.checkTargets(CheckedFile.stillSafe(files));
+        // Large files take hours, in which an object may be deleted or a key rotated.
+        checkRecords(files);
+    }
+
+    private boolean isInQuarantine() {
+        return job.progress().phase() == Phase.DELETE;
+    }
+
+    private void checkRecords(List<CheckedFile> files) throws ObjectStoreException {
+        offsite.checkRecords(CheckedFile.stillSafe(files),
+                clock.instant().plus(EXPIRY_HORIZON).plus(isInQuarantine() ? Duration.ZERO : job.request().grace()));
+    }
+
+    private void findObjects(List<CheckedFile> files) throws ObjectStoreException {
+        Map<ObjectKey, CheckedFile> byKey = new HashMap<>();
+        for (CheckedFile file : files) {
+            try {
+                byKey.put(new ObjectKey(job.request().prefix() + file.name()), file);
+            } catch (IllegalArgumentException _) {
+                file.keep(Outcome.NOT_OFFLOADED, "its path is too long for a key");
+            }
+        }
+        Map<ObjectKey, BatchReads.Listed> found = new HashMap<>();
+        try {
+            found.putAll(reads.find(job.request().bucket(), byKey.keySet()));
+        } catch (ObjectStoreException.NoSuchContainer _) {
+            // The bucket was deleted during the job, so every file stays or returns.
+        }
+        byKey.forEach((key, file) -> {
+            BatchReads.Listed listed = found.get(key);
+            if (listed == null) {
+                file.keep(Outcome.NOT_OFFLOADED, "");
+            } else if (listed.stat().version().writtenAt().isAfter(job.begun())) {
+                file.keep(Outcome.NOT_OFFLOADED, "its object is newer than the plan");
+            } else {
+                file.setObject(listed.stat());
+            }
+        });
+    }
+
+    private void checkAttributes(CheckedFile file, Descriptor folder) {
+        throttle.throwIfStopped();
+        try {
+            if (file.status().links() > 1) {
+                file.keep(Outcome.HARD_LINK, "one of " + file.status().links() + " names");
+            } else if (file.status().size() != file.object().size()) {
+                file.keep(Outcome.CHANGED, "size");
+            } else if (file.confirmUnused(folder, share)) {
+                FileAttributes.findUnkept(folder.child(file.fileName()), file.status(), file.object())
+                        .ifPresent(attribute -> file.keep(Outcome.CHANGED, attribute));
+                if (!isInQuarantine() && wasReadRecently(file.status(), file.object())) {
+                    file.keep(Outcome.RECENTLY_READ, file.status().accessed().truncatedTo(ChronoUnit.SECONDS).toString());
+                }
+            }
+        } catch (IOException e) {
+            file.keep(e);
+        }
+    }
+
+    private boolean wasReadRecently(FileStatus file, ObjectStat object) throws IOException {
+        Instant read = file.accessed();
+        if (job.request().idle().isZero() || read.isBefore(job.begun().minus(job.request().idle()))
+                || FileMetadata.time(object.attributes().metadata(), "atime").filter(read::isAfter).isEmpty()) {
+            return false;
+        }
+        // Only root and the owner read a file without changing its access time, and a server may ignore even them.
+        Instant copied = object.version().writtenAt();
+        boolean copyLeavesTrace = !share.isLocal() || !List.of(0, file.uid()).contains(FileStatus.read(Path.of("/proc/self")).uid());
+        return !copyLeavesTrace || file.changed().isAfter(copied) || read.isAfter(copied.plus(OWN_READ_WINDOW));
+    }
+}
