@@ -23,8 +23,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "folder", description = {"Allows folders for imports and exports through the dashboard and the API, and for freeing.",
-        "Run it on each node. It needs no restart."}, footer = {"%nExample:", "  spillway node folder add /mnt/share"})
+@Command(name = "folder",
+        description = {"Allows folders for imports and exports through the dashboard and the API, and for freeing.",
+                "Run it on each node. It needs no restart."},
+        footer = {"%nExample:", "  spillway node folder add /mnt/share"})
 final class FolderCommand extends ConsoleCommand {
     static final class Choice {
         @Parameters(paramLabel = "DIR", description = "The folder, with everything below it.")
@@ -33,7 +35,8 @@ final class FolderCommand extends ConsoleCommand {
         @Option(names = "--export", description = "For exports, which write to it, instead of imports.")
         private boolean export;
 
-        @Option(names = "--free", description = "For bucket free-source, which removes files from it, and bucket put-back.")
+        @Option(names = "--free",
+                description = "For bucket free-source, which removes files from it, and bucket put-back.")
         private boolean free;
 
         @Option(names = "--data", paramLabel = "DIR", defaultValue = "${env:SPILLWAY_DATA:-spillway-data}",
@@ -46,9 +49,9 @@ final class FolderCommand extends ConsoleCommand {
 
         private boolean editFolderList(BiPredicate<Set<Path>, Path> edit) throws RefusedException {
             if (free && export) {
- throw new RefusedException("--free and --export are separate lists; run the command once for each");
-}
-if (!Files.exists(data.resolve("identity"))) {
+                throw new RefusedException("--free and --export are separate lists; run the command once for each");
+            }
+            if (!Files.exists(data.resolve("identity"))) {
                 throw new RefusedException(data
                         + " is not a data directory that you may open; name it with --data, as root or the"
                         + " service's user");
@@ -95,7 +98,7 @@ if (!Files.exists(data.resolve("identity"))) {
             allowed.imports().forEach(folder -> table.add("import", folder));
             allowed.exports().forEach(folder -> table.add("export", folder));
             Objects.requireNonNullElse(allowed.free(), List.<String>of()).forEach(folder -> table.add("free", folder));
-return table.toString();
+            return table.toString();
         });
     }
 }

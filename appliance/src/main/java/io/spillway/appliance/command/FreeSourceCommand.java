@@ -64,15 +64,18 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
             + " --rehearse\" prints. It is needed once for each target and recovery key.")
     private Optional<String> rehearsal = Optional.empty();
 
-    @Option(names = "--grace", paramLabel = "DURATION", defaultValue = FreeRequests.DEFAULT_GRACE, converter = Waiting.DurationConverter.class,
+    @Option(names = "--grace", paramLabel = "DURATION", defaultValue = FreeRequests.DEFAULT_GRACE,
+            converter = Waiting.DurationConverter.class,
             description = "How long files stay in the quarantine (default: ${DEFAULT-VALUE}).")
     private Duration grace = Duration.ZERO;
 
-    @Option(names = "--idle", paramLabel = "DURATION", defaultValue = FreeRequests.DEFAULT_IDLE, converter = Waiting.DurationConverter.class,
+    @Option(names = "--idle", paramLabel = "DURATION", defaultValue = FreeRequests.DEFAULT_IDLE,
+            converter = Waiting.DurationConverter.class,
             description = "Keep files that were read after their copy and within this time (default: ${DEFAULT-VALUE}).")
     private Duration idle = Duration.ZERO;
 
-    @Option(names = "--exclude", paramLabel = "PATTERN", description = "Keep this name at any depth, or this path from the root. May be repeated.")
+    @Option(names = "--exclude", paramLabel = "PATTERN",
+            description = "Keep this name at any depth, or this path from the root. May be repeated.")
     private List<String> excludes = new ArrayList<>();
 
     @Option(names = "--wait", description = "Show the progress until the files are in the quarantine. With a grace"
@@ -121,11 +124,13 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
     }
 
     private Map<String, Object> buildRequest() throws RefusedException {
-        if (list.filter(file -> Files.exists(file) || !Files.isWritable(file.toAbsolutePath().resolveSibling("."))).isPresent()) {
+        if (list.filter(file -> Files.exists(file) || !Files.isWritable(file.toAbsolutePath().resolveSibling(".")))
+                .isPresent()) {
             throw new RefusedException("--list must name a new file in a folder that you may write to");
         }
         String[] parts = bucket.replaceFirst("^s3://", "").split("/", 2);
-        Map<String, Object> request = new HashMap<>(Map.of("folder", folder, "bucket", parts[0], "prefix", parts.length > 1 ? parts[1] : "",
+        Map<String, Object> request = new HashMap<>(Map.of("folder", folder, "bucket", parts[0], "prefix",
+                parts.length > 1 ? parts[1] : "",
                 "grace", grace.toSeconds() + "s", "idle", idle.toSeconds() + "s", "listOnly", list.isPresent()));
         if (!excludes.isEmpty()) {
             request.put("exclude", excludes);
@@ -135,7 +140,8 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
             try {
                 TransferOptions.nameLocalFolder(appliance, request, "folder", Path.of(folder));
             } catch (IOException | InvalidPathException _) {
-                throw new RefusedException("the folder " + folder + " cannot be opened; check its name, and mount the share");
+                throw new RefusedException(
+                        "the folder " + folder + " cannot be opened; check its name, and mount the share");
             }
         }
         return request;
@@ -164,7 +170,8 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
                 && job.quarantined().files() > 0 && grace.compareTo(MAX_AWAITED_GRACE) > 0);
     }
 
-    private static FreeJobAnswer await(TransferWatch watch, FreeJobAnswer job, Predicate<FreeJobAnswer> isDone, Optional<Duration> limit) throws Exception {
+    private static FreeJobAnswer await(TransferWatch watch, FreeJobAnswer job, Predicate<FreeJobAnswer> isDone,
+            Optional<Duration> limit) throws Exception {
         return watch.poll(job, FreeCalls.show(job.id()), isDone, FreeText::progress, () -> Duration.ZERO, limit);
     }
 

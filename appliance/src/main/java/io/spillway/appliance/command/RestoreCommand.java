@@ -276,7 +276,8 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                                 Duration.ofSeconds(restored.seconds()).toString().substring(2).toLowerCase(Locale.ROOT))
                 : "start it with: spillway serve --data " + Shell.quote(data) + options.toArguments() + "\n");
         if (restored.receipt() != null) {
-            text.append("receipt for spillway bucket free-source: --rehearsal ").append(restored.receipt()).append('\n');
+            text.append("receipt for spillway bucket free-source: --rehearsal ").append(restored.receipt())
+                    .append('\n');
         }
         return text.toString();
     }

@@ -98,10 +98,11 @@ final class TransferOptions {
     /** Names a folder of this machine in a request, with a grant for it if the caller can read the master key. */
     void nameLocalFolder(Map<String, Object> request, String field, Path folder) throws IOException {
         nameLocalFolder(appliance, request, field, folder);
-}
+    }
 
-static void nameLocalFolder(ApplianceOptions appliance, Map<String, Object> request, String field, Path folder) throws IOException {
-Path real = folder.toRealPath();
+    static void nameLocalFolder(ApplianceOptions appliance, Map<String, Object> request, String field, Path folder)
+            throws IOException {
+        Path real = folder.toRealPath();
         long inode = AllowedFolders.inode(real);
         String text = FileNames.text(real);
         request.put(field, text);

@@ -52,7 +52,8 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
     private final Tiering tiering;
     private final Rehearsals rehearsals;
 
-    public EngineOffsiteCopies(ContainerName name, ClusterNode cluster, TieringEngine engine, Tiering tiering, Rehearsals rehearsals) {
+    public EngineOffsiteCopies(ContainerName name, ClusterNode cluster, TieringEngine engine, Tiering tiering,
+            Rehearsals rehearsals) {
         this.name = name;
         this.cluster = cluster;
         this.readability = engine.readability();
@@ -62,7 +63,8 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
     }
 
     private ContainerEntry findBucket() throws ObjectStoreException {
-        return cluster.directory().findContainer(name).map(found -> new ContainerEntry(found.ref(), found.account(), name))
+        return cluster.directory().findContainer(name)
+                .map(found -> new ContainerEntry(found.ref(), found.account(), name))
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
     }
 
@@ -76,7 +78,8 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
         List<Candidate> versions = List.copyOf(tiered.values());
         Map<VersionId, Loss> losses = readability.findLosses(bucket, versions);
         List<PolicyVersion> policies = tiering.governingPolicies(bucket.account(), name);
-        var folders = new FolderFacts(readability.candidates(), bucket, policies.stream().map(PolicyVersion::policy).toArray(Policy[]::new));
+        var folders = new FolderFacts(readability.candidates(), bucket,
+                policies.stream().map(PolicyVersion::policy).toArray(Policy[]::new));
         folders.prefetch(versions);
         Map<String, Boolean> rehearsed = new HashMap<>();
         for (Map.Entry<CheckedFile, Candidate> entry : tiered.entrySet()) {
@@ -85,7 +88,8 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
             file.setTarget(target);
             Optional.ofNullable(losses.get(file.object().version()))
                     .ifPresent(loss -> file.keep(Outcome.DAMAGED, "its object " + loss.describe()));
-            findExpiry(policies, folders.of(entry.getValue()), horizon).ifPresent(rule -> file.keep(Outcome.EXPIRING, rule));
+            findExpiry(policies, folders.of(entry.getValue()), horizon)
+                    .ifPresent(rule -> file.keep(Outcome.EXPIRING, rule));
             if (!rehearsed.computeIfAbsent(target, rehearsals::isRehearsed)) {
                 file.keep(Outcome.NOT_REHEARSED, "target " + NamespaceName.local(target));
             }
@@ -99,13 +103,15 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
     }
 
     /** Returns the files whose objects are current, and tiered to a target of this site. It keeps the others. */
-    private Map<CheckedFile, Candidate> findTiered(ContainerEntry bucket, List<CheckedFile> files) throws ObjectStoreException {
+    private Map<CheckedFile, Candidate> findTiered(ContainerEntry bucket, List<CheckedFile> files)
+            throws ObjectStoreException {
         List<Optional<Candidate>> current = readability.candidates().current(bucket.ref(),
                 files.stream().map(file -> file.object().ref().key()).toList());
         Map<CheckedFile, Candidate> tiered = new LinkedHashMap<>();
         for (int i = 0; i < files.size(); i++) {
             CheckedFile file = files.get(i);
-            Optional<Candidate> same = current.get(i).filter(found -> found.generation().version().equals(file.object().version()));
+            Optional<Candidate> same = current.get(i)
+                    .filter(found -> found.generation().version().equals(file.object().version()));
             if (same.isEmpty()) {
                 file.keep(Outcome.NOT_OFFLOADED, "its object was replaced or deleted meanwhile");
             } else if (same.get().tieredTo().flatMap(readability.packs().targets()::find).isEmpty()) {
@@ -120,7 +126,8 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
     private Optional<String> findExpiry(List<PolicyVersion> policies, Facts facts, Instant horizon) {
         for (PolicyVersion policy : policies) {
             for (Instant time : List.of(readability.packs().clock().instant(), horizon)) {
-                if (Evaluator.evaluate(policy, facts, time) instanceof Verdict.Apply verdict && verdict.then() instanceof Rule.Action.Expire) {
+                if (Evaluator.evaluate(policy, facts, time) instanceof Verdict.Apply verdict
+                        && verdict.then() instanceof Rule.Action.Expire) {
                     return Optional.of("rule " + verdict.rule() + " of policy " + verdict.policy());
                 }
             }
@@ -132,7 +139,8 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
     public List<String> listExpiryRules() throws ObjectStoreException {
         return tiering.governingPolicies(findBucket().account(), name).stream().map(PolicyVersion::policy)
                 .flatMap(policy -> policy.rules().stream().filter(rule -> rule.then() instanceof Rule.Action.Expire)
-                        .map(rule -> rule.name() + " of policy " + policy.name())).toList();
+                        .map(rule -> rule.name() + " of policy " + policy.name()))
+                .toList();
     }
 
     @Override
@@ -149,9 +157,11 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
         }
         try {
             evidence.findDamagedPacks(bucket, byPack.keySet()).forEach(
-                    (pack, why) -> byPack.getOrDefault(pack, List.of()).forEach(file -> file.keep(Outcome.DAMAGED, why)));
+                    (pack, why) -> byPack.getOrDefault(pack, List.of())
+                            .forEach(file -> file.keep(Outcome.DAMAGED, why)));
         } catch (IOException e) {
-            throw new TransferException.Unreachable("no file is removed while " + e.getMessage() + "; see: spillway target list");
+            throw new TransferException.Unreachable(
+                    "no file is removed while " + e.getMessage() + "; see: spillway target list");
         }
     }
 }

@@ -60,7 +60,8 @@ class FreeController {
     /** Plans which files may leave a share. Nothing is downloaded or moved before the background job is resumed. */
     @Post("/free-jobs")
     @Needs(Role.OPERATOR)
-    FreeJobAnswer planFreeJob(@Body FreeRequests.WantedFreeJob wanted) throws Refused, JobRefusedException, ObjectStoreException {
+    FreeJobAnswer planFreeJob(@Body FreeRequests.WantedFreeJob wanted)
+            throws Refused, JobRefusedException, ObjectStoreException {
         return toAnswer(requests.plan(RequestNamespace.current(), wanted), List.of());
     }
 
@@ -68,7 +69,8 @@ class FreeController {
     @Get("/free-jobs")
     @Needs(Role.VIEWER)
     List<FreeJobAnswer> listFreeJobs() {
-        return requests.jobs().list().stream().filter(FreeController::isVisible).map(job -> toAnswer(job, List.of())).toList();
+        return requests.jobs().list().stream().filter(FreeController::isVisible).map(job -> toAnswer(job, List.of()))
+                .toList();
     }
 
     /** Shows the plan or the progress of a job, with examples of its files. */
@@ -92,7 +94,9 @@ class FreeController {
     @Needs(Role.VIEWER)
     List<FreedSpaceAnswer> listFreedSpace() {
         return requests.jobs().freed().list().stream().filter(row -> RequestNamespace.contains(row.bucket().value()))
-                .map(row -> new FreedSpaceAnswer(row.folder(), row.bucket().localName(), row.freed().objects(), row.freed().bytes())).toList();
+                .map(row -> new FreedSpaceAnswer(row.folder(), row.bucket().localName(), row.freed().objects(),
+                        row.freed().bytes()))
+                .toList();
     }
 
     private static boolean isVisible(FreeJob job) {
@@ -111,7 +115,8 @@ class FreeController {
                 .map(outcome -> new FileOutcome(outcome.name().toLowerCase(Locale.ROOT), outcome.description(),
                         outcome.isProblem(), count(progress.tally().get(outcome)),
                         examples.stream().filter(file -> file.outcome() == outcome)
-                                .map(file -> new ExampleFile(file.name(), file.detail())).toList())).toList();
+                                .map(file -> new ExampleFile(file.name(), file.detail())).toList()))
+                .toList();
         boolean ready = job.state() == JobState.READY;
         List<String> notices = new ArrayList<>(progress.notices());
         if (ready) {
@@ -120,15 +125,19 @@ class FreeController {
         return new FreeJobAnswer(job.id(), job.state().label(), progress.phase().name().toLowerCase(Locale.ROOT),
                 job.problem().orElse(null), request.folder().path(), request.bucket().localName(), request.prefix(),
                 job.begun(), DurationText.format(request.grace()), progress.graceEnd().orElse(null), request.listOnly(),
-                count(progress.get(Total.PLANNED)), count(progress.get(Total.QUARANTINED)), count(progress.get(Total.DELETED)),
-                count(progress.get(Total.RETURNED)), count(progress.get(Total.LEFT_OVER)), outcomes, progress.tally().problems(), notices,
+                count(progress.get(Total.PLANNED)), count(progress.get(Total.QUARANTINED)),
+                count(progress.get(Total.DELETED)),
+                count(progress.get(Total.RETURNED)), count(progress.get(Total.LEFT_OVER)), outcomes,
+                progress.tally().problems(), notices,
                 ready && !request.listOnly() && !requests.jobs().access().mayWrite(request.folder())
-                        ? FreeJobs.describeMissingGrant(request.folder()) : null);
+                        ? FreeJobs.describeMissingGrant(request.folder())
+                        : null);
     }
 
     private String describeDownload(String target, Amount amount) {
         Recalls.Estimate estimate = recalls.estimateReads(target, amount.objects(), amount.bytes());
-        return "To compare them, the job downloads up to %s from target %s once%s.".formatted(new DataSize(amount.bytes()),
+        return "To compare them, the job downloads up to %s from target %s once%s.".formatted(
+                new DataSize(amount.bytes()),
                 NamespaceName.local(target), estimate.cost() == null
                         ? ", at an unknown price"
                         : ", for about %,.2f %s".formatted(estimate.cost(), estimate.currency()));

@@ -24,7 +24,8 @@ import io.spillway.transfer.free.FreeRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a request to free a share, and creates its job. */
-public record FreeRequests(FreeJobs jobs, TransferRequests transfers, Rehearsals rehearsals, RegistryDirectory directory) {
+public record FreeRequests(FreeJobs jobs, TransferRequests transfers, Rehearsals rehearsals,
+        RegistryDirectory directory) {
     /** A week covers the weekly jobs that may miss a file. */
     public static final String DEFAULT_GRACE = "7d";
     public static final String DEFAULT_IDLE = "30d";
@@ -42,12 +43,17 @@ public record FreeRequests(FreeJobs jobs, TransferRequests transfers, Rehearsals
             @Nullable List<String> exclude, @Nullable String grace, @Nullable String idle, @Nullable String rehearsal,
             @Nullable Boolean listOnly, @Nullable String grant) {}
 
-    public FreeJob plan(NamespaceName namespace, WantedFreeJob wanted) throws Refused, JobRefusedException, ObjectStoreException {
+    public FreeJob plan(NamespaceName namespace, WantedFreeJob wanted)
+            throws Refused, JobRefusedException, ObjectStoreException {
         directory.levels().require(FormatLevel.V26, "free-source");
         ContainerName bucket = TransferRequests.parseBucket(namespace, wanted.bucket());
-        AccountName account = directory.findContainer(bucket).orElseThrow(() -> new Refused("there is no bucket " + bucket.localName() + "; name the one that the share was offloaded to")).account();
+        AccountName account = directory.findContainer(bucket)
+                .orElseThrow(() -> new Refused(
+                        "there is no bucket " + bucket.localName() + "; name the one that the share was offloaded to"))
+                .account();
         String path = TransferRequests.requireField("folder", wanted.folder());
-        var request = new FreeRequest(jobs.access().admit(path, transfers.verifyFolderGrant(wanted.grant(), path)), account, bucket,
+        var request = new FreeRequest(jobs.access().admit(path, transfers.verifyFolderGrant(wanted.grant(), path)),
+                account, bucket,
                 TransferRequests.validatePrefix(wanted.prefix()), TransferRequests.validateExcludes(wanted.exclude()),
                 parseDuration("grace", Objects.requireNonNullElse(wanted.grace(), DEFAULT_GRACE)),
                 parseDuration("idle", Objects.requireNonNullElse(wanted.idle(), DEFAULT_IDLE)),
@@ -56,8 +62,9 @@ public record FreeRequests(FreeJobs jobs, TransferRequests transfers, Rehearsals
             throw new Refused(path + " is inside a quarantine; name the root of the share");
         }
         if (wanted.rehearsal() != null && !rehearsals.accept(namespace, wanted.rehearsal())) {
-            throw new Refused("the receipt fits no target of this appliance under the current recovery key; run spillway"
-                    + " backup restore --rehearse with that key, and copy the receipt from its last line");
+            throw new Refused(
+                    "the receipt fits no target of this appliance under the current recovery key; run spillway"
+                            + " backup restore --rehearse with that key, and copy the receipt from its last line");
         }
         return jobs.plan(request);
     }

@@ -37,15 +37,23 @@ record FreeSource(FreeRequests requests) implements JobSource {
     private JobView toJobView(FreeJob job) {
         FreeProgress progress = job.progress();
         boolean started = progress.phase() != FreeProgress.Phase.PLAN;
-        long done = Stream.of(Total.QUARANTINED, Total.DELETED, Total.LISTED).mapToLong(total -> progress.get(total).objects()).sum();
+        long done = Stream.of(Total.QUARANTINED, Total.DELETED, Total.LISTED)
+                .mapToLong(total -> progress.get(total).objects()).sum();
         JobView view = JobView.of(requests.jobs(), job, job.id(), KIND, Shell.quote(job.request().folder().path()))
                 .withProgress(done, "file").of(progress.get(Total.PLANNED).objects());
-        if (progress.phase() == FreeProgress.Phase.GRACE && job.state() == JobState.RUNNING && job.problem().isEmpty()) {
-            view.withProblem(progress.graceEnd().map(end -> "its files stay in the quarantine until " + end.truncatedTo(ChronoUnit.SECONDS)));
+        if (progress.phase() == FreeProgress.Phase.GRACE && job.state() == JobState.RUNNING
+                && job.problem().isEmpty()) {
+            view.withProblem(progress.graceEnd()
+                    .map(end -> "its files stay in the quarantine until " + end.truncatedTo(ChronoUnit.SECONDS)));
         }
-        view.addFindings(started ? Stream.of(Total.QUARANTINED, Total.DELETED, Total.RETURNED).filter(total -> progress.get(total).objects() > 0)
-                .map(total -> "%s: %s, %s".formatted(JobView.lowerCaseName(total), Plural.count(progress.get(total).objects(), "file"),
-                        new DataSize(progress.get(total).bytes()))).toList() : progress.notices());
+        view.addFindings(started
+                ? Stream.of(Total.QUARANTINED, Total.DELETED, Total.RETURNED)
+                        .filter(total -> progress.get(total).objects() > 0)
+                        .map(total -> "%s: %s, %s".formatted(JobView.lowerCaseName(total),
+                                Plural.count(progress.get(total).objects(), "file"),
+                                new DataSize(progress.get(total).bytes())))
+                        .toList()
+                : progress.notices());
         for (Outcome outcome : Outcome.values()) {
             long files = progress.tally().get(outcome).objects();
             if (outcome.isProblem() && started) {

@@ -14,8 +14,10 @@ final class FreeMetrics {
 
     static void refresh(NamespaceMetrics.Gauges gauges, FreeJobs jobs) {
         Amount freed = jobs.freed().list().stream().map(FreedSpace.Row::freed).reduce(Amount.NONE, Amount::plus);
-        gauges.set("share.freed.files", "Files that were deleted from shares and not put back.", Map.of(Tags.empty(), freed.objects()));
-        gauges.set("share.freed.bytes", "The size of the files that were deleted from shares and not put back.", Map.of(Tags.empty(), freed.bytes()));
+        gauges.set("share.freed.files", "Files that were deleted from shares and not put back.",
+                Map.of(Tags.empty(), freed.objects()));
+        gauges.set("share.freed.bytes", "The size of the files that were deleted from shares and not put back.",
+                Map.of(Tags.empty(), freed.bytes()));
         gauges.set("share.quarantined.bytes", "The size of the files that open jobs hold in the quarantines of shares.",
                 Map.of(Tags.empty(), jobs.list().stream().filter(job -> !job.state().isOver())
                         .mapToLong(job -> job.progress().get(Total.QUARANTINED).bytes()).sum()));

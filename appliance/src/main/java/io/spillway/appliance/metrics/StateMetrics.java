@@ -64,8 +64,8 @@ import io.spillway.tiering.status.MeteredTransitions.Moves;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.targets.OpenTargets;
 import io.spillway.tiering.targets.admin.TargetAdministration;
-import io.spillway.transfer.job.OffloadedShare;
 import io.spillway.transfer.free.FreeJobs;
+import io.spillway.transfer.job.OffloadedShare;
 import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJobs;
 

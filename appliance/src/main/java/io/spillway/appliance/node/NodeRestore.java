@@ -170,8 +170,10 @@ public final class NodeRestore {
                     .toList();
             RestoreResult restored;
             try (var targets = new RestoreTargets(from, keys, master, recovery, plain, kept.plain())) {
-                restored = restore(data, identity, from, targets, chunks, secrets, purpose, Rehearsals.computeReceipt(cluster,
- from.target().fingerprint(), kept.recoveryKey().or(keys::key).map(RecoveryKey::publicHalf)));
+                restored = restore(data, identity, from, targets, chunks, secrets, purpose,
+                        Rehearsals.computeReceipt(cluster,
+                                from.target().fingerprint(),
+                                kept.recoveryKey().or(keys::key).map(RecoveryKey::publicHalf)));
             }
             AccountKeys own = AccountKeys.open(data, master, random, clock);
             if (kept.recoveryKey().isPresent() && own.recovery().isEmpty()) {
@@ -266,7 +268,8 @@ public final class NodeRestore {
                 view.get().write(data);
             }
             return new RestoreResult(identity, from.target().name(), report, known.missing(), lost.file(),
-                    from.hasNewEndpoint(), known.doubtful(), known.unchecked(), known.unread(), known.paired(), view, receipt);
+                    from.hasNewEndpoint(), known.doubtful(), known.unchecked(), known.unread(), known.paired(), view,
+                    receipt);
         }
     }
 

@@ -36,8 +36,8 @@ import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.TransferRequest.Route;
 import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.job.OffloadedShares;
 import io.spillway.transfer.free.FreeJobs;
+import io.spillway.transfer.job.OffloadedShares;
 import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJobs;
 import io.spillway.transfer.job.Transfers;
@@ -99,7 +99,8 @@ public final class TransferRequests {
             @Nullable Boolean checksum, @Nullable Boolean includeSnapshots, @Nullable String every,
             @Nullable String grant) {}
 
-    public TransferRequests(TransferJobs jobs, FreeJobs freeJobs, Transfers transfers, RegistryDirectory directory, Path masterKey) {
+    public TransferRequests(TransferJobs jobs, FreeJobs freeJobs, Transfers transfers, RegistryDirectory directory,
+            Path masterKey) {
         this.jobs = jobs;
         this.freeJobs = freeJobs;
         this.transfers = transfers;
@@ -110,7 +111,7 @@ public final class TransferRequests {
     public AllowedFoldersAnswer folders() {
         return new AllowedFoldersAnswer(transfers.sources().roots().get().stream().map(FileNames::text).toList(),
                 transfers.destinations().roots().get().stream().map(FileNames::text).toList(),
- freeJobs.access().writable().roots().get().stream().map(FileNames::text).toList());
+                freeJobs.access().writable().roots().get().stream().map(FileNames::text).toList());
     }
 
     public TransferJobs jobs() {

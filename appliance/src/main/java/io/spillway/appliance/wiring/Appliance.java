@@ -58,8 +58,8 @@ import io.spillway.tiering.policy.PolicyScheduler;
 import io.spillway.tiering.status.ServiceAlarms;
 import io.spillway.tiering.targets.MountMonitor;
 import io.spillway.tiering.targets.admin.EvacuationJobs;
-import io.spillway.transfer.job.OffloadedShares;
 import io.spillway.transfer.free.FreeJobs;
+import io.spillway.transfer.job.OffloadedShares;
 
 /** A running node: a Micronaut context with the beans of this package's factories. */
 public final class Appliance implements AutoCloseable {

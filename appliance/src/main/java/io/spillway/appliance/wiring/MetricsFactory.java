@@ -64,7 +64,8 @@ final class MetricsFactory {
     Metrics metrics(ClusterView view, TargetAdministration targets, PolicyRegistry policies, TieringEngine engine,
             MeteredTransitions moves, TierStatistics statistics, BackupScheduler backups, Webhooks webhooks,
             Alerts alerts, AccountKeys keys,
-            TransferRequests transfers, FreeJobs freeJobs, Logs logs, SitePairs pairs, ReadCache cache, Promises promises,
+            TransferRequests transfers, FreeJobs freeJobs, Logs logs, SitePairs pairs, ReadCache cache,
+            Promises promises,
             BeanProvider<JobCounts> jobs,
             BeanProvider<ProtectionSurvey> protection) {
         return shutdown.add("metrics",

@@ -100,7 +100,8 @@ final class TransferFactory {
     }
 
     @Singleton
-    FreeJobs freeJobs(Tiering tiering, TieringEngine engine, Rehearsals rehearsals, TargetProviders providers, TargetRecords targets) {
+    FreeJobs freeJobs(Tiering tiering, TieringEngine engine, Rehearsals rehearsals, TargetProviders providers,
+            TargetRecords targets) {
         Supplier<List<Path>> own = () -> providers.ownFolders(targets);
         var access = new FreeAccess(
                 allowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),

@@ -59,14 +59,16 @@ class FreeSourceTest {
     void start(@TempDir Path temporary) throws Exception {
         folder = temporary.toRealPath();
         serve();
-        saveRecoveryKey(succeed("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"), "--encryption", "on"));
+        saveRecoveryKey(succeed("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"),
+                "--encryption", "on"));
         succeed("node", "folder", "add", "--free", Files.createDirectory(folder.resolve("shares")));
     }
 
     private void serve() throws Exception {
         InstantSource time = () -> Instant.now().plus(ahead);
         appliance = Appliance.start(new Configuration.Builder().dataDirectory(folder.resolve("data").toString())
-                .s3("127.0.0.1:0").adminAddress("127.0.0.1:0").build(), "test", Map.of(), time.withZone(ZoneOffset.UTC), Optional.empty());
+                .s3("127.0.0.1:0").adminAddress("127.0.0.1:0").build(), "test", Map.of(), time.withZone(ZoneOffset.UTC),
+                Optional.empty());
     }
 
     @AfterAll
@@ -83,7 +85,8 @@ class FreeSourceTest {
 
     @Test
     void onlyFilesThatAreSafeAtBothChecksAreDeleted() throws Exception {
-        write("a/gone", "a/-odd\n%name", "a/touched", "a/same-time", "a/chmod", "a/read", "a/open", "a/linked", "a/excluded",
+        write("a/gone", "a/-odd\n%name", "a/touched", "a/same-time", "a/chmod", "a/read", "a/open", "a/linked",
+                "a/excluded",
                 "a/written-later", "a/open-later", "a/expires", "a/expires-later", "renamed/file");
         Files.write(share.resolve("a/large"), new byte[5 << 20]);
         Files.setLastModifiedTime(share.resolve("a/large"), OLD);
@@ -101,7 +104,8 @@ class FreeSourceTest {
             job = free(ExitCode.DONE, "--grace", "2m", "--exclude", "excluded");
         }
         assertThat(kept(job)).containsOnly(Map.entry("a/new", "not_offloaded"), Map.entry("a/touched", "changed"),
-                Map.entry("a/same-time", "changed"), Map.entry("a/chmod", "changed"), Map.entry("a/read", "recently_read"),
+                Map.entry("a/same-time", "changed"), Map.entry("a/chmod", "changed"),
+                Map.entry("a/read", "recently_read"),
                 Map.entry("a/open", "in_use"), Map.entry("a/linked", "hard_link"), Map.entry("a/expires", "expiring"));
         assertThat(job.quarantined().files()).isEqualTo(7);
         assertThat(share.resolve("a/" + NOTE)).content().contains("  - gone\n", "  - -odd%0A%25name\n",
@@ -114,12 +118,15 @@ class FreeSourceTest {
             job = endGrace(job);
         }
         assertThat(job.state()).isEqualTo("done");
-        assertThat(List.of(job.deleted().files(), job.returned().files(), job.quarantined().files())).containsExactly(4L, 3L, 0L);
-        assertThat(listFiles(share)).containsExactlyInAnyOrder("a/" + NOTE, "elsewhere/" + NOTE, ".snapshot/daily/gone", "a/new",
+        assertThat(List.of(job.deleted().files(), job.returned().files(), job.quarantined().files()))
+                .containsExactly(4L, 3L, 0L);
+        assertThat(listFiles(share)).containsExactlyInAnyOrder("a/" + NOTE, "elsewhere/" + NOTE, ".snapshot/daily/gone",
+                "a/new",
                 "a/touched", "a/same-time", "a/chmod", "a/read", "a/open", "a/linked", "a/excluded", "a/written-later",
                 "a/open-later", "a/expires", "a/expires-later");
         assertThat(share.resolve("a/written-later")).hasBinaryContent(changed);
-        assertThat(call(FreeCalls.freedSpace())).contains(new FreedSpaceAnswer(share.toString(), bucket, 4, job.deleted().bytes()));
+        assertThat(call(FreeCalls.freedSpace()))
+                .contains(new FreedSpaceAnswer(share.toString(), bucket, 4, job.deleted().bytes()));
     }
 
     @Test
@@ -128,7 +135,8 @@ class FreeSourceTest {
         write("file");
         offload();
         String former = receipt;
-        assertThat(run("bucket", "free-source", share, bucket, "--yes", "--rehearsal", receipt).err()).containsIgnoringWhitespaces("node folder add --free");
+        assertThat(run("bucket", "free-source", share, bucket, "--yes", "--rehearsal", receipt).err())
+                .containsIgnoringWhitespaces("node folder add --free");
         free(ExitCode.DONE, "--list", folder.resolve("list"));
         assertThat(folder.resolve("list")).hasContent(share.resolve("file") + "\0");
         succeed("node", "folder", "add", "--free", share);
@@ -138,7 +146,8 @@ class FreeSourceTest {
         CommandRun unrehearsed = run("bucket", "free-source", share, bucket, "--yes");
         assertThat(unrehearsed.code()).isEqualTo(ExitCode.FAILED);
         assertThat(unrehearsed.out()).contains("No file is safe", "--rehearse");
-        assertThat(run("bucket", "free-source", share, bucket, "--yes", "--rehearsal", former).err()).contains("fits no target");
+        assertThat(run("bucket", "free-source", share, bucket, "--yes", "--rehearsal", former).err())
+                .contains("fits no target");
         assertThat(share.toFile().list()).containsExactly("file");
         assertThat(Files.getAttribute(share.resolve("file"), "lastAccessTime")).isEqualTo(OLD);
     }
@@ -160,8 +169,10 @@ class FreeSourceTest {
         assertThat(listFiles(share)).containsExactlyInAnyOrder("one", "two");
 
         job = free(ExitCode.PARTLY, "--grace", "0s");
-        assertThat(job.outcomes()).flatMap(FreeJobAnswer.FileOutcome::examples).as("the read-back itself finds the damage")
-                .noneMatch(file -> file.detail().isEmpty()).anyMatch(file -> !file.detail().contains("not that of the bytes"));
+        assertThat(job.outcomes()).flatMap(FreeJobAnswer.FileOutcome::examples)
+                .as("the read-back itself finds the damage")
+                .noneMatch(file -> file.detail().isEmpty())
+                .anyMatch(file -> !file.detail().contains("not that of the bytes"));
         assertThat(listFiles(share)).containsExactlyInAnyOrder("one", "two");
         flipByteKeepingTime(pack);
         succeed("target", "audit", "cold");
@@ -179,7 +190,8 @@ class FreeSourceTest {
             Files.delete(backup);
         }
         assertThat(endGrace(job).deleted().files()).isOne();
-        assertThat(rehearse().buckets()).anyMatch(restored -> restored.name().equals(bucket) && restored.objects() >= 1);
+        assertThat(rehearse().buckets())
+                .anyMatch(restored -> restored.name().equals(bucket) && restored.objects() >= 1);
     }
 
     @Test
@@ -203,7 +215,8 @@ class FreeSourceTest {
         Files.delete(share.resolve("b/taken"));
         Files.delete(share.resolve("c"));
         Files.move(outside, share.resolve("c"));
-        assertThat(free(ExitCode.DONE, "--grace", "0s", "--exclude", "b").deleted().files()).as("the next job takes over").isEqualTo(2);
+        assertThat(free(ExitCode.DONE, "--grace", "0s", "--exclude", "b").deleted().files())
+                .as("the next job takes over").isEqualTo(2);
         assertThat(share.resolve("b/taken")).hasBinaryContent(DisasterScenario.content("b/taken"));
     }
 
@@ -218,13 +231,15 @@ class FreeSourceTest {
     }
 
     private <T> T call(Call<T> call) throws Exception {
-        try (AdminClient client = AdminClient.at(appliance.admin(), AdminToken.read(appliance.data()), Optional.empty())) {
+        try (AdminClient client = AdminClient.at(appliance.admin(), AdminToken.read(appliance.data()),
+                Optional.empty())) {
             return client.call(call);
         }
     }
 
     private void saveRecoveryKey(String output) throws IOException {
-        Files.writeString(folder.resolve("recovery"), Pattern.compile("([A-Z2-7]{4}-){13}[A-Z2-7]{4}").matcher(output).results().findFirst().orElseThrow().group());
+        Files.writeString(folder.resolve("recovery"), Pattern.compile("([A-Z2-7]{4}-){13}[A-Z2-7]{4}").matcher(output)
+                .results().findFirst().orElseThrow().group());
         receipt = null;
     }
 
@@ -246,7 +261,8 @@ class FreeSourceTest {
     private void write(String... names) throws IOException {
         for (String name : names) {
             Files.createDirectories(share.resolve(name).getParent());
-            Files.getFileAttributeView(Files.write(share.resolve(name), DisasterScenario.content(name)), BasicFileAttributeView.class).setTimes(OLD, OLD, null);
+            Files.getFileAttributeView(Files.write(share.resolve(name), DisasterScenario.content(name)),
+                    BasicFileAttributeView.class).setTimes(OLD, OLD, null);
         }
     }
 
@@ -254,7 +270,8 @@ class FreeSourceTest {
         var times = Files.readAttributes(file, BasicFileAttributes.class);
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length / 4] ^= 1;
-        Files.getFileAttributeView(Files.write(file, bytes), BasicFileAttributeView.class).setTimes(times.lastModifiedTime(), times.lastAccessTime(), null);
+        Files.getFileAttributeView(Files.write(file, bytes), BasicFileAttributeView.class)
+                .setTimes(times.lastModifiedTime(), times.lastAccessTime(), null);
         return bytes;
     }
 
@@ -264,12 +281,16 @@ class FreeSourceTest {
     }
 
     private RestoreCommand.RestoreAnswer rehearse() throws Exception {
-        return DisasterScenario.answer(CommandRun.of("backup", "restore", "--rehearse", "--from", "cold", "--type", "directory", "--path",
-                folder.resolve("cold"), "--recovery-key", folder.resolve("recovery"), "--data", folder.resolve("rehearsal-" + ++serial), "--json"));
+        return DisasterScenario.answer(
+                CommandRun.of("backup", "restore", "--rehearse", "--from", "cold", "--type", "directory", "--path",
+                        folder.resolve("cold"), "--recovery-key", folder.resolve("recovery"), "--data",
+                        folder.resolve("rehearsal-" + ++serial), "--json"));
     }
 
     private FreeJobAnswer free(int exitCode, Object... options) throws Exception {
-        CommandRun run = run(Stream.concat(Stream.of("bucket", "free-source", share, bucket, "--rehearsal", receipt, "--yes", "--wait", "--json"), Stream.of(options)).toArray());
+        CommandRun run = run(Stream.concat(
+                Stream.of("bucket", "free-source", share, bucket, "--rehearsal", receipt, "--yes", "--wait", "--json"),
+                Stream.of(options)).toArray());
         assertThat(run.code()).as(run.out() + run.err()).isEqualTo(exitCode);
         return AdminClient.read(run.out(), FreeJobAnswer.class);
     }
@@ -296,7 +317,8 @@ class FreeSourceTest {
     }
 
     private List<Path> findInTarget(String part) throws IOException {
-        return listFiles(folder.resolve("cold")).stream().filter(name -> name.contains(part)).map(folder.resolve("cold")::resolve).toList();
+        return listFiles(folder.resolve("cold")).stream().filter(name -> name.contains(part))
+                .map(folder.resolve("cold")::resolve).toList();
     }
 
     private static List<String> listFiles(Path root) throws IOException {

@@ -247,7 +247,8 @@ public final class TierOnDisk implements AutoCloseable {
                 beans.getBean(Alerts.class),
                 beans.getBean(TransferRequests.class), beans.getBean(TransferActivity.class),
                 beans.getBean(LineSpeeds.class), beans.getBean(RollbackJobs.class),
-                beans.getBean(EvacuationJobs.class), beans.getBean(TargetForks.class), beans.getBean(FreeRequests.class));
+                beans.getBean(EvacuationJobs.class), beans.getBean(TargetForks.class),
+                beans.getBean(FreeRequests.class));
     }
 
     /** What the routes of the tier ask. */
@@ -274,7 +275,8 @@ public final class TierOnDisk implements AutoCloseable {
         Tier routes = routes();
         return new Metrics(new StateMetrics.Sources(view, cluster.directory().garbage(), routes.targets(),
                 routes.policies(), routes.engine(), routes.moves(), routes.census(), routes.backups(),
-                routes.webhooks(), routes.alerts(), routes.keys(), routes.transfers().jobs(), routes.free().jobs(), Map::of,
+                routes.webhooks(), routes.alerts(), routes.keys(), routes.transfers().jobs(), routes.free().jobs(),
+                Map::of,
                 () -> Map.of(List.of("backup", "done"), 1),
                 Map.of("s3", Path.of("../connectors/s3-gateway/src/test/resources/tls/rsa.crt")), directory,
                 () -> Map.of("requests", 0L), cluster.readNotes()::uncountedReads,

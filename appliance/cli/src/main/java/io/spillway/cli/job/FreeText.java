@@ -22,7 +22,8 @@ public final class FreeText {
     public static String plan(FreeJobAnswer job) {
         var text = new StringBuilder("Plan to free " + Shell.quote(job.folder()) + "\n\n");
         job.outcomes().stream().filter(FreeText::isSafe).findFirst().ifPresentOrElse(
-                safe -> text.append(count(safe.count())).append(" may go, if they equal their copies in the target:\n").append(examples(safe)),
+                safe -> text.append(count(safe.count())).append(" may go, if they equal their copies in the target:\n")
+                        .append(examples(safe)),
                 () -> text.append("No file is safe to remove.\n"));
         text.append(kept(job));
         if (job.leftOver().files() > 0) {
@@ -56,8 +57,9 @@ public final class FreeText {
         } else if (job.ended()) {
             text.append("Deleted ").append(count(job.deleted())).append(" from the share.\n");
         } else if (job.graceEnd() != null) {
-            text.append(Paragraph.of("", "Moved %s to the quarantine. The space is freed after %s, when the job checks them again and deletes them. To undo the move:"
-                    .formatted(count(job.quarantined()), job.graceEnd().truncatedTo(ChronoUnit.SECONDS))))
+            text.append(Paragraph.of("",
+                    "Moved %s to the quarantine. The space is freed after %s, when the job checks them again and deletes them. To undo the move:"
+                            .formatted(count(job.quarantined()), job.graceEnd().truncatedTo(ChronoUnit.SECONDS))))
                     .append("  spillway job cancel ").append(job.id()).append('\n');
         }
         if (job.returned().files() > 0) {
@@ -72,7 +74,8 @@ public final class FreeText {
 
     private static String kept(FreeJobAnswer job) {
         String reasons = job.outcomes().stream().filter(outcome -> !isSafe(outcome))
-                .map(outcome -> Paragraph.of("  ", count(outcome.count()) + ": " + outcome.description()) + examples(outcome))
+                .map(outcome -> Paragraph.of("  ", count(outcome.count()) + ": " + outcome.description())
+                        + examples(outcome))
                 .collect(Collectors.joining());
         return reasons.isEmpty() ? "" : "\nKept on the share:\n" + reasons;
     }

@@ -21,9 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)
-public record FreeJobAnswer(String id, String state, String phase, @Nullable String problem, String folder, String bucket,
+public record FreeJobAnswer(String id, String state, String phase, @Nullable String problem, String folder,
+        String bucket,
         String prefix, Instant begun, String grace, @Nullable Instant graceEnd, boolean listOnly, FileCount planned,
-        FileCount quarantined, FileCount deleted, FileCount returned, FileCount leftOver, List<FileOutcome> outcomes, long problems,
+        FileCount quarantined, FileCount deleted, FileCount returned, FileCount leftOver, List<FileOutcome> outcomes,
+        long problems,
         List<String> notices, @Nullable String missingGrant) {
     /** A number of files, and the sum of their sizes. */
     @Serdeable
@@ -31,13 +33,14 @@ public record FreeJobAnswer(String id, String state, String phase, @Nullable Str
 
     /** The files that are safe, or stay for one reason, with the first of them as examples. */
     @Serdeable
-@JsonInclude(JsonInclude.Include.ALWAYS)
-public record FileOutcome(String outcome, String description, boolean problem, FileCount count, List<ExampleFile> examples) {}
+    @JsonInclude(JsonInclude.Include.ALWAYS)
+    public record FileOutcome(String outcome, String description, boolean problem, FileCount count,
+            List<ExampleFile> examples) {}
 
     /** A file, by its path from the root of the share. */
     @Serdeable
-@JsonInclude(JsonInclude.Include.ALWAYS)
-public record ExampleFile(String name, String detail) {}
+    @JsonInclude(JsonInclude.Include.ALWAYS)
+    public record ExampleFile(String name, String detail) {}
 
     public boolean ended() {
         return List.of("done", "failed", "cancelled").contains(state);

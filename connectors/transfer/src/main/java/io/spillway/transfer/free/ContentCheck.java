@@ -59,7 +59,7 @@ record ContentCheck(ContainerName bucket, Descriptor tree, BatchReads reads, Thr
 
     private String computeEtag(CheckedFile file) throws IOException {
         var digest = new PartsDigest(ChecksumAlgorithm.MD5, file.object().partSizes());
-        ByteBuffer buffer = allocateBuffer(file);
+        ByteBuffer buffer = ByteBuffer.allocate(bufferSize(file));
         try (Descriptor source = open(file)) {
             while (source.fill(buffer.clear()).hasRemaining()) {
                 throttle.throwIfStopped();
@@ -71,8 +71,8 @@ record ContentCheck(ContainerName bucket, Descriptor tree, BatchReads reads, Thr
     }
 
     private void compare(CheckedFile file, Optional<ObjectContent> fetched) throws ObjectStoreException {
-        ByteBuffer stored = allocateBuffer(file);
-        ByteBuffer original = allocateBuffer(file);
+        ByteBuffer stored = ByteBuffer.allocate(bufferSize(file));
+        ByteBuffer original = ByteBuffer.allocate(bufferSize(file));
         try (ObjectContent content = fetched.isPresent() ? fetched.get() : reads.openInTarget(bucket, file.object());
                 Descriptor source = open(file)) {
             boolean equal = true;
@@ -81,7 +81,8 @@ record ContentCheck(ContainerName bucket, Descriptor tree, BatchReads reads, Thr
                 equal = stored.equals(source.fill(original.clear().limit(stored.remaining())));
             }
             if (!equal || source.fill(original.clear()).hasRemaining()) {
-                file.keep(Outcome.CHANGED, "its contents differ, although size and time are equal; offload with --checksum");
+                file.keep(Outcome.CHANGED,
+                        "its contents differ, although size and time are equal; offload with --checksum");
             }
             file.keepIfChanged(source.status());
         } catch (IOException e) {
@@ -95,8 +96,8 @@ record ContentCheck(ContainerName bucket, Descriptor tree, BatchReads reads, Thr
         }
     }
 
-    private static ByteBuffer allocateBuffer(CheckedFile file) {
-        return ByteBuffer.allocate(Math.clamp(file.status().size(), 1, ObjectContent.PREFERRED_BUFFER));
+    private static int bufferSize(CheckedFile file) {
+        return Math.clamp(file.status().size(), 1, ObjectContent.PREFERRED_BUFFER);
     }
 
     private Descriptor open(CheckedFile file) throws IOException {
@@ -106,8 +107,10 @@ record ContentCheck(ContainerName bucket, Descriptor tree, BatchReads reads, Thr
     }
 
     /** Uses platform threads, because a hung share would block the carriers of virtual ones. */
-    private void forEachBatch(List<CheckedFile> files, BatchCheck check) throws ObjectStoreException, InterruptedException {
-        try (var workers = Executors.newFixedThreadPool(THREADS, Thread.ofPlatform().daemon().name("free-check-", 0).factory())) {
+    private void forEachBatch(List<CheckedFile> files, BatchCheck check)
+            throws ObjectStoreException, InterruptedException {
+        try (var workers = Executors.newFixedThreadPool(THREADS,
+                Thread.ofPlatform().daemon().name("free-check-", 0).factory())) {
             List<Future<?>> results = new ArrayList<>();
             for (List<CheckedFile> batch : Batches.byWeight(files,
                     file -> Math.clamp(file.status().size(), MIN_WEIGHT, ItemBatch.MAX_BYTES), ItemBatch.MAX_BYTES)) {

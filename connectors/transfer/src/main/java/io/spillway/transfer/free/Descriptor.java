@@ -179,7 +179,8 @@ final class Descriptor implements Closeable {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = Libc.string(arena, FileNames.unescape(name));
             long _ = Libc.call(arena, child(name),
-                    state -> (int) RENAMEAT2.invokeExact(state, number, bytes, destination.number, bytes, RENAME_NOREPLACE));
+                    state -> (int) RENAMEAT2.invokeExact(state, number, bytes, destination.number, bytes,
+                            RENAME_NOREPLACE));
             return;
         } catch (FileAlreadyExistsException e) {
             // A crash between the link and the deletion below leaves both names.

@@ -34,7 +34,8 @@ final class FileWindows {
     }
 
     /** Lists the files whose removal frees space. Folders, links and empty files always stay. */
-    static FileWindows ofShare(Path root, String after, Excludes excludes, Set<Path> own, Throttle throttle) throws IOException {
+    static FileWindows ofShare(Path root, String after, Excludes excludes, Set<Path> own, Throttle throttle)
+            throws IOException {
         return new FileWindows(new FolderWalk(root, after, excludes, own, FolderWalk.BATCH),
                 status -> status.type() == FileStatus.FILE && status.size() > 0, throttle);
     }

@@ -34,7 +34,8 @@ record FolderNote(Descriptor folder, int owner) {
     private static final int GROUP_AND_OTHER_SEARCH = 0011;
 
     void append(FreeRequest request, String relative, List<CheckedFile> files, Instant now) throws IOException {
-        String command = Shell.command("spillway", "bucket", "put-back", request.bucketAndPrefix(), request.folder().path())
+        String command = Shell.command("spillway", "bucket", "put-back", request.bucketAndPrefix(),
+                request.folder().path())
                 + (relative.isEmpty() ? "" : " " + Shell.quote((relative.startsWith("-") ? "./" : "") + relative))
                 + (request.bucket().namespace().isDefault() ? "" : " --namespace " + request.bucket().namespace());
         var text = new StringBuilder("\nMoved on %s. This command puts back the whole folder:\n%s\n"
@@ -49,7 +50,8 @@ record FolderNote(Descriptor folder, int owner) {
                 text.insert(0, HEADING);
                 // The note must not show names to users who may enter the folder but not list it.
                 int mode = folder.status().mode();
-                Files.setAttribute(note.handle(), "unix:mode", (mode & ~(mode >> 2) & GROUP_AND_OTHER_SEARCH) == 0 ? 0644 : 0600);
+                Files.setAttribute(note.handle(), "unix:mode",
+                        (mode & ~(mode >> 2) & GROUP_AND_OTHER_SEARCH) == 0 ? 0644 : 0600);
             }
             Files.writeString(note.handle(), text, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
         }

@@ -40,7 +40,8 @@ final class FreeJobCodec {
         writeAmounts("total", progress.totals(), lines);
         writeAmounts("outcome", progress.tally().amounts(), lines);
         writeAmounts("target", progress.tally().targets(), lines);
-        progress.tally().examples().forEach(file -> lines.add(List.of("example", file.outcome(), file.name(), file.detail())));
+        progress.tally().examples()
+                .forEach(file -> lines.add(List.of("example", file.outcome(), file.name(), file.detail())));
         return lines.stream().map(RowLayout.FREE_JOB.notation()::join).collect(Collectors.joining("\n"));
     }
 
@@ -55,8 +56,10 @@ final class FreeJobCodec {
         List<String> folder = lines.one("folder");
         List<String> options = lines.one("options");
         List<String> phase = lines.one("phase");
-        var request = new FreeRequest(new Folder(folder.get(1), Long.parseLong(folder.get(2)), Boolean.parseBoolean(folder.get(3))),
-                new AccountName(bucket.get(3)), new ContainerName(bucket.get(1)), bucket.get(2), lines.values("exclude"),
+        var request = new FreeRequest(
+                new Folder(folder.get(1), Long.parseLong(folder.get(2)), Boolean.parseBoolean(folder.get(3))),
+                new AccountName(bucket.get(3)), new ContainerName(bucket.get(1)), bucket.get(2),
+                lines.values("exclude"),
                 Duration.parse(options.get(1)), Duration.parse(options.get(2)), Boolean.parseBoolean(options.get(3)));
         var tally = new FreeTally(lines.amounts("outcome", Outcome::valueOf), lines.all("example")
                 .map(line -> new FreeTally.Example(Outcome.valueOf(line.get(1)), line.get(2), line.get(3))).toList(),

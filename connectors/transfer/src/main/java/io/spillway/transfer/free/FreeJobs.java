@@ -33,7 +33,8 @@ public final class FreeJobs extends JobRunner<FreeJob> {
     private final FreedSpace freed;
     private final RandomGenerator random;
 
-    public FreeJobs(ObjectStore store, BatchReads reads, Function<ContainerName, OffsiteCopies> offsite, FreeAccess access,
+    public FreeJobs(ObjectStore store, BatchReads reads, Function<ContainerName, OffsiteCopies> offsite,
+            FreeAccess access,
             SafeLists lists, FreedSpace freed, Host host, RandomGenerator random) {
         super("free-source job", FreeJobCodec.CODEC, HISTORY_SIZE, host);
         this.store = store;
@@ -60,14 +61,16 @@ public final class FreeJobs extends JobRunner<FreeJob> {
     /** Creates a job that makes its plan. If the same request is already moving files, it returns that job. */
     public synchronized FreeJob plan(FreeRequest request) throws JobRefusedException, ObjectStoreException {
         for (FreeJob job : list()) {
-            if (job.state() == JobState.RUNNING && job.request().equals(request) && job.progress().graceEnd().isEmpty()) {
+            if (job.state() == JobState.RUNNING && job.request().equals(request)
+                    && job.progress().graceEnd().isEmpty()) {
                 return job;
             }
         }
         for (FreeJob job : list()) {
             // Plans that nobody has started must not push finished jobs out of the history.
             if (job.progress().phase() == Phase.PLAN && (job.state().isOver()
-                    || (job.state() == JobState.READY && job.request().folder().path().equals(request.folder().path())))) {
+                    || (job.state() == JobState.READY
+                            && job.request().folder().path().equals(request.folder().path())))) {
                 remove(job.id());
             }
         }
@@ -78,8 +81,11 @@ public final class FreeJobs extends JobRunner<FreeJob> {
 
     @Override
     public Optional<JobState> stateAfter(FreeJob job, JobAction action) {
-        boolean mayHaveMoved = !job.request().listOnly() && (job.state() == JobState.RUNNING || job.state() == JobState.PAUSED);
-        return action == JobAction.CANCEL && mayHaveMoved ? Optional.of(JobState.CANCELLING) : super.stateAfter(job, action);
+        boolean mayHaveMoved = !job.request().listOnly()
+                && (job.state() == JobState.RUNNING || job.state() == JobState.PAUSED);
+        return action == JobAction.CANCEL && mayHaveMoved
+                ? Optional.of(JobState.CANCELLING)
+                : super.stateAfter(job, action);
     }
 
     @Override

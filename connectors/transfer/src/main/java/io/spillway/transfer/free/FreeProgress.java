@@ -17,7 +17,8 @@ import io.spillway.transfer.Tally.Amount;
  */
 public record FreeProgress(Phase phase, String cursor, FreeTally tally, Map<Total, Amount> totals,
         Optional<Instant> graceEnd, List<String> notices) {
-    static final FreeProgress NONE = new FreeProgress(Phase.PLAN, "", FreeTally.EMPTY, Map.of(), Optional.empty(), List.of());
+    static final FreeProgress NONE = new FreeProgress(Phase.PLAN, "", FreeTally.EMPTY, Map.of(), Optional.empty(),
+            List.of());
 
     /** The names are stored. A job that only lists ends after {@code VERIFY}, and a cancelled one skips to the end. */
     public enum Phase {
@@ -37,7 +38,8 @@ public record FreeProgress(Phase phase, String cursor, FreeTally tally, Map<Tota
         PLANNED,
         /** The files that are in the quarantine now. */
         QUARANTINED,
-        DELETED, RETURNED,
+        DELETED,
+        RETURNED,
         /** The files in the quarantine that the plan found of jobs that have ended or are unknown. */
         LEFT_OVER,
         /** The names in the list of safe files, and the bytes of that list. */

@@ -15,7 +15,8 @@ import io.spillway.transfer.TransferRequest.Folder;
  * @param idle a file stays if it was read within this time, and since its copy was made
  * @param listOnly whether the safe files are only listed, which needs no permission to write
  */
-public record FreeRequest(Folder folder, AccountName account, ContainerName bucket, String prefix, List<String> excludes, Duration grace,
+public record FreeRequest(Folder folder, AccountName account, ContainerName bucket, String prefix,
+        List<String> excludes, Duration grace,
         Duration idle, boolean listOnly) {
     public FreeRequest {
         prefix = prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/";

@@ -54,7 +54,8 @@ final class FreeRun {
         this.clock = clock;
         this.id = run.job().id();
         this.request = run.job().request();
-this.owner = new RequestContext(new AccountPrincipal(request.account(), ObjectImports.ACCESS_KEY, KeyRights.ALL), id, Instant.MAX);
+        this.owner = new RequestContext(
+                new AccountPrincipal(request.account(), ObjectImports.ACCESS_KEY, KeyRights.ALL), id, Instant.MAX);
     }
 
     private FreeProgress progress() {
@@ -73,7 +74,9 @@ this.owner = new RequestContext(new AccountPrincipal(request.account(), ObjectIm
     /** Fails if the job was stopped, its grant was withdrawn or its share is not mounted. */
     private Path openShare() throws TransferException {
         run.throttle().throwIfStopped();
-        return onlyReads() ? jobs.access().openForReading(request.folder()) : jobs.access().openForWriting(request.folder());
+        return onlyReads()
+                ? jobs.access().openForReading(request.folder())
+                : jobs.access().openForWriting(request.folder());
     }
 
     void advance() throws TransferException, ObjectStoreException, InterruptedException {
@@ -118,7 +121,8 @@ this.owner = new RequestContext(new AccountPrincipal(request.account(), ObjectIm
                     verifyAndMove(share, root, quarantine);
                     Amount moved = count(own);
                     save(progress().with(Total.QUARANTINED, moved).begin(Phase.GRACE)
-                            .withGraceEnd(clock.instant().plus(moved.objects() == 0 ? Duration.ZERO : request.grace())));
+                            .withGraceEnd(
+                                    clock.instant().plus(moved.objects() == 0 ? Duration.ZERO : request.grace())));
                 }
                 case GRACE -> save(progress().with(Total.QUARANTINED, count(own)).begin(Phase.DELETE));
                 case DELETE -> {
@@ -167,7 +171,8 @@ this.owner = new RequestContext(new AccountPrincipal(request.account(), ObjectIm
     }
 
     private SafetyCheck newCheck(Share share, Descriptor tree) {
-        return new SafetyCheck(run.job(), share, tree, jobs.reads, jobs.offsite.apply(request.bucket()), clock, run.throttle());
+        return new SafetyCheck(run.job(), share, tree, jobs.reads, jobs.offsite.apply(request.bucket()), clock,
+                run.throttle());
     }
 
     private Excludes excludes() {
@@ -175,7 +180,8 @@ this.owner = new RequestContext(new AccountPrincipal(request.account(), ObjectIm
     }
 
     private FileWindows walk(Share share, Excludes excludes) throws IOException {
-        return FileWindows.ofShare(share.root(), progress().cursor(), excludes, jobs.access().readable().ownFolders(), run.throttle());
+        return FileWindows.ofShare(share.root(), progress().cursor(), excludes, jobs.access().readable().ownFolders(),
+                run.throttle());
     }
 
     /** Returns the checkpoint behind a window. An unmounted share ends the attempt, instead of failing each file. */
@@ -183,7 +189,8 @@ this.owner = new RequestContext(new AccountPrincipal(request.account(), ObjectIm
         Path _ = openShare();
         counted.stream().map(CheckedFile::result)
                 .filter(file -> Set.of(Outcome.DAMAGED, Outcome.FAILED, Outcome.STRANDED).contains(file.outcome()))
-                .forEach(file -> LOG.warn("Job {} keeps {} ({}): {}", id, Shell.quote(file.name()), file.outcome(), file.detail()));
+                .forEach(file -> LOG.warn("Job {} keeps {} ({}): {}", id, Shell.quote(file.name()), file.outcome(),
+                        file.detail()));
         return progress().advanceTo(window.getLast().name(), counted);
     }
 
@@ -194,7 +201,8 @@ this.owner = new RequestContext(new AccountPrincipal(request.account(), ObjectIm
             }
         }
         if (!share.isLocal() && !request.listOnly() && request.grace().compareTo(MIN_REMOTE_GRACE) < 0) {
-            throw new Refused("files on " + share.fileSystem() + " may be open on other machines, so --grace must be at least 1d");
+            throw new Refused("files on " + share.fileSystem()
+                    + " may be open on other machines, so --grace must be at least 1d");
         }
         boolean seesAll = progress().cursor().isEmpty();
         Excludes excludes = excludes();
@@ -222,12 +230,14 @@ this.owner = new RequestContext(new AccountPrincipal(request.account(), ObjectIm
                     + " grace period returns to its folder. The server's snapshots hold the space until they expire.");
         }
         if (!request.listOnly() && jobs.store.versioning(owner, request.bucket()) != Versioning.ENABLED) {
-            notices.add("Versioning will be turned on in bucket " + request.bucket().localName() + ", so that a new file"
+            notices.add("Versioning will be turned on in bucket " + request.bucket().localName()
+                    + ", so that a new file"
                     + " of the same name cannot replace the only copy of a freed one. Deleted and expired objects then"
                     + " stay as old versions, and are billed, until a rule expires those too.");
         }
         jobs.offsite.apply(request.bucket()).listExpiryRules().stream().findFirst().ifPresent(rule -> notices.add(
-                "Rules such as " + rule + " delete objects. Files that are due within " + SafetyCheck.EXPIRY_HORIZON.toDays()
+                "Rules such as " + rule + " delete objects. Files that are due within "
+                        + SafetyCheck.EXPIRY_HORIZON.toDays()
                         + " days stay on the share; later, a rule may delete the only copy of a freed file."));
         return notices;
     }
@@ -250,7 +260,8 @@ this.owner = new RequestContext(new AccountPrincipal(request.account(), ObjectIm
         return all;
     }
 
-    private void list(Share share, Descriptor root) throws IOException, TransferException, ObjectStoreException, InterruptedException {
+    private void list(Share share, Descriptor root)
+            throws IOException, TransferException, ObjectStoreException, InterruptedException {
         // A new leader lacks the list of the former one, and starts again.
         if (progress().phase() == Phase.PLAN || !jobs.lists().has(id, progress().get(Total.LISTED).bytes())) {
             save(progress().begin(Phase.VERIFY).with(Total.LISTED, Amount.NONE));
@@ -289,7 +300,8 @@ this.owner = new RequestContext(new AccountPrincipal(request.account(), ObjectIm
         FileWindows windows = walk(share, excludes());
         for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
             check.checkAll(files);
-            forEachSafeFolder(files, (folder, members) -> quarantine.moveIn(run.job(), folder, members, share, clock.instant()));
+            forEachSafeFolder(files,
+                    (folder, members) -> quarantine.moveIn(run.job(), folder, members, share, clock.instant()));
             save(progressAfter(files, files).plus(Total.QUARANTINED, FileWindows.sum(CheckedFile.stillSafe(files))));
         }
         Path _ = openShare();
@@ -303,7 +315,8 @@ this.owner = new RequestContext(new AccountPrincipal(request.account(), ObjectIm
             check.checkAll(files);
             forEachSafeFolder(files, (folder, members) -> Quarantine.delete(own, folder, members, share));
             Amount deleted = FileWindows.sum(CheckedFile.stillSafe(files));
-            save(progressAfter(files, files.stream().filter(file -> !file.isSafe()).toList()).plus(Total.DELETED, deleted)
+            save(progressAfter(files, files.stream().filter(file -> !file.isSafe()).toList())
+                    .plus(Total.DELETED, deleted)
                     .with(Total.QUARANTINED, minus(progress().get(Total.QUARANTINED), deleted)));
         }
     }
@@ -312,7 +325,8 @@ this.owner = new RequestContext(new AccountPrincipal(request.account(), ObjectIm
         void apply(String folder, List<CheckedFile> files) throws IOException;
     }
 
-    private void forEachSafeFolder(List<CheckedFile> files, FolderChange change) throws TransferException, ObjectStoreException {
+    private void forEachSafeFolder(List<CheckedFile> files, FolderChange change)
+            throws TransferException, ObjectStoreException {
         // The checkpoint fails on a node that has lost the leadership during the checks.
         save(progress());
         Path _ = openShare();
@@ -327,7 +341,8 @@ this.owner = new RequestContext(new AccountPrincipal(request.account(), ObjectIm
     }
 
     /** Moves a job's files behind the cursor back into place, and counts those that have to stay in the quarantine. */
-    private FreeProgress returnFiles(Quarantine quarantine, String job, FreeProgress before) throws IOException, TransferException {
+    private FreeProgress returnFiles(Quarantine quarantine, String job, FreeProgress before)
+            throws IOException, TransferException {
         FreeProgress after = before;
         try (Descriptor folder = quarantine.openJob(job)) {
             FileWindows windows = FileWindows.ofQuarantine(folder, before.cursor(), run.throttle());

@@ -115,7 +115,8 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
                 FileAttributes.findUnkept(folder.child(file.fileName()), file.status(), file.object())
                         .ifPresent(attribute -> file.keep(Outcome.CHANGED, attribute));
                 if (!isInQuarantine() && wasReadRecently(file.status(), file.object())) {
-                    file.keep(Outcome.RECENTLY_READ, file.status().accessed().truncatedTo(ChronoUnit.SECONDS).toString());
+                    file.keep(Outcome.RECENTLY_READ,
+                            file.status().accessed().truncatedTo(ChronoUnit.SECONDS).toString());
                 }
             }
         } catch (IOException e) {
@@ -131,7 +132,8 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
         }
         // Only root and the owner read a file without changing its access time, and a server may ignore even them.
         Instant copied = object.version().writtenAt();
-        boolean copyLeavesTrace = !share.isLocal() || !List.of(0, file.uid()).contains(FileStatus.read(Path.of("/proc/self")).uid());
+        boolean copyLeavesTrace = !share.isLocal()
+                || !List.of(0, file.uid()).contains(FileStatus.read(Path.of("/proc/self")).uid());
         return !copyLeavesTrace || file.changed().isAfter(copied) || read.isAfter(copied.plus(OWN_READ_WINDOW));
     }
 }

@@ -111,7 +111,8 @@ final class StoredContent implements ObjectContent {
 
     static Optional<Metachunk> withoutLocalCopy(Metachunk row) {
         return row.location().remoteCopy()
-                .map(copy -> new Metachunk(row.index(), row.offset(), row.length(), row.blocks(), new Location.Remote(copy)));
+                .map(copy -> new Metachunk(row.index(), row.offset(), row.length(), row.blocks(),
+                        new Location.Remote(copy)));
     }
 
     /** Registers a listener for the offset of the first read. */

@@ -54,7 +54,8 @@ public final class RestoreEvidence {
      * @return why each pack that is missing or damaged cannot be relied on
      * @throws IOException if a target or its backups cannot be relied on now
      */
-    public Map<Held, String> findDamagedPacks(ContainerRef bucket, Set<Held> needed) throws IOException, ObjectStoreException {
+    public Map<Held, String> findDamagedPacks(ContainerRef bucket, Set<Held> needed)
+            throws IOException, ObjectStoreException {
         Map<Held, String> damaged = new HashMap<>();
         Function<Held, Optional<Loss>> known = packs.knownLossLookup();
         needed.forEach(pack -> known.apply(pack).ifPresent(loss -> damaged.put(pack, "its pack " + loss.describe())));
@@ -65,10 +66,12 @@ public final class RestoreEvidence {
                 target.ownership().verify();
                 requireBackup(bucket, target, group.getValue());
                 for (var failure : group.getValue().stream().gather(Gatherers.mapConcurrent(PARALLEL_CHECKS,
-                        pack -> verify(target, pack).map(e -> Map.entry(pack, e)))).flatMap(Optional::stream).toList()) {
+                        pack -> verify(target, pack).map(e -> Map.entry(pack, e)))).flatMap(Optional::stream)
+                        .toList()) {
                     CloudException cause = failure.getValue();
                     if (!(cause instanceof CloudException.NotFound || cause instanceof CloudException.Corrupt
-                            || cause instanceof CloudException.PreconditionFailed || cause instanceof CloudException.Archived)) {
+                            || cause instanceof CloudException.PreconditionFailed
+                            || cause instanceof CloudException.Archived)) {
                         throw cause;
                     }
                     damaged.put(failure.getKey(), String.valueOf(cause.getMessage()));

@@ -26,13 +26,16 @@ public record Rehearsals(ClusterId cluster, TargetRecords targets, AccountKeys k
     private static final RowCodec<String> RECEIPTS = RowLayout.REHEARSAL.of((_, text) -> text, text -> text);
 
     /** @param fingerprint identifies the location of the target */
-    public static String computeReceipt(ClusterId cluster, String fingerprint, Optional<RecoveryKey.RecoveryPublicKey> key) {
+    public static String computeReceipt(ClusterId cluster, String fingerprint,
+            Optional<RecoveryKey.RecoveryPublicKey> key) {
         String facts = cluster + " " + fingerprint + " " + key.map(RecoveryKey.RecoveryPublicKey::hex).orElse("");
-        return HexFormat.of().formatHex(Digests.sha256().digest(facts.getBytes(StandardCharsets.UTF_8)), 0, RECEIPT_BYTES);
+        return HexFormat.of().formatHex(Digests.sha256().digest(facts.getBytes(StandardCharsets.UTF_8)), 0,
+                RECEIPT_BYTES);
     }
 
     private String expectedReceipt(TargetRecord target) {
-        return computeReceipt(cluster, target.fingerprint(), keys.wrappingKey().map(AccountKeys.RecoveryKeyState::publicHalf));
+        return computeReceipt(cluster, target.fingerprint(),
+                keys.wrappingKey().map(AccountKeys.RecoveryKeyState::publicHalf));
     }
 
     /** Stores a receipt, and returns false if it fits no target of the namespace under the current recovery key. */
@@ -49,6 +52,7 @@ public record Rehearsals(ClusterId cluster, TargetRecords targets, AccountKeys k
     /** Returns whether the target, or one of a pair, has a rehearsal under the current recovery key. */
     public boolean isRehearsed(String target) {
         return TargetRecords.members(target).stream().flatMap(name -> targets.find(name).stream())
-                .anyMatch(member -> RECEIPTS.in(state).find(member.name()).equals(Optional.of(expectedReceipt(member))));
+                .anyMatch(
+                        member -> RECEIPTS.in(state).find(member.name()).equals(Optional.of(expectedReceipt(member))));
     }
 }
