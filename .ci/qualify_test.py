@@ -60,8 +60,28 @@ class QualifyTest(unittest.TestCase):
         self.assertEqual(self.code, 0)
         self.qualify()
         self.assertEqual((self.calls, self.code), ([], 0))
+        (self.root / "Product.java").write_text("class Product {}")
         self.commit()
         self.assertEqual((self.qualify("faults")["verify"], self.calls, self.code), ("stale", ["build", "FirstIT", "SecondIT"], 1))
+
+    def test_documents_and_other_tests_outdate_no_step(self) -> None:
+        sources = self.root / "module/src/test/java"
+        sources.mkdir(parents=True)
+        for name, body in {"FirstIT": "", "SecondIT": "Fixture fixture;", "Fixture": "", "OtherTest": ""}.items():
+            (sources / f"{name}.java").write_text(f"class {name} {{ {body} }}\n")
+        self.commit()
+        self.qualify("sso", "soak")
+        for file, line, verdict, repeated in [(self.root / "README.md", "text", "passed", []),
+                                              (sources / "OtherTest.java", "// changed", "passed", []),
+                                              (sources / "Fixture.java", "// changed", "stale", ["build", "SecondIT"]),
+                                              (sources / "OtherTest.java", '@Tag("slow")', "stale", ["build", "SecondIT"])]:
+            with self.subTest(f"{file.name} {line}"):
+                with file.open("a") as text:
+                    print(line, file=text)
+                self.commit()
+                table = self.qualify("--table")
+                self.assertEqual((table["sso"], table["soak"]), (verdict, "passed"))
+                self.assertEqual((self.qualify("sso", "soak")["sso"], self.calls), ("passed", repeated))
 
     def test_an_interrupted_profile_resumes_after_its_last_class(self) -> None:
         self.assertEqual(self.qualify("faults", BETWEEN="kill $PPID; exit 1")["faults"], "unfinished")
