@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -22,6 +21,7 @@ import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
+import io.spillway.cluster.directory.ContainerEntries;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
@@ -46,16 +46,19 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
             new RequestContext.Principal.SystemPrincipal("free-source"), "free-source", Instant.MAX);
 
     private final ContainerName name;
-    private final ClusterNode cluster;
+    private final ContainerEntries containers;
+    private final ArchivedObjects archive;
     private final Readability readability;
     private final RestoreEvidence evidence;
     private final Tiering tiering;
     private final Rehearsals rehearsals;
 
-    public EngineOffsiteCopies(ContainerName name, ClusterNode cluster, TieringEngine engine, Tiering tiering,
+    public EngineOffsiteCopies(ContainerName name, ContainerEntries containers, ArchivedObjects archive,
+            TieringEngine engine, Tiering tiering,
             Rehearsals rehearsals) {
         this.name = name;
-        this.cluster = cluster;
+        this.containers = containers;
+        this.archive = archive;
         this.readability = engine.readability();
         this.evidence = engine.newRestoreEvidence();
         this.tiering = tiering;
@@ -63,7 +66,7 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
     }
 
     private ContainerEntry findBucket() throws ObjectStoreException {
-        return cluster.directory().findContainer(name)
+        return containers.findContainer(name)
                 .map(found -> new ContainerEntry(found.ref(), found.account(), name))
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
     }
@@ -98,7 +101,7 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
 
     @Override
     public boolean needsRestore(ObjectStat object) throws ObjectStoreException {
-        return object.isArchived() && cluster.store().restoration(CONTEXT, ObjectRef.current(name, object.ref().key()))
+        return object.isArchived() && archive.restoration(CONTEXT, ObjectRef.current(name, object.ref().key()))
                 .filter(ArchivedObjects.Restoration.Done.class::isInstance).isEmpty();
     }
 

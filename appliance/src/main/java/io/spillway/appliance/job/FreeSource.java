@@ -39,7 +39,10 @@ record FreeSource(FreeRequests requests) implements JobSource {
         boolean started = progress.phase() != FreeProgress.Phase.PLAN;
         long done = Stream.of(Total.QUARANTINED, Total.DELETED, Total.LISTED)
                 .mapToLong(total -> progress.get(total).objects()).sum();
-        JobView view = JobView.of(requests.jobs(), job, job.id(), KIND, Shell.quote(job.request().folder().path()))
+        // The title differs, so that a mere plan or list does not end the alarm of a failed job.
+        String title = (job.request().listOnly() ? "list of " : started ? "" : "plan for ")
+                + Shell.quote(job.request().folder().path());
+        JobView view = JobView.of(requests.jobs(), job, job.id(), KIND, title)
                 .withProgress(done, "file").of(progress.get(Total.PLANNED).objects());
         if (progress.phase() == FreeProgress.Phase.GRACE && job.state() == JobState.RUNNING
                 && job.problem().isEmpty()) {

@@ -108,7 +108,9 @@ final class TransferFactory {
                 allowedFolders(TransferConfiguration.FREE_FOLDERS, List.of(), own));
         StateStore state = cluster.directory().stateStore();
         return shutdown.add("free-source jobs", new FreeJobs(cluster.store(), cluster.batchReads(),
-                bucket -> new EngineOffsiteCopies(bucket, cluster, engine, tiering, rehearsals), access,
+                bucket -> new EngineOffsiteCopies(bucket, cluster.directory(), cluster.store(), engine, tiering,
+                        rehearsals),
+                access,
                 new SafeLists(configuration.node().data().resolve("safe-lists")), new FreedSpace(state),
                 new JobRunner.Host(state, cluster.directory()::isLeader, clock), random));
     }

@@ -229,8 +229,10 @@ final class FreeRun {
             notices.add("On " + share.fileSystem() + ", open files cannot be seen. A file that is written during the"
                     + " grace period returns to its folder. The server's snapshots hold the space until they expire.");
         }
-        if (!request.listOnly() && jobs.store.versioning(owner, request.bucket()) != Versioning.ENABLED) {
-            notices.add("Versioning will be turned on in bucket " + request.bucket().localName()
+        if (jobs.store.versioning(owner, request.bucket()) != Versioning.ENABLED) {
+            notices.add((request.listOnly()
+                    ? "Before you delete files, turn on versioning"
+                    : "Versioning will be turned on") + " in bucket " + request.bucket().localName()
                     + ", so that a new file"
                     + " of the same name cannot replace the only copy of a freed one. Deleted and expired objects then"
                     + " stay as old versions, and are billed, until a rule expires those too.");

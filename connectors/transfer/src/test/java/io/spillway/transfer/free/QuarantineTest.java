@@ -1,0 +1,145 @@
+package io.spillway.transfer.free;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.job.JobState;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.TransferRequest;
+import io.spillway.transfer.folder.FileStatus;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Users change the share between the check of a file and its move or deletion. */
+class QuarantineTest {
+    private Path root;
+    private Path outside;
+    private Share share;
+    private FreeJob job;
+    private Quarantine quarantine;
+    private CheckedFile file;
+
+    @BeforeEach
+    void open(@TempDir Path folder) throws IOException {
+        root = folder.toRealPath().resolve("share");
+        outside = Files.createDirectory(root.resolveSibling("outside"));
+        file = new CheckedFile("a/file",
+                FileStatus.of(Files.writeString(Files.createDirectories(root.resolve("a")).resolve("file"), "old")));
+        share = Share.at(root);
+        job = new FreeJob("job",
+                new FreeRequest(new TransferRequest.Folder(root.toString(), 1, false), AccountName.DEFAULT,
+                        new ContainerName("archive"), "a b", List.of("*.tmp"), Duration.ofDays(7), Duration.ZERO,
+                        false),
+                Instant.EPOCH,
+                JobState.RUNNING, Optional.empty(), FreeProgress.NONE);
+        try (Descriptor opened = Descriptor.openRoot(root)) {
+            quarantine = Quarantine.create(opened);
+        }
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        quarantine.close();
+    }
+
+    private Path moveIn() throws IOException {
+        quarantine.moveIn(job, "a/", List.of(file), share, Instant.EPOCH);
+        return root.resolve(ShareNames.QUARANTINE + "/job/a/file");
+    }
+
+    @Test
+    void aFolderThatBecameALinkIsNotEntered() throws IOException {
+        Files.createSymbolicLink(root.resolve("a"), Files.move(root.resolve("a"), outside.resolve("a")));
+        assertThatThrownBy(this::moveIn).isInstanceOf(IOException.class);
+        assertThat(outside.resolve("a").toFile().list()).containsExactly("file");
+    }
+
+    @Test
+    void aFileThatWasReplacedStaysAndLeavesNoNote() throws IOException {
+        Path newer = Files.setLastModifiedTime(Files.writeString(root.resolve("saved"), "new"),
+                FileTime.from(file.status().modified()));
+        Files.move(newer, root.resolve("a/file"), StandardCopyOption.ATOMIC_MOVE);
+        assertThat(moveIn()).doesNotExist();
+        assertThat(file.result().outcome()).isEqualTo(Outcome.CHANGED);
+        assertThat(root.resolve("a").toFile().list()).containsExactly("file");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"symbolic link", "hard link", "text"})
+    void aForeignFileWithTheNameOfTheNoteIsNotWritten(String kind) throws IOException {
+        Path other = Files.createFile(outside.resolve("other"));
+        Path note = root.resolve("a/" + ShareNames.NOTE);
+        switch (kind) {
+            case "symbolic link" -> Files.createSymbolicLink(note, other);
+            case "hard link" -> Files.createLink(note, other);
+            default -> Files.writeString(note, "mine");
+        }
+        assertThatThrownBy(this::moveIn).isInstanceOf(IOException.class);
+        assertThat(note).hasContent(kind.equals("text") ? "mine" : "");
+        assertThat(root.resolve("a/file")).hasContent("old");
+    }
+
+    @Test
+    void aFileThatIsOnlyMappedForWritingIsNotDeleted() throws IOException {
+        Path moved = moveIn();
+        try (Arena mapping = Arena.ofConfined(); Descriptor own = quarantine.openJob("job")) {
+            try (var channel = FileChannel.open(moved, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                channel.map(FileChannel.MapMode.READ_WRITE, 0, 3, mapping);
+            }
+            var again = new CheckedFile("a/file", FileStatus.of(moved));
+            Quarantine.delete(own, "a/", List.of(again), share);
+            assertThat(again.result().outcome()).isEqualTo(Outcome.IN_USE);
+        }
+        assertThat(moved).hasContent("old");
+    }
+
+    @Test
+    void takingBackReplacesNothingAndFinishesWhatACrashLeftLinked() throws IOException {
+        Path moved = moveIn();
+        Path place = Files.writeString(root.resolve("a/file"), "new");
+        assertThatThrownBy(() -> quarantine.takeBack("a/file")).isInstanceOf(FileAlreadyExistsException.class);
+        assertThatThrownBy(() -> quarantine.takeBack("../../a/file")).hasMessageContaining("not the name of a file");
+        assertThat(place).hasContent("new");
+
+        Files.delete(place);
+        Files.createLink(place, moved);
+        assertThat(quarantine.takeBack("a/file")).isTrue();
+        assertThat(moved).doesNotExist();
+        assertThat(place).hasContent("old");
+    }
+
+    @Test
+    void aQuarantineThatOthersCanEnterIsRefused() throws IOException {
+        Files.setAttribute(root.resolve(ShareNames.QUARANTINE), "unix:mode", 0755);
+        assertThatThrownBy(() -> Quarantine.find(root)).hasMessageContaining("mode 700");
+    }
+
+    @Test
+    void aJobSurvivesItsRow() {
+        FreeJob running = job.with(FreeProgress.NONE.begin(FreeProgress.Phase.GRACE).advanceTo("a\nb", List.of(file))
+                .withGraceEnd(Instant.EPOCH).withNotices(List.of("50% + more"))
+                .with(FreeProgress.Total.DELETED, new Tally.Amount(1, 2)));
+        assertThat(FreeJobCodec.CODEC.decode("job", FreeJobCodec.CODEC.encode(running))).isEqualTo(running);
+    }
+}
