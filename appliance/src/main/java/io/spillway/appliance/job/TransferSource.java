@@ -37,7 +37,7 @@ record TransferSource(TransferRequests requests) implements JobSource {
         JobView view = JobView.of(jobs, job, job.id(), now.kind(),
                 Shell.quote(now.source()) + " to " + Shell.quote(now.destination()))
                 .withProgress(done, "object").of(now.plan().objects())
-                .addFailures(job.problems(), "problems of the copy and its comparison")
+                .addFailures(job.failedItems(), "files or objects that are missing or different")
                 .addFindings(job.state() == JobState.READY ? now.plan().warnings() : List.of());
         return job.state().isOver()
                 ? view

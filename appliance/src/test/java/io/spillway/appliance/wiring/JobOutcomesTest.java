@@ -138,6 +138,7 @@ class JobOutcomesTest {
         BackgroundJobAnswer job = await(startImport("newer"), BackgroundJobAnswer::ended);
 
         assertThat(job.outcome()).isEqualTo("done with errors");
+        assertThat(job.failures()).isOne();
         assertThat(job.progress()).isEqualTo("1 of 2 objects");
     }
 

@@ -1,13 +1,15 @@
 package io.spillway.transfer;
 
 import java.text.Normalizer;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
  * Patterns of names that a transfer leaves out. {@code *} matches any characters but a slash, and {@code ?} matches
- * one. A pattern without a slash matches a file or folder at any depth; one with a slash matches from the root. An
+ * one. A segment {@code **} stands for any number of folders.
+ * A pattern without a slash matches a file or folder at any depth; one with a slash matches from the root. An
  * excluded folder excludes its contents. For one thread.
  */
 public final class Excludes {
@@ -62,10 +64,20 @@ public final class Excludes {
     }
 
     private static boolean startsWith(List<String> segments, List<String> patterns) {
-        for (int i = 0; i < patterns.size(); i++) {
-            if (i == segments.size() || !matches(patterns.get(i), segments.get(i))) {
+        BitSet reached = new BitSet();
+        reached.set(0);
+        for (String pattern : patterns) {
+            BitSet next = new BitSet();
+            if (pattern.equals("**")) {
+                next.set(reached.nextSetBit(0), segments.size() + 1);
+            } else {
+                reached.stream().filter(i -> i < segments.size() && matches(pattern, segments.get(i)))
+                        .forEach(i -> next.set(i + 1));
+            }
+            if (next.isEmpty()) {
                 return false;
             }
+            reached = next;
         }
         return true;
     }

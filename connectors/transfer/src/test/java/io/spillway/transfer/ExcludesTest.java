@@ -13,4 +13,12 @@ class ExcludesTest {
     void aPatternMatchesEitherUnicodeForm(String pattern, String name) {
         assertThat(new Excludes(List.of(pattern)).matches(name)).isTrue();
     }
+
+    @ParameterizedTest
+    @CsvSource({"photos/**/@eaDir,photos/@eaDir/a,true", "photos/**/@eaDir,photos/2024/05/01/@eaDir/c,true",
+            "photos/**/@eaDir,photos/2024/a.jpg,false", "photos/**/@eaDir,films/1/@eaDir,false", "**/a/b,x/a/a/b,true",
+            "a/**/b/**/c,a/b,false"})
+    void aDoubleStarStandsForAnyNumberOfFolders(String pattern, String name, boolean matches) {
+        assertThat(new Excludes(List.of(pattern)).matches(name)).isEqualTo(matches);
+    }
 }

@@ -11,8 +11,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,8 +26,9 @@ class ImportOnThreeNodesIT {
     @TempDir
     private Path folder;
 
-    @Test
-    void theNextLeaderContinuesTheImport() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"import", "offload"})
+    void theNextLeaderContinuesTheImport(String verb) throws Exception {
         Path share = Files.createDirectory(folder.resolve("share"));
         for (int i = 0; i < FILES; i++) {
             Files.writeString(share.resolve("f" + i), "%20000d".formatted(i));
@@ -34,11 +36,27 @@ class ImportOnThreeNodesIT {
         try (Nodes nodes = Nodes.start(folder, 3)) {
             int leader = nodes.leader(0);
             int other = (leader + 1) % 3;
-            String id = json(nodes.spillway(other, "import", share.toString(), "archive", "--rate", "50KB", "--json"))
+            if (verb.equals("offload")) {
+                nodes.spillway(other, "target", "add", "cold", "--type", "directory", "--path",
+                        folder.resolve("cold").toString(), "--pack-objects", "1");
+                nodes.spillway(other, "policy", "apply", "--yes", Files.writeString(folder.resolve("policy.yaml"), """
+                        apiVersion: spillway/v1
+                        policy: archive
+                        applies: { containers: [archive] }
+                        rules: [{ name: all, when: object.size > 0, then: { tier: cold } }]
+                        """).toString());
+            }
+            String id = json(
+                    nodes.spillway(other, "bucket", verb, share.toString(), "archive", "--rate", "50KB", "--json"))
                     .get("transfer").asText();
             Poll.awaitThat("some files have arrived", SOON,
-                    () -> json(nodes.spillway(other, "transfers", "show", id, "--json"))
-                            .at("/progress/copied/objects").asInt() > 10);
+                    () -> {
+                        JsonNode progress = json(nodes.spillway(other, "transfers", "show", id, "--json"))
+                                .get("progress");
+                        // An offload counts its files only behind the packs of a whole window.
+                        return progress.at("/copied/objects").asInt() > 10
+                                || progress.at("/done/bytes").asInt() > 1_000_000;
+                    });
 
             nodes.node(leader).kill();
             Poll.awaitThat("a new leader takes a change", SOON,

@@ -19,6 +19,7 @@ import io.spillway.system.command.CommandProcess;
 import io.spillway.system.services.ModelledService;
 import io.spillway.system.services.ServiceModel;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -156,5 +157,11 @@ class AzureTargetIT extends TierScenario {
         done(spillway("recall", BUCKET, "--prefix", "", "--yes", "--wait"));
         objects.keySet().forEach(key -> assertThat(head(key).storageClass()).isNull());
         everythingReads();
+    }
+
+    @Test
+    @Tag("faults")
+    void anOffloadStreamsAFileInParts() throws Exception {
+        offloadALargeFile();
     }
 }

@@ -268,4 +268,10 @@ class B2TierIT extends TierContract {
     private static String onOneLine(CommandProcess command) {
         return command.out().replaceAll("\\s+", " ");
     }
+
+    @Test
+    @Tag("faults")
+    void anOffloadStreamsAFileInParts() throws Exception {
+        offloadALargeFile();
+    }
 }

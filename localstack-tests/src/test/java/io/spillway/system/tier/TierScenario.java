@@ -6,6 +6,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -185,6 +186,26 @@ abstract class TierScenario {
                   - { name: notes stay, when: object.extension == "md", then: { hold: {} } }
                   - { name: cold, when: object.age > days(30), then: %s }
                 """.formatted(name, account, then));
+    }
+
+    /** Offloads a file that is large enough to go in parts, and reads it back. */
+    void offloadALargeFile() throws Exception {
+        appliance.close();
+        client.close();
+        launch = ApplianceProcess.Launch.on(data);
+        serveEmbedded();
+        byte[] film = random(70 * MIB, 9);
+        Path file = Files.write(Files.createDirectory(folder.resolve("share")).resolve("film.mov"), film);
+        Files.setAttribute(Files.setLastModifiedTime(file, FileTime.fromMillis(1)), "lastAccessTime",
+                FileTime.fromMillis(1));
+        addTarget();
+        done(spillway("policy", "apply", policy("{ tier: cold }"), "--yes"));
+
+        done(spillway("bucket", "offload", file.getParent(), BUCKET, "--wait"));
+
+        assertThat(localChunks()).isZero();
+        assertThat(packs()).hasSize(1);
+        assertThat(Arrays.mismatch(get("film.mov"), film)).isEqualTo(-1);
     }
 
     static Instant inAMonth() {

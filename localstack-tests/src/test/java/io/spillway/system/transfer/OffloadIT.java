@@ -9,10 +9,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.RunningAppliance;
+import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryptionRule;
+import software.amazon.awssdk.services.s3.model.Tag;
 
 import static io.spillway.system.transfer.Operator.objects;
 import static io.spillway.system.transfer.Operator.oldFile;
@@ -39,12 +42,12 @@ class OffloadIT {
 
     @BeforeAll
     static void start() throws Exception {
-        Launch launch = Launch.on(home.resolve("data"));
+        Launch launch = Launch.on(home.resolve("data")).with("metachunk.size=320KiB");
         appliance = EmbeddedAppliance.start(launch);
         operator = new Operator(launch.data());
         s3 = Operator.s3(appliance.s3(), ApplianceCredentials.of(launch.data()));
         operator.ask("target", "add", "cold", "--type", "directory", "--path", home.resolve("cold"), "--compression",
-                "on");
+                "on", "--encryption", "on");
     }
 
     @AfterAll
@@ -98,7 +101,7 @@ class OffloadIT {
 
     @Test
     void aLargeFileOfAnEncryptedBucketIsStreamedAndCanBeRecalled() throws Exception {
-        oldFile(share, "film", (65 << 20) + 1);
+        oldFile(share, "film", (12 << 20) + 1);
         s3.createBucket(request -> request.bucket("large"));
         s3.putBucketEncryption(request -> request.bucket("large").serverSideEncryptionConfiguration(it -> it.rules(
                 ServerSideEncryptionRule.builder()
@@ -135,6 +138,8 @@ class OffloadIT {
         assertThat(operator.refusal("bucket", "offload", share, "refused", "--every", "0s")).contains("1m to 1y");
         operator.ask("policy", "pause", "refused");
         assertThat(operator.refusal("bucket", "offload", share, "refused")).contains("spillway policy resume refused");
+        operator.apply("budget", OLD, "budget: { day: 1 GiB }");
+        assertThat(operator.refusal("bucket", "offload", share, "budget")).contains("remove that budget");
         assertThat(operator.ask("bucket", "source", "list").findValuesAsText("bucket")).doesNotContain("refused");
     }
 
@@ -155,6 +160,64 @@ class OffloadIT {
                 .isFalse();
         assertThat(findShare(operator.ask("bucket", "source", "remove", id))).isEmpty();
         assertThat(keys("weekly")).containsExactly("nas/file");
+    }
+
+    @Test
+    void folderRulesAreJudgedOnTheShareAsInTheSurvey() throws Exception {
+        for (String name : List.of("done/a", "done/deep/b", "done/.zfs/c", "done/skip.bak", "read/a", "read/b",
+                "written/a", "top")) {
+            oldFile(share, name, 1000 + name.length());
+        }
+        sh(share,
+                "touch -a read/b; echo x > written/new; ln -s a done/link; touch -d 2015-01-01 done/empty; ln done/a done/twin");
+        Path policy = operator.apply("projects",
+                "{ name: idle, when: folder(1).idle > days(365), then: { tier: cold } }");
+        CommandProcess survey = CommandProcess.within("policy", "survey", share, "--policy", policy, "--exclude",
+                "*.bak", "--json");
+        JsonNode surveyed = new ObjectMapper().readTree(survey.out()).requiredAt("/scenarios/0");
+
+        JsonNode due = offload("projects", "--exclude", "*.bak").requiredAt("/selection/due");
+
+        assertThat(keys("projects")).containsExactly("done/", "done/a", "done/deep/", "done/deep/b", "done/twin");
+        assertThat(List.of(due.get("objects"), due.get("bytes"))).containsExactly(surveyed.get("files"),
+                surveyed.get("bytes"));
+    }
+
+    @Test
+    void theOffloadedPartOfABusyFolderIsNotTakenForAnIdleFolder() throws Exception {
+        oldFile(share, "busy/cold", 1000);
+        sh(share, "echo x > busy/warm; touch -d 2015-01-01 busy");
+        operator.apply("partial", OLD + ", { name: over, when: folder(2).idle > days(730), then: { expire: {} } }",
+                "brake: 100%");
+        offload("partial/nas");
+        operator.ask("bucket", "import", share, "partial/whole", "--exclude", "warm", "--wait", "--yes");
+
+        operator.ask("policy", "run", "partial", "--wait");
+
+        assertThat(keys("partial")).containsExactly("nas/busy/", "nas/busy/cold");
+    }
+
+    @Test
+    void aChangedFileWhoseObjectIsHeldByItsTagIsNotUploaded() throws Exception {
+        oldFile(share, "file", 1000);
+        operator.apply("held", OLD + ", { name: legal, when: 'tag(\"case\") == \"7\"', then: { hold: {} } }");
+        operator.ask("bucket", "import", share, "held", "--wait");
+        s3.putObjectTagging(request -> request.bucket("held").key("file")
+                .tagging(it -> it.tagSet(Tag.builder().key("case").value("7").build())));
+        oldFile(share, "file", 2000);
+
+        assertThat(operator.findings(operator.exits(4, "bucket", "offload", share, "held", "--wait", "--overwrite")))
+                .contains("not-in-target file");
+    }
+
+    @Test
+    void anImportNamesALinkThatHasBecomeAFolder() throws Exception {
+        sh(share, "echo x > Drawings.txt; ln -s 2025 Drawings");
+        operator.ask("bucket", "import", share, "clash", "--wait");
+        sh(share, "rm Drawings; mkdir Drawings; echo x > Drawings/roof");
+
+        assertThat(operator.findings(operator.exits(4, "bucket", "import", share, "clash", "--wait")))
+                .containsExactly("different Drawings");
     }
 
     private Optional<JsonNode> findShare(JsonNode shares) {

@@ -70,13 +70,15 @@ record Operator(Path data) {
         return findings;
     }
 
-    void apply(String bucket, String rules) throws IOException {
-        ask("policy", "apply", Files.writeString(Files.createTempFile(data.getParent(), "policy", ".yaml"), """
+    Path apply(String bucket, String rules, String... moreLines) throws IOException {
+        Path file = Files.writeString(Files.createTempFile(data.getParent(), "policy", ".yaml"), """
                 apiVersion: spillway/v1
                 policy: %s
                 applies: { containers: [%s] }
                 rules: [%s]
-                """.formatted(bucket, bucket, rules)), "--yes");
+                """.formatted(bucket, bucket, rules) + String.join("\n", moreLines));
+        ask("policy", "apply", file, "--yes");
+        return file;
     }
 
     static String id(JsonNode job) {

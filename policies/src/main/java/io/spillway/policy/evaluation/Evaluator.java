@@ -52,7 +52,8 @@ public final class Evaluator {
         Optional<Rule> deciding = byTruth.getOrDefault(Truth.TRUE, List.of()).stream()
                 .filter(rule -> switch (rule.precedence()) {
                     case RETAIN -> false;
-                    case EXPIRE -> version.policy().retention(facts, instant).isEmpty();
+                    case EXPIRE -> version.policy().retention(facts, instant).isEmpty()
+                            && !(facts.hasPartialFolders() && version.policy().expiryNeedsFolders(rule));
                     case HOLD, PLACEMENT -> true;
                 }).min(
                         Comparator.comparing(Rule::precedence));

@@ -1,6 +1,7 @@
 package io.spillway.policy.fact;
 
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,6 +33,8 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
         List<Instant> reads, Map<Integer, Folder> folders) {
     /** The number of recent reads that are recorded per version. They fit one row. */
     public static final int MAX_READS = 100;
+    /** No rule can name this depth, so its entry in {@link #folders} marks the other entries as partial. */
+    private static final int PARTIAL_MARK = 0;
 
     /** The policy-language name of a version's position among the versions of its key. */
     public static final String VERSION_POSITION = "object.versions";
@@ -142,6 +145,17 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
     public Facts withFolders(Map<Integer, Folder> byDepth) {
         return new Facts(account, container, key, size, created, lastRead, tags, lockedUntil, place, mtime, metadata,
                 reads, byDepth);
+    }
+
+    /** Adds folders whose further files are on a share. No rule may delete an object by their totals. */
+    public Facts withPartialFolders(Map<Integer, Folder> byDepth) {
+        Map<Integer, Folder> marked = new HashMap<>(byDepth);
+        marked.put(PARTIAL_MARK, new Folder("", null, null, null));
+        return withFolders(marked);
+    }
+
+    public boolean hasPartialFolders() {
+        return folders.containsKey(PARTIAL_MARK);
     }
 
     public Optional<Folder> folder(int depth) {

@@ -1,11 +1,14 @@
 package io.spillway.transfer.bucket;
 
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -161,11 +164,28 @@ public final class Bucket {
 
     /** Counts the current objects under the prefix that the source lacks. */
     public void countExtra(Tally compared) throws ObjectStoreException {
+        countExtra(compared, _ -> {});
+    }
+
+    /** @param clashes gets the name of each object with content that also has keys below it, as a folder would */
+    public void countExtra(Tally compared, Consumer<String> clashes) throws ObjectStoreException {
+        // Keys are sorted, so this holds the earlier keys that are prefixes of the current one.
+        Deque<String> open = new ArrayDeque<>();
         long objects = -compared.get(Count.SHARED).objects();
         long bytes = -compared.get(Count.SHARED).bytes();
         Optional<String> after = Optional.of("");
         while (after.isPresent()) {
             Listing page = list(after.get());
+            for (ObjectStat object : page.objects()) {
+                String key = object.ref().key().value();
+                open.removeIf(earlier -> !key.startsWith(earlier));
+                if (!open.isEmpty() && key.charAt(open.element().length()) == '/') {
+                    clashes.accept(open.pop().substring(request.prefix().length()));
+                }
+                if (object.size() > 0 && !key.endsWith("/")) {
+                    open.push(key);
+                }
+            }
             objects += page.objects().size();
             bytes += page.objects().stream().mapToLong(ObjectStat::size).sum();
             after = page.next();

@@ -67,6 +67,11 @@ public record Forecast(List<PolicyVersion> policies, InstantSource clock, Import
         effectOf(facts).ifPresent(effect -> tally.add(effect, new Tally.Amount(1, facts.sizeKnown().orElse(0))));
     }
 
+    public boolean holds(Facts facts) {
+        return policies.stream().anyMatch(policy -> Evaluator.evaluate(policy, facts, clock.instant()).action()
+                .filter(Action.Hold.class::isInstance).isPresent());
+    }
+
     public boolean expires(Facts facts) {
         return effectOf(facts).filter(Effect::expires).isPresent();
     }

@@ -2,6 +2,7 @@ package io.spillway.transfer.folder;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,8 @@ public final class FolderImport implements Transfer {
     private static final int GROUP_OTHER_READ_SEARCH = 0055;
     /** A worker reads a batch's files sequentially, so larger batches would not hide a share's latency. */
     private static final int BATCH_FILES = 128;
+    /** Clashes are held in memory. The next import reports further ones. */
+    private static final int MAX_CLASHES = 1000;
 
     final TransferRequest request;
     final Bucket bucket;
@@ -81,14 +84,22 @@ public final class FolderImport implements Transfer {
                 notices.add(
                         new Notice("To keep the owners, modes and times of all folders, add --all-folders.", false));
             }
-            if (!FileAcls.select(new Xattrs(allowed.open(folder)).readAll()).isEmpty()) {
-                notices.add(new Notice("The ACL of " + folder.path()
-                        + " itself is not copied; set it on the folder to which you export.", false));
-            }
         } catch (IOException e) {
             throw new TransferException.Refused(unreadable(e));
         }
+        notices.addAll(checkRootAcl());
         return notices;
+    }
+
+    public List<Notice> checkRootAcl() throws TransferException {
+        try {
+            return FileAcls.select(new Xattrs(allowed.open(folder)).readAll()).isEmpty()
+                    ? List.of()
+                    : List.of(new Notice("The ACL of " + folder.path()
+                            + " itself is not copied; set it on the folder to which you export.", false));
+        } catch (IOException e) {
+            throw new TransferException.Refused(unreadable(e));
+        }
     }
 
     private String unreadable(IOException e) {
@@ -205,7 +216,15 @@ public final class FolderImport implements Transfer {
 
     @Override
     public void finishComparison(Tally compared) throws ObjectStoreException {
-        bucket.countExtra(compared);
+        bucket.countExtra(compared, name -> {
+            // A clash among the objects of other clients is no fault of this import.
+            if (compared.findings().size() < MAX_CLASHES && name.indexOf('\0') < 0
+                    && !("/" + name + "/").contains("/../")
+                    && Files.exists(FileNames.path(folder.path() + "/" + name), LinkOption.NOFOLLOW_LINKS)) {
+                compared.report(Kind.DIFFERENT, name, "the bucket has a file and a folder of this name, and an export"
+                        + " cannot write both; rename or delete the older one in the bucket");
+            }
+        });
     }
 
     /** Files that share one page of the bucket, their syncs and one log command. */

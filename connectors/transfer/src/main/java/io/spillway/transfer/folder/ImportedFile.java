@@ -274,6 +274,10 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
             }
             tally.add(job.writer.isWrittenByThisJob(object.get()) ? Count.COPIED : Count.UNCHANGED, file.length());
         } else if (offloadMove.isPresent() && file.length() > 0 && mayWrite(file)) {
+            if (!tags(object).pairs().isEmpty() && job.forecast.holds(facts().withTags(tags(object).pairs()))) {
+                tally.report(Kind.UNWRITABLE, name(), "a rule holds its object on the premises");
+                return;
+            }
             try (BucketWriter.Write write = job.writer.begin(file.length(), 0);
                     SourceFile source = SourceFile.open(entry.path(), file)) {
                 job.direct.uploadAlone(offloadMove.get(), write, putRequest(file, source), history(file), source,

@@ -146,6 +146,8 @@ public final class OffloadedShares {
         if (!share.nextRun().orElseThrow().isAfter(host.clock().instant()) && jobs.list().stream()
                 .noneMatch(job -> job.request().hasSameEnds(request) && !job.state().isOver()
                         && job.state() != JobState.READY)) {
+            // From here on, the share's own alarm reports the last job's failure.
+            jobs.alarm(share.last().id(), Optional.empty());
             record(jobs.plan(withTerms(request, Optional.empty(), /* scheduled= */ true), Map.of(),
                     share.last().rate()), /* starts= */ true);
         }

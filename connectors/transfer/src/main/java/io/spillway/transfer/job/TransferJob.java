@@ -139,8 +139,20 @@ public record TransferJob(String id, TransferRequest request, Instant begun, Job
 
     /** How many findings mean that the copy lacks something. The copy and the comparison can both list one file. */
     public long problems() {
-        return found().entrySet().stream().filter(found -> found.getKey().isProblem()).mapToLong(Map.Entry::getValue)
-                .sum();
+        return reportedPhases().stream().mapToLong(this::problemsOf).sum();
+    }
+
+    /** Returns the {@link #problems} without the comparison's second finding for each file that was not copied. */
+    public long failedItems() {
+        Tally copy = progress.of(Phase.COPY);
+        long notCopied = copy.get(Count.TOTAL).objects() - copy.get(Count.COPIED).objects()
+                - copy.get(Count.UNCHANGED).objects();
+        return problems() - Math.clamp(notCopied, 0, Math.min(problemsOf(Phase.COPY), problemsOf(Phase.COMPARE)));
+    }
+
+    private long problemsOf(Phase phase) {
+        return progress.of(phase).found().entrySet().stream().filter(found -> found.getKey().isProblem())
+                .mapToLong(Map.Entry::getValue).sum();
     }
 
     @Override

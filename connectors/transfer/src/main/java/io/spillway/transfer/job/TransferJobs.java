@@ -243,7 +243,7 @@ public final class TransferJobs extends JobRunner<TransferJob> {
         }
     }
 
-    private void alarm(String id, Optional<String> message) {
+    void alarm(String id, Optional<String> message) {
         alarms.accept("transfer " + id, message);
     }
 }

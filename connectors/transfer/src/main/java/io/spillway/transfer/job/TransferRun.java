@@ -132,8 +132,10 @@ final class TransferRun {
         compareAndBackUp(transfer);
         Tally compared = new Tally().addAll(progress.of(Phase.COMPARE));
         transfer.finishComparison(compared);
-        run.checkpoint(now -> now.with(progress.at(progress.cursor(), compared, Duration.ZERO, 0))
-                .withState(JobState.DONE));
+        run.checkpoint(now -> {
+            store.append(job.id(), Phase.COMPARE, JobStore.listed(progress.of(Phase.COMPARE)), compared.findings());
+            return now.with(progress.at(progress.cursor(), compared, Duration.ZERO, 0)).withState(JobState.DONE);
+        });
         LOG.info("transfer {} from {} to {} is {}", job.id(), job.request().source(), job.request().destination(),
                 run.job().state().label());
     }

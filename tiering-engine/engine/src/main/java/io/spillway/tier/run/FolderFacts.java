@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.OffloadedPrefixes;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
@@ -43,6 +44,7 @@ public final class FolderFacts {
     private final Map<String, Optional<Folder>> cachedFolders = new HashMap<>();
     /** Caches the folder totals that {@link #candidateFilter} computed, so that the walk need not recompute them. */
     private final Map<String, Folder> precomputedFolderTotals = new HashMap<>();
+    private OffloadedPrefixes offloaded = new OffloadedPrefixes(List.of());
 
     public FolderFacts(Candidates candidates, ContainerEntry container, Policy... policies) {
         this(candidates, container, Instant.MAX, policies);
@@ -88,6 +90,8 @@ public final class FolderFacts {
             candidates.folders(container.ref(), List.copyOf(wanted), query)
                     .forEach(folder -> cachedFolders.put(folder.prefix(), Optional.of(folder)));
             wanted.forEach(prefix -> cachedFolders.putIfAbsent(prefix, Optional.empty()));
+            // An offload marks its prefix before its first object, so this is read after the totals.
+            offloaded = candidates.offloadedPrefixes(container.ref());
         }
     }
 
@@ -109,7 +113,9 @@ public final class FolderFacts {
             prefix.flatMap(name -> cachedFolders.getOrDefault(name, Optional.empty()))
                     .ifPresent(folder -> folders.put(depth, folder));
         }
-        return facts.withFolders(folders);
+        return prefixes(key).anyMatch(offloaded::overlaps)
+                ? facts.withPartialFolders(folders)
+                : facts.withFolders(folders);
     }
 
     private Stream<String> prefixes(String key) {

@@ -22,6 +22,7 @@ import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.registry.OffloadedPrefixes;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.RuleCount;
 import io.spillway.cluster.api.transition.Candidates;
@@ -103,6 +104,11 @@ class PolicyRunTest {
         @Override
         public List<ContainerEntry> withLifecycle() {
             return directory.withLifecycle();
+        }
+
+        @Override
+        public OffloadedPrefixes offloadedPrefixes(ContainerRef container) throws ObjectStoreException {
+            return directory.offloadedPrefixes(container);
         }
 
         @Override

@@ -17,7 +17,7 @@ public enum FormatLevel {
      * Timelines that reveal a clone or a revert, and a history in commit order and at both sites, with notes on waves,
      * wrong clocks and destroyed versions. Imports and recalls commit in batches, imports write straight into packs,
      * and open intents have an index. Attributes are compact, backups are compressed, and each bucket keeps the sums of
-     * its moves and packs.
+     * its moves and packs. Offloads select files, stream them to a target, and remember their shares.
      */
     V26(26);
 

@@ -19,6 +19,7 @@ import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.registry.OffloadedPrefixes;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.policy.fact.Facts.Rank;
 import io.spillway.policy.fact.Folder;
@@ -74,6 +75,9 @@ public interface Candidates {
      * the end.
      */
     List<String> folderPrefixes(ContainerRef container, int depth, Optional<String> after) throws ObjectStoreException;
+
+    /** Returns the prefixes under which {@link #folders} misses the files that stayed on a share. */
+    OffloadedPrefixes offloadedPrefixes(ContainerRef container) throws ObjectStoreException;
 
     /** Returns the container's object count, last change time and policy scan checkpoints. */
     Standing scanState(ContainerRef container) throws ObjectStoreException;

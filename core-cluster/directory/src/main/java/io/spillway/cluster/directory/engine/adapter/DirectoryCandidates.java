@@ -16,6 +16,7 @@ import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.OffloadedPrefixes;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
@@ -100,6 +101,11 @@ public final class DirectoryCandidates implements Candidates {
         return router.read(container, ContainerReads::outlines).stream()
                 .<Outlines>map(part -> () -> router.read(container, reads -> reads.outlinesWithMetadata(part)))
                 .toList();
+    }
+
+    @Override
+    public OffloadedPrefixes offloadedPrefixes(ContainerRef container) throws ObjectStoreException {
+        return OffloadedPrefixes.in(router.read(container, ContainerReads::documents));
     }
 
     @Override
