@@ -117,6 +117,14 @@ public class TransferController {
         return TransferAnswers.of(requests.plan(RequestNamespace.current(), wanted));
     }
 
+    /** Plans an export that puts files back into their share, and replaces nothing. It starts when it is resumed. */
+    @Post("/put-backs")
+    @Needs(Role.OPERATOR)
+    TransferAnswer planPutBack(@Body TransferRequests.WantedPutBack wanted)
+            throws Refused, JobRefusedException, ObjectStoreException {
+        return TransferAnswers.of(requests.plan(RequestNamespace.current(), wanted));
+    }
+
     /** The folders that may be named here. Only a local command or the configuration changes them. */
     @Get("/transfer-folders")
     @Needs(Role.VIEWER)

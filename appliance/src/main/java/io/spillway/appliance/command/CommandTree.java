@@ -86,6 +86,7 @@ final class CommandTree {
                             new Branch("source", SourceCommand::new),
                             new Branch("export", ExportCommand::new),
                             new Branch("free-source", FreeSourceCommand::new),
+                            new Branch("put-back", PutBackCommand::new),
                             new Branch("mount", MountCommand::new),
                             new Branch("protection", ProtectionCommand::new),
                             new Branch("history", HistoryCommand::new),

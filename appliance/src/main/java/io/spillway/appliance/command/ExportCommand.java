@@ -33,7 +33,7 @@ final class ExportCommand extends ConsoleCommand implements Callable<Integer> {
     private String destination = "";
 
     @Mixin
-    private final TransferOptions transfer = new TransferOptions();
+    private final TransferOptions transfer = new TransferOptions.Replacing();
 
     @Override
     public Integer call() throws Exception {

@@ -72,7 +72,7 @@ final class ImportCommand extends ConsoleCommand implements Callable<Integer> {
     private boolean retainFromMtime;
 
     @Mixin
-    private final TransferOptions transfer = new TransferOptions();
+    private final TransferOptions transfer = new TransferOptions.Replacing();
 
     @Override
     public Integer call() throws Exception {

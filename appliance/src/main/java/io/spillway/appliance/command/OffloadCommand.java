@@ -38,7 +38,7 @@ final class OffloadCommand extends ConsoleCommand implements Callable<Integer> {
     private boolean includeSnapshots;
 
     @Mixin
-    private final TransferOptions transfer = new TransferOptions();
+    private final TransferOptions transfer = new TransferOptions.Replacing();
 
     @Override
     public Integer call() throws Exception {

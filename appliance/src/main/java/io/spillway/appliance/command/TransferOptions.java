@@ -40,7 +40,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What {@code import} and {@code export} share: their options, and the way from the plan to the report. */
-final class TransferOptions {
+sealed class TransferOptions {
     @Option(names = "--plan", description = "Only show the plan; copy nothing.")
     private boolean planOnly;
 
@@ -65,15 +65,6 @@ final class TransferOptions {
                     + " (scratch/old). May be repeated.")
     private List<String> excludes = new ArrayList<>();
 
-    @Option(names = "--overwrite", description = "Also replace what is newer at the destination.")
-    private boolean overwrite;
-
-    @Option(names = "--checksum",
-            description = "Read the folder's files to compare their contents, not only sizes and times, with the"
-                    + " checksums in the bucket's metadata. From S3,"
-                    + " download twice what has no usable ETag or checksum.")
-    private boolean checksum;
-
     @Mixin
     private final Confirmation confirmation = new Confirmation();
 
@@ -82,6 +73,25 @@ final class TransferOptions {
 
     @Mixin
     private final AnswerOptions answer = new AnswerOptions();
+
+    /** Adds the options of the transfers that replace what has changed. */
+    static final class Replacing extends TransferOptions {
+        @Option(names = "--overwrite", description = "Also replace what is newer at the destination.")
+        private boolean overwrite;
+
+        @Option(names = "--checksum",
+                description = "Read the folder's files to compare their contents, not only sizes and times, with the"
+                        + " checksums in the bucket's metadata. From S3,"
+                        + " download twice what has no usable ETag or checksum.")
+        private boolean checksum;
+
+        @Override
+        Map<String, Object> toRequestFields(String bucketAndPrefix) {
+            Map<String, Object> fields = super.toRequestFields(bucketAndPrefix);
+            fields.putAll(Map.of("overwrite", overwrite, "checksum", checksum));
+            return fields;
+        }
+    }
 
     /** Whether the appliance is found through its data directory, and so runs on this machine. */
     boolean isLocal() {
@@ -92,7 +102,7 @@ final class TransferOptions {
     Map<String, Object> toRequestFields(String bucketAndPrefix) {
         String[] parts = bucketAndPrefix.replaceFirst("^s3://", "").split("/", 2);
         return new HashMap<>(Map.of("bucket", parts[0], "prefix", parts.length > 1 ? parts[1] : "", "rate", rate,
-                "exclude", excludes, "overwrite", overwrite, "checksum", checksum));
+                "exclude", excludes));
     }
 
     /** Names a folder of this machine in a request, with a grant for it if the caller can read the master key. */

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AllowedFoldersAnswer;
@@ -98,6 +99,14 @@ public final class TransferRequests {
             @Nullable String account, @Nullable Long rate, @Nullable List<String> exclude, @Nullable Boolean overwrite,
             @Nullable Boolean checksum, @Nullable Boolean includeSnapshots, @Nullable String every,
             @Nullable String grant) {}
+
+    /**
+    * Puts the files of {@code bucket} under {@code prefix} back into the share whose root is {@code folder}. {@code path}
+    * selects a file or folder relative to that root. The other fields are as for an import.
+    */
+    @Serdeable
+    public record WantedPutBack(@Nullable String bucket, @Nullable String prefix, @Nullable String folder,
+            @Nullable String path, @Nullable Long rate, @Nullable List<String> exclude, @Nullable String grant) {}
 
     public TransferRequests(TransferJobs jobs, FreeJobs freeJobs, Transfers transfers, RegistryDirectory directory,
             Path masterKey) {
@@ -206,6 +215,32 @@ public final class TransferRequests {
         } catch (TransferException e) {
             throw new Refused(String.valueOf(e.getMessage()));
         }
+    }
+
+    public TransferJob plan(NamespaceName namespace, WantedPutBack wanted)
+            throws Refused, JobRefusedException, ObjectStoreException {
+        directory.levels().require(FormatLevel.V26, "put-back");
+        ContainerName bucket = parseBucket(namespace, wanted.bucket());
+        AccountName account = directory.findContainer(bucket)
+                .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket)).account();
+        String folder = requireField("folder", wanted.folder());
+        var route = new Route.ToFolder(
+                transfers.putBackDestinations().admit(folder, verifyFolderGrant(wanted.grant(), folder)));
+        return jobs.plan(
+                new TransferRequest(route, account, bucket, validatePrefix(wanted.prefix()),
+                        validateExcludes(wanted.exclude()), Set.of(), Optional.empty(),
+                        Optional.of(normalizePath(Objects.requireNonNullElse(wanted.path(), "")))),
+                Map.of(), validateRate(wanted.rate()));
+    }
+
+    private static String normalizePath(String path) throws Refused {
+        List<String> segments = Stream.of(path.split("/", -1))
+                .filter(segment -> !segment.isEmpty() && !segment.equals(".")).toList();
+        if (path.startsWith("/") || segments.contains("..") || path.length() > MAX_TEXT) {
+            throw new Refused(
+                    "the path must be relative to the root of the share, without \"..\", such as projects/2019");
+        }
+        return String.join("/", segments);
     }
 
     /** Validates a rate limit and returns it in bytes per second; 0 means unlimited. */

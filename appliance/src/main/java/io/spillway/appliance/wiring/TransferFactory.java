@@ -80,6 +80,7 @@ final class TransferFactory {
         var transfers = new Transfers(cluster.store(), cluster.imports(), cluster.batchReads(), tiering,
                 allowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
                 allowedFolders(TransferConfiguration.EXPORT_FOLDERS, configuration.transfer().exportFolders(), own),
+                freeJobs,
                 // Two jobs together take at most half of the store's write buffers.
                 switch (configuration.node().profile()) {
                     case SMALL -> 16;

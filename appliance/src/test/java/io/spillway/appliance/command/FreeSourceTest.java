@@ -130,6 +130,33 @@ class FreeSourceTest {
     }
 
     @Test
+    @Tag("slow")
+    void filesArePutBackFromTheQuarantineWithoutTheTargetAndAreNotFreedAgain() throws Exception {
+        write("early/one", "early/two", "single", "late/file");
+        Object inode = Files.getAttribute(share.resolve("single"), "unix:ino");
+        offload();
+        FreeJobAnswer job = free(ExitCode.DONE, "--grace", "2m");
+        List<Path> packs = findInTarget(".pack");
+        for (Path pack : packs) {
+            Files.move(pack, Path.of(pack + ".away"));
+        }
+        succeed("bucket", "put-back", bucket, share, "early", "--wait");
+        succeed("bucket", "put-back", bucket, share, "single", "--wait");
+        for (Path pack : packs) {
+            Files.move(Path.of(pack + ".away"), pack);
+        }
+        assertThat(Files.getAttribute(share.resolve("single"), "unix:ino")).isEqualTo(inode);
+        assertThat(endGrace(job).deleted().files()).isOne();
+
+        succeed("bucket", "put-back", bucket, share, "--wait");
+
+        assertThat(listFiles(share)).containsExactlyInAnyOrder("early/one", "early/two", "single", "late/file");
+        assertThat(call(FreeCalls.freedSpace())).noneMatch(freed -> freed.bucket().equals(bucket) && freed.bytes() > 0);
+        offload();
+        assertThat(kept(free(ExitCode.DONE, "--grace", "0s")).values()).hasSize(4).containsOnly("recently_read");
+    }
+
+    @Test
     void nothingMovesWithoutRehearsalGrantAndConfirmation() throws Exception {
         share = Files.createDirectory(folder.resolve("not-granted"));
         write("file");

@@ -37,6 +37,8 @@ public final class Tally {
         SHARED,
         /** Current objects of the bucket whose keys the source lacks. */
         EXTRA,
+        /** Files that a put-back has read from the bucket, which are part of {@link #COPIED}. */
+        FETCHED,
         /** Files that an offload selects, whether or not the bucket has them already. */
         DUE,
         /** Files and links that an offload leaves on the share, because no rule would tier them. */

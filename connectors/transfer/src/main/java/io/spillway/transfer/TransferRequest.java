@@ -17,12 +17,13 @@ import io.spillway.line.meter.Wait;
  * @param prefix of the keys in the bucket; empty, or ending in a slash
  * @param excludes patterns of names to leave out, see {@link Excludes}
  * @param offload present if an import of a folder copies only the files that are due
+ * @param putBackPath present if an export replaces nothing: the file or folder to put back, or the empty text for all
  */
 public record TransferRequest(Route route, AccountName account, ContainerName bucket, String prefix,
-        List<String> excludes, Set<Option> options, Optional<Offload> offload) {
+        List<String> excludes, Set<Option> options, Optional<Offload> offload, Optional<String> putBackPath) {
     public TransferRequest(Route route, AccountName account, ContainerName bucket, String prefix, List<String> excludes,
             Set<Option> options) {
-        this(route, account, bucket, prefix, excludes, options, Optional.empty());
+        this(route, account, bucket, prefix, excludes, options, Optional.empty(), Optional.empty());
     }
 
     public TransferRequest {
@@ -70,7 +71,7 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
     }
 
     public TransferRequest with(Offload terms) {
-        return new TransferRequest(route, account, bucket, prefix, excludes, options, Optional.of(terms));
+        return new TransferRequest(route, account, bucket, prefix, excludes, options, Optional.of(terms), putBackPath);
     }
 
     /** Returns the kind of job: import, export or offload. */
@@ -123,7 +124,7 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
     /** Whether both copy between the same two places, whatever their options. */
     public boolean hasSameEnds(TransferRequest other) {
         return source().equals(other.source()) && destination().equals(other.destination())
-                && endpoint().equals(other.endpoint());
+                && endpoint().equals(other.endpoint()) && putBackPath.equals(other.putBackPath);
     }
 
     /** Returns the endpoint of an S3 source other than AWS. */
@@ -136,7 +137,7 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
         return switch (route) {
             case Route.FromFolder(Folder folder) -> folder.path();
             case Route.FromS3 s3 -> "s3://" + joinBucketAndPrefix(s3.bucket(), s3.prefix());
-            case Route.ToFolder _ -> joinBucketAndPrefix(bucket.value(), prefix);
+            case Route.ToFolder _ -> joinBucketAndPrefix(bucket.value(), prefix + putBackPath.orElse(""));
         };
     }
 

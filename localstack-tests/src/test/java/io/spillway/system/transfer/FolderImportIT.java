@@ -260,6 +260,30 @@ class FolderImportIT {
     }
 
     @Test
+    void aPutBackRestoresOnlyWhatIsMissingBelowItsPath() throws Exception {
+        oldFile(share, "team-b/other", 1);
+        operator.ask("import", AttributeTree.create(share), "back/share", "--all-folders", "--wait");
+        sh(share, "rsync -aHAXS ./ " + out + "; rm -r team team-b tool");
+        Instant begun = Instant.now().minusSeconds(1);
+
+        assertThat(operator.refusal("bucket", "put-back", "back/share", share, "tea")).contains("neither a file nor");
+        assertThat(operator.refusal("bucket", "put-back", "back/share", share, "../x")).contains("must be relative");
+        operator.ask("bucket", "put-back", "back/share", share, "./team/plain/", "--wait");
+        operator.ask("bucket", "put-back", "back/share", share, "tool", "--wait");
+        assertThat(sh(share, "find team* tool -type f; stat -c %a team").lines()).containsExactly("team/plain/note",
+                "tool", "770");
+        assertThat(((FileTime) Files.getAttribute(share.resolve("tool"), "lastAccessTime")).toInstant()).isAfter(begun);
+
+        for (Path tree : List.of(share, out)) {
+            sh(tree, "echo older > unrelated; touch -d 2001-01-01 unrelated; chmod 711 z");
+        }
+        sh(share, "rm -r team");
+        JsonNode all = operator.ask("bucket", "put-back", "back/share", share, "--wait");
+        assertThat(operator.findings(all)).containsExactly("kept unrelated");
+        AttributeTree.assertSame(out, share);
+    }
+
+    @Test
     void aPrivateFolderStaysPrivate() throws Exception {
         sh(share, "mkdir -m 755 open; mkdir -m 700 private; echo 1 | tee open/a private/b; chmod 755 . " + out);
         assertThat(objects(operator.ask("import", share, "modes", "--wait"), "/progress/copied")).isEqualTo(3);

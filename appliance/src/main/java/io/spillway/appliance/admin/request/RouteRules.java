@@ -19,7 +19,7 @@ record RouteRules(String method, String path) {
             "policies/*/runs/*/settle",
             "policies/check",
             "policies/from-lifecycle", "policies/lifecycles/pause", "policies/runs/*/settle", "policy-plans",
-            "recall-jobs",
+            "put-backs", "recall-jobs",
             "recall-jobs/*/cancel", "recall-jobs/*/pause", "recall-jobs/*/resume", "recalls", "recovery/checks",
             "rollbacks/*/cancel",
             "simulations",

@@ -37,6 +37,10 @@ public final class TransferCalls {
         return Call.post(TransferAnswer.class, "/v1/exports").with(fields);
     }
 
+    public static Call<TransferAnswer> planPutBack(Map<String, ?> fields) {
+        return Call.post(TransferAnswer.class, "/v1/put-backs").with(fields);
+    }
+
     public static Call<TransferAnswer[]> list() {
         return Call.get(TransferAnswer[].class, "/v1/transfers");
     }

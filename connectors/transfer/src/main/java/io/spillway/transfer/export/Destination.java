@@ -1,6 +1,7 @@
 package io.spillway.transfer.export;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.file.FileTrees;
@@ -24,13 +26,15 @@ import io.spillway.transfer.folder.Xattrs;
 
 /** The folder of an export, and the folders that the export creates in it. Thread-safe. */
 final class Destination {
-    /** The workers of all jobs use the same temporary name for a folder. */
+    /** Several workers, also of different jobs, use the same temporary name for a folder. */
     private static final List<Object> CREATION_LOCKS = Stream.generate(Object::new).limit(64).toList();
 
     private final Path root;
     private final Set<Path> ownFolders;
     private final FolderObjects folderObjects;
     private final HardLinks links;
+    private final String source;
+    private final Optional<PutBack> putBack;
     private final int permissions;
     private final int permissionsWithoutAcl;
     private final boolean sharesSyncs;
@@ -44,7 +48,10 @@ final class Destination {
      * @param ownFolders the appliance's own folders, which may lie inside the root
      * @param source tells this export from others to the same root
      */
-    Destination(Path root, Set<Path> ownFolders, String source, FolderObjects folderObjects) throws IOException {
+    Destination(Path root, Set<Path> ownFolders, String source, FolderObjects folderObjects, Optional<PutBack> putBack)
+            throws IOException {
+        this.source = source;
+        this.putBack = putBack;
         this.root = root;
         this.ownFolders = ownFolders;
         this.folderObjects = folderObjects;
@@ -64,6 +71,23 @@ final class Destination {
         return root;
     }
 
+    int permissions() {
+        return permissions;
+    }
+
+    Optional<PutBack> putBack() {
+        return putBack;
+    }
+
+    /**
+     * The name is deterministic, so that a resumed job removes what a crash left. Put-backs of a folder and of a file in it
+     * may run together, and must not publish each other's unfinished files.
+     */
+    String temporaryName(Path path) {
+        String owner = putBack.isPresent() ? "/" + source : "";
+        return ".spillway-" + UUID.nameUUIDFromBytes((FileNames.name(path) + owner).getBytes(StandardCharsets.UTF_8));
+    }
+
     HardLinks links() {
         return links;
     }
@@ -74,7 +98,7 @@ final class Destination {
     }
 
     ExportedFile resolve(String name, ObjectStat object) {
-        return new ExportedFile(root, permissions, name, object);
+        return new ExportedFile(this, name, object);
     }
 
     /** Returns whether the path lies in a folder that only the appliance may fill. */
@@ -118,7 +142,7 @@ final class Destination {
 
     private void create(OpenFolder parent, Path folder, Optional<ExportedFile> stored, ExportedFile file)
             throws IOException {
-        String temporary = ExportedFile.temporaryName(folder);
+        String temporary = temporaryName(folder);
         synchronized (CREATION_LOCKS.get(Math.floorMod(folder.hashCode(), CREATION_LOCKS.size()))) {
             if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
                 return;
@@ -128,6 +152,7 @@ final class Destination {
             try (OpenFolder created = OpenFolder.open(folder.resolveSibling(temporary))) {
                 initialize(created.handle(), stored, file);
                 parent.renameWithoutReplacing(temporary, folder);
+                putBack.ifPresent(job -> job.recordCreated(folder));
             } catch (IOException e) {
                 Files.deleteIfExists(parent.handle().resolve(temporary));
                 throw e;

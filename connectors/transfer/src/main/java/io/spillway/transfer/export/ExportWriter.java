@@ -87,7 +87,8 @@ final class ExportWriter implements Closeable {
     }
 
     /**
-     * Gives all files their names, durably. After a failure, none of them counts as written.
+     * Gives all files their names, durably. After a failure, none of them counts as written. A put-back fails
+     * rather than replace any file.
      *
      * @param keepNewer whether to fail rather than replace a file that a user has changed while the batch was written
      */
@@ -101,6 +102,10 @@ final class ExportWriter implements Closeable {
             Path folder = enter(files.getKey()).handle();
             Map<Path, Boolean> realFolders = new HashMap<>(Map.of(files.getKey(), true));
             for (ExportedFile file : files.getValue()) {
+                if (destination.putBack().isPresent()) {
+                    enter(files.getKey()).renameWithoutReplacing(file.temporaryName(), file.path());
+                    continue;
+                }
                 if (keepNewer && file.existing(realFolders).filter(file::isOlderThan).isPresent()) {
                     throw new IOException("it was modified during the export; --overwrite replaces it");
                 }

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.stream.IntStream;
 
 import io.spillway.cluster.api.object.ObjectContent;
@@ -30,7 +29,6 @@ import io.spillway.transfer.folder.ForeignEntry;
 import io.spillway.transfer.folder.Posix;
 import org.jspecify.annotations.Nullable;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.temporal.ChronoField.NANO_OF_SECOND;
 
 /**
@@ -46,16 +44,18 @@ public final class ExportedFile {
     private final int type;
     private final ExportedAttributes attributes;
     private final Instant modified;
-    private Instant accessed;
+    private final Instant accessed;
+    private final Destination destination;
     private @Nullable String temporaryName;
 
     /**
      * Describes the file of an object.
      *
      * @param name accepted by {@link #invalidPathReason}
-     * @param rootPermissions of the export's folder, for whatever has none recorded
      */
-    ExportedFile(Path root, int rootPermissions, String name, ObjectStat object) {
+    ExportedFile(Destination destination, String name, ObjectStat object) {
+        this.destination = destination;
+        Path root = destination.root();
         path = FileNames.isAscii(name)
                 ? root.resolve(name)
                 : segments(name).stream().reduce(root, FileNames::resolve, Path::resolve);
@@ -64,9 +64,9 @@ public final class ExportedFile {
         boolean link = (metadata.isLink() && object.size() > 0 && object.size() < Posix.PATH_MAX)
                 || foreign(object.ref().key().value(), object).filter(entry -> !entry.isFolder()).isPresent();
         type = name.endsWith("/") ? FileStatus.FOLDER : link ? FileStatus.LINK : FileStatus.FILE;
-        attributes = new ExportedAttributes(object, metadata, type, rootPermissions);
+        attributes = new ExportedAttributes(object, metadata, type, destination.permissions());
         modified = metadata.modified().orElse(object.modified());
-        accessed = metadata.accessed().orElse(modified);
+        accessed = destination.putBack().map(PutBack::now).or(metadata::accessed).orElse(modified);
     }
 
     static Optional<ForeignEntry> foreign(String name, ObjectStat object) {
@@ -115,16 +115,11 @@ public final class ExportedFile {
         return folder;
     }
 
-    /** The temporary name is deterministic, so that a resumed job removes what a crash left. */
     String temporaryName() {
         if (temporaryName == null) {
-            temporaryName = temporaryName(path);
+            temporaryName = destination.temporaryName(path);
         }
         return temporaryName;
-    }
-
-    static String temporaryName(Path path) {
-        return ".spillway-" + UUID.nameUUIDFromBytes(FileNames.name(path).getBytes(UTF_8));
     }
 
     /**

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -13,12 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
+import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectFilters;
-import io.spillway.cluster.api.object.ObjectReader.Listing;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Hardware;
@@ -41,6 +42,7 @@ import io.spillway.transfer.TransferRequest.Folder;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.ForeignEntry;
 import io.spillway.transfer.folder.Posix;
@@ -58,12 +60,14 @@ public final class FolderExport implements Transfer {
     private final Bucket bucket;
     private final Throttle throttle;
     private final FormatLevel level;
+    private final Optional<PutBack> putBack;
     /** The bytes that the batches of this job may hold. Ten batches, in a heap of 320 MiB, fill 1 Gbit/s at 60 ms. */
     private final Semaphore memory = new Semaphore(
             Math.clamp(Hardware.detect().heap() / 8, 2 * ItemBatch.MAX_BYTES, 64 * ItemBatch.MAX_BYTES), true);
 
     public FolderExport(TransferRequest request, Folder folder, AllowedFolders allowed, Bucket bucket,
-            Throttle throttle, FormatLevel level) {
+            Throttle throttle, FormatLevel level, InstantSource clock) {
+        putBack = request.putBackPath().map(_ -> new PutBack(FileNames.path(folder.path()), clock));
         this.level = level;
         this.request = request;
         this.folder = folder;
@@ -79,7 +83,16 @@ public final class FolderExport implements Transfer {
                     + "; give the user of the service write access, and under systemd add the folder to"
                     + " ReadWritePaths");
         }
-        return bucket.list("").objects().isEmpty()
+        boolean empty = new ExportListing(bucket, request, "").nextPage().isEmpty();
+        if (putBack.isPresent()) {
+            if (empty) {
+                throw new TransferException.Refused(request.source() + " is neither a file nor a folder in the bucket;"
+                        + " give the path from the root of the share, in the same upper and lower case");
+            }
+            return List.of(new Notice("Only missing files are put back; nothing is replaced. Those in the quarantine"
+                    + " need neither a download nor free space.", false));
+        }
+        return empty
                 ? List.of(new Notice(
                         request.source() + " has no objects. Check the name; a prefix names a folder, not an object.",
                         true))
@@ -102,28 +115,41 @@ public final class FolderExport implements Transfer {
     @Override
     public void prepare() {}
 
+    /** A put-back cannot replace a file by a link, so it indexes the names that exist before it writes the others. */
+    @Override
+    public Items itemsToCopy(String after, Excludes excludes, Tally plan)
+            throws TransferException, ObjectStoreException {
+        if (putBack.isPresent()) {
+            Items batches = items(after, excludes);
+            for (Optional<Item> next = batches.next(); next.isPresent(); next = batches.next()) {
+                throttle.throwIfStopped();
+                for (ExportItem object : ((Batch) next.get()).objects) {
+                    object.indexExistingLink();
+                }
+            }
+        }
+        return items(after, excludes);
+    }
+
     @Override
     public Items items(String after, Excludes excludes) throws TransferException {
         Path root = allowed.open(folder);
         Destination destination;
         try {
-            destination = new Destination(root, allowed.ownFolders(), request.source(), this::find);
+            destination = new Destination(root, allowed.ownFolders(), request.source(), this::find, putBack);
         } catch (IOException e) {
             throw unreachable(e);
         }
         Items objects = new Items() {
             private final Deque<Item> page = new ArrayDeque<>();
-            // The object whose key is the prefix represents the export's folder, and is skipped.
-            private Optional<String> next = Optional.of(request.prefix() + after);
+            private final ExportListing listing = new ExportListing(bucket, request, after);
 
             @Override
             public Optional<Item> next() throws TransferException, ObjectStoreException {
-                while (page.isEmpty() && next.isPresent()) {
+                while (page.isEmpty() && listing.hasNext()) {
                     // An unmounted share must not be replaced by files in its mount point.
                     Path _ = allowed.open(folder);
-                    Listing listing = bucket.list(next.get());
-                    next = listing.next();
-                    for (ObjectStat object : listing.objects()) {
+                    for (ObjectStat object : listing.nextPage()) {
                         String name = object.ref().key().value().substring(request.prefix().length());
                         if (!excludes.matches(name)) {
                             page.add(ExportedFile.invalidPathReason(name, object.size())
@@ -163,12 +189,19 @@ public final class FolderExport implements Transfer {
         }
 
         @Override
+        public void compare(Tally tally) throws TransferException, ObjectStoreException {
+            putBack.ifPresent(job -> job.removeOutdatedNotes(objects.stream().map(ExportItem::name).toList()));
+            super.compare(tally);
+        }
+
+        @Override
         protected void copyTogether() throws ObjectStoreException {
             Map<ExportItem, ExportedFile> wanted = new LinkedHashMap<>();
             for (ExportItem object : objects) {
                 object.fileToWrite().ifPresent(file -> wanted.put(object, file));
             }
             if (wanted.isEmpty()) {
+                lookUp();
                 return;
             }
             try (ExportWriter writer = new ExportWriter(destination, wanted.size())) {
@@ -223,6 +256,7 @@ public final class FolderExport implements Transfer {
         /** The result, if the batch has already written this file. */
         private Optional<WriteResult> written = Optional.empty();
         private boolean inDoubt;
+        private boolean takenBack;
 
         ExportItem(String name, ObjectStat listed, Destination destination) {
             this.name = name;
@@ -238,11 +272,13 @@ public final class FolderExport implements Transfer {
             return manifest ? Long.MAX_VALUE : listed.size();
         }
 
-        /** Returns the file to export, or empty if it is unchanged or has a problem to report. */
+        /** Returns the file to export, or empty if it is unchanged, was in the quarantine or has a problem. */
         Optional<ExportedFile> fileToWrite() throws ObjectStoreException {
             ExportedFile file = file(listed);
             try {
-                return examine(listed, file, new Tally()).filter(work -> work != Count.UNCHANGED).map(_ -> file);
+                boolean needed = examine(listed, file, new Tally()).filter(work -> work != Count.UNCHANGED).isPresent();
+                takenBack = needed && takeBack(file);
+                return needed && !takenBack ? Optional.of(file) : Optional.empty();
             } catch (IOException _) {
                 return Optional.empty();
             }
@@ -278,6 +314,20 @@ public final class FolderExport implements Transfer {
                     && (ExportedFile.foreign(relative, object).isPresent() || bucket.hasFolder(relative));
         }
 
+        private boolean takeBack(ExportedFile file) throws IOException, ObjectStoreException {
+            if (putBack.isEmpty() || file.type() != FileStatus.FILE) {
+                return false;
+            }
+            destination.createFolders(file.folder(), file);
+            return putBack.get().takeBack(name, file);
+        }
+
+        /** A put-back leaves the attributes of the folders that it finds alone. */
+        private boolean isKeptFolder(ExportedFile file, FileStatus existing) {
+            return file.type() == FileStatus.FOLDER && existing.type() == FileStatus.FOLDER
+                    && putBack.filter(job -> !job.hasCreated(file.path())).isPresent();
+        }
+
         private boolean isForbidden(ExportedFile file) {
             return destination.isForbidden(file.path());
         }
@@ -294,6 +344,10 @@ public final class FolderExport implements Transfer {
             Optional<FileStatus> existing = file.existing(realFolders);
             if (existing.isEmpty()) {
                 return Optional.of(Count.NEW);
+            }
+            if (putBack.isPresent()) {
+                // The comparison reports a file that differs.
+                return Optional.of(Count.UNCHANGED);
             }
             if (file.difference(existing.get(), object.size()).isEmpty()) {
                 // The destination may be unable to hold what is missing, so only --overwrite tries again.
@@ -373,6 +427,11 @@ public final class FolderExport implements Transfer {
 
         @Override
         public void copy(Tally tally) throws TransferException, ObjectStoreException {
+            if (takenBack) {
+                tally.add(Count.TOTAL, listed.size());
+                tally.add(Count.COPIED, listed.size());
+                return;
+            }
             if (written.isPresent()) {
                 tally.add(Count.TOTAL, listed.size());
                 count(written.get(), tally);
@@ -386,8 +445,16 @@ public final class FolderExport implements Transfer {
                 ExportedFile file = file(object.get());
                 Optional<Count> work = examine(object.get(), file, tally);
                 if (work.equals(Optional.of(Count.UNCHANGED)) && !inDoubt && contentsMatch(file, object.get())) {
-                    relink(file);
+                    if (putBack.isEmpty()) {
+                        relink(file);
+                    }
                     tally.add(Count.UNCHANGED, object.get().size());
+                } else if (work.equals(Optional.of(Count.UNCHANGED)) && putBack.isPresent()) {
+                    // The failed batch may have given the file its name, which is then not durable yet.
+                    FileTrees.sync(file.folder());
+                    tally.add(Count.UNCHANGED, object.get().size());
+                } else if (work.isPresent() && takeBack(file)) {
+                    tally.add(Count.COPIED, object.get().size());
                 } else if (work.isPresent()) {
                     write(tally);
                 }
@@ -408,10 +475,24 @@ public final class FolderExport implements Transfer {
             }
         }
 
+        void indexExistingLink() {
+            ExportedFile file = file(name, listed);
+            try {
+                Optional<FileStatus> existing = file.linkIdentity().isEmpty() || isForbidden(file)
+                        ? Optional.empty()
+                        : file.existing(new HashMap<>());
+                if (existing.isPresent() && file.difference(existing.get(), listed.size()).isEmpty()) {
+                    relink(file);
+                }
+            } catch (IOException _) {
+                // The comparison reports the names that stay separate.
+            }
+        }
+
         private void relink(ExportedFile file) throws IOException {
             if (file.linkIdentity().isPresent()) {
                 try (ExportWriter writer = new ExportWriter(destination, 1)) {
-                    if (writer.relink(file, throttle)) {
+                    if (writer.relink(file, throttle) && putBack.isEmpty()) {
                         writer.publish(!request.has(Option.OVERWRITE));
                     }
                 }
@@ -433,6 +514,9 @@ public final class FolderExport implements Transfer {
                 tally.report(Kind.OWNER_NOT_SET, name, "");
             }
             tally.add(Count.COPIED, file.size());
+            if (putBack.isPresent() && file.type() == FileStatus.FILE) {
+                tally.add(Count.FETCHED, file.size());
+            }
             if (file.type() == FileStatus.LINK) {
                 tally.report(Kind.SYMBOLIC_LINK, name, "");
             }
@@ -476,6 +560,9 @@ public final class FolderExport implements Transfer {
                         : file.difference(existing.get(), object.size());
                 if (existing.isEmpty()) {
                     tally.report(Kind.MISSING, name, "");
+                } else if (isKeptFolder(file, existing.get())) {
+                    tally.add(Count.IDENTICAL, object.size());
+                    return;
                 } else if (difference.isEmpty() && contentsMatch(file, object)) {
                     file.attributes().findOmissions(file.path(), existing.get())
                             .forEach((kind, detail) -> tally.report(kind, name, detail));
@@ -483,7 +570,7 @@ public final class FolderExport implements Transfer {
                     tally.add(Count.IDENTICAL, object.size());
                     return;
                 } else {
-                    tally.report(Kind.DIFFERENT, name, difference.orElse("contents"));
+                    tally.report(putBack.isPresent() ? Kind.KEPT : Kind.DIFFERENT, name, difference.orElse("contents"));
                 }
             } catch (IOException e) {
                 tally.report(Kind.MISSING, name, Posix.reason(e));
@@ -499,7 +586,8 @@ public final class FolderExport implements Transfer {
          */
         private Optional<FileStatus> finalizeAndStat(ExportedFile file, Tally tally) throws IOException {
             Optional<FileStatus> existing = file.existing(realFolders);
-            if (file.type() != FileStatus.FOLDER || existing.filter(it -> it.type() == FileStatus.FOLDER).isEmpty()) {
+            if (file.type() != FileStatus.FOLDER
+                    || existing.filter(it -> it.type() == FileStatus.FOLDER && !isKeptFolder(file, it)).isEmpty()) {
                 return existing;
             }
             try (OpenFolder opened = OpenFolder.open(file.path())) {

@@ -33,6 +33,7 @@ public final class Posix {
     private static final int AT_FDCWD = -100;
     private static final int AT_SYMLINK_NOFOLLOW = 0x100;
     private static final int EPERM = 1;
+    private static final int UTIME_OMIT = (1 << 30) - 2;
     private static final int EINVAL = 22;
     private static final int O_CREAT = 0x40;
     private static final int O_EXCL = 0x80;
@@ -185,10 +186,20 @@ public final class Posix {
 
     /** Does not follow a symbolic link. */
     public static void setTimes(Path file, Instant accessed, Instant modified) throws IOException {
+        setTimes(file, accessed, modified.getEpochSecond(), modified.getNano());
+    }
+
+    /** Leaves the modification time alone, which a writer may be changing. */
+    public static void setAccessTime(Path file, Instant accessed) throws IOException {
+        setTimes(file, accessed, 0, UTIME_OMIT);
+    }
+
+    private static void setTimes(Path file, Instant accessed, long modifiedSeconds, long modifiedNanos)
+            throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment name = string(arena, FileNames.bytes(file));
             MemorySegment times = arena.allocateFrom(JAVA_LONG, accessed.getEpochSecond(), accessed.getNano(),
-                    modified.getEpochSecond(), modified.getNano());
+                    modifiedSeconds, modifiedNanos);
             call(arena, file,
                     state -> (int) UTIMENSAT.invokeExact(state, AT_FDCWD, name, times, followOnlyHandle(file)));
         }

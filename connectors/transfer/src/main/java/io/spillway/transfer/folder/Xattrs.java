@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -22,8 +23,9 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 public final class Xattrs {
     private static final int ENODATA = 61;
     private static final int EOPNOTSUPP = 95;
-    /** Every file has this label where SELinux runs, and the destination's policy assigns its own. */
-    private static final String SELINUX = "security.selinux";
+    /** The destination's SELinux policy assigns its own labels, and XFS shows each ACL to root under a second name. */
+    private static final Set<String> IGNORED = Set.of("security.selinux", "trusted.SGI_ACL_FILE",
+            "trusted.SGI_ACL_DEFAULT");
     private static final FunctionDescriptor LIST_TYPE = FunctionDescriptor.of(JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG);
     private static final FunctionDescriptor GET_TYPE = LIST_TYPE.insertArgumentLayouts(0, ADDRESS);
     private static final Functions FOLLOWING = new Functions("");
@@ -59,7 +61,7 @@ public final class Xattrs {
             read(arena, (state, into) -> (long) functions.list.invokeExact(state, file, into, into.byteSize()))
                     .filter(list -> list.length > 0)
                     .ifPresent(list -> names.addAll(List.of(FileNames.escape(list).split("\0"))));
-            names.remove(SELINUX);
+            names.removeAll(IGNORED);
             SortedMap<String, String> all = new TreeMap<>();
             for (String name : names) {
                 MemorySegment key = Libc.string(arena, FileNames.unescape(name));

@@ -79,6 +79,7 @@ final class JobText {
         });
         request.excludes().forEach(pattern -> lines.add(line("exclude", pattern)));
         request.options().stream().sorted().forEach(option -> lines.add(line("option", option)));
+        request.putBackPath().ifPresent(path -> lines.add(line("put-back", path)));
         request.offload().ifPresent(terms -> {
             lines.add(line("offload", terms.policy(), terms.version(), terms.every().map(Duration::toString).orElse(""),
                     terms.scheduled()));
@@ -110,7 +111,8 @@ final class JobText {
                 all(lines, "option").map(it -> Option.valueOf(it.text(1))).collect(Collectors.toSet()),
                 all(lines, "offload").findFirst().map(it -> new TransferRequest.Offload(it.text(1), it.number(2),
                         all(lines, "mount").map(mount -> mount.text(1)).toList(), it.optional(3).map(Duration::parse),
-                        Boolean.parseBoolean(it.text(4)))));
+                        Boolean.parseBoolean(it.text(4)))),
+                all(lines, "put-back").findFirst().map(it -> it.text(1)));
         Map<Phase, Tally> tallies = new EnumMap<>(Phase.class);
         all(lines, "count").forEach(it -> tally(tallies, it).add(Count.valueOf(it.text(2)), it.amount(3)));
         all(lines, "effect")

@@ -132,6 +132,10 @@ final class TransferRun {
         compareAndBackUp(transfer);
         Tally compared = new Tally().addAll(progress.of(Phase.COMPARE));
         transfer.finishComparison(compared);
+        if (job.request().putBackPath().isPresent()) {
+            transfers.freeJobs().freed().subtract(job.id(), job.request().bucket(), job.request().destination(),
+                    progress.of(Phase.COPY).get(Tally.Count.FETCHED));
+        }
         run.checkpoint(now -> {
             store.append(job.id(), Phase.COMPARE, JobStore.listed(progress.of(Phase.COMPARE)), compared.findings());
             return now.with(progress.at(progress.cursor(), compared, Duration.ZERO, 0)).withState(JobState.DONE);

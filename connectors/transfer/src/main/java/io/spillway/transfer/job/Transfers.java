@@ -4,6 +4,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
@@ -28,6 +29,7 @@ import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.export.FolderExport;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FolderImport;
+import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.job.TransferJob.Survey;
 import io.spillway.transfer.offload.FolderOffload;
 import io.spillway.transfer.offload.Selection;
@@ -42,7 +44,7 @@ import io.spillway.transfer.s3.S3Source;
  * @param threads how many files one job handles at a time, and how many objects it writes at a time
  */
 public record Transfers(ObjectStore store, ObjectImports imports, BatchReads reads, Tiering tiering,
-        AllowedFolders sources, AllowedFolders destinations,
+        AllowedFolders sources, AllowedFolders destinations, FreeJobs freeJobs,
         int threads, InstantSource clock, FormatLevels levels) {
     Transfer open(TransferJob job, Map<String, String> credentials, FreeSpace space, Throttle throttle,
             Selection selection)
@@ -63,10 +65,19 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
                 new FolderImport(request, folder, sources, bucket, writer, forecast, throttle,
                         tiering.directTargets());
             case Route.ToFolder(Folder folder) ->
-                new FolderExport(request, folder, destinations, bucket, throttle, levels.current());
+                new FolderExport(request, folder,
+                        request.putBackPath().isPresent() ? putBackDestinations() : destinations, bucket, throttle,
+                        levels.current(), clock);
             case Route.FromS3 s3 ->
                 new S3Import(request, new S3Source(s3, credentials, throttle), bucket, writer, forecast, throttle);
         };
+    }
+
+    /** Files may also return to any folder from which they may be removed. */
+    public AllowedFolders putBackDestinations() {
+        return new AllowedFolders(destinations.setting(), () -> Stream
+                .concat(destinations.roots().get().stream(), freeJobs.access().writable().roots().get().stream())
+                .toList(), destinations.own());
     }
 
     /** Returns the maximum number of items that a transfer handles concurrently. */

@@ -2,9 +2,12 @@ package io.spillway.transfer.export;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +35,7 @@ class ExportWriterTest {
     private Path root;
     @TempDir
     private Path elsewhere;
+    private Optional<PutBack> putBack = Optional.empty();
 
     private record Empty(ObjectStat stat) implements ObjectContent {
         @Override
@@ -47,7 +51,11 @@ class ExportWriterTest {
     }
 
     private ExportWriter open() throws IOException {
-        return new ExportWriter(new Destination(root, Set.of(), "files", _ -> Optional.empty()), 100);
+        return new ExportWriter(destination(), 100);
+    }
+
+    private Destination destination() throws IOException {
+        return new Destination(root, Set.of(), "files", _ -> Optional.empty(), putBack);
     }
 
     private void write(ExportWriter writer, String name) throws Exception {
@@ -55,7 +63,7 @@ class ExportWriterTest {
                 ObjectRef.current(new ContainerName("files"), new ObjectKey(name)).atVersion(VersionId.NULL),
                 Optional.empty(), 0, "", Instant.EPOCH, ObjectStat.ObjectAttributes.NONE, Tags.NONE, List.of(),
                 new StoragePolicyName("SINGLE"), ObjectStat.STANDARD, List.of(), ObjectLock.NONE);
-        writer.write(new ExportedFile(root, 0700, name, stat), new Empty(stat), new Throttle(Ticker.SYSTEM));
+        writer.write(destination().resolve(name, stat), new Empty(stat), new Throttle(Ticker.SYSTEM));
     }
 
     @Test
@@ -107,5 +115,18 @@ class ExportWriterTest {
             assertThatThrownBy(() -> writer.publish(true)).hasMessageContaining("modified during the export");
         }
         assertThat(root.resolve("a")).hasContent("edited");
+    }
+
+    @Test
+    void aPutBackKeepsEvenAnOlderFileThatAppearsDuringABatch() throws Exception {
+        putBack = Optional.of(new PutBack(root, InstantSource.system()));
+        try (ExportWriter writer = open()) {
+            write(writer, "a");
+            Files.setLastModifiedTime(Files.writeString(root.resolve("a"), "theirs"), FileTime.fromMillis(0));
+
+            assertThatThrownBy(() -> writer.publish(true)).isInstanceOf(FileAlreadyExistsException.class);
+        }
+        assertThat(FileTrees.walk(root)).containsExactly(root, root.resolve("a"));
+        assertThat(root.resolve("a")).hasContent("theirs");
     }
 }
