@@ -13,7 +13,10 @@
 <tbody>
 @for(var job : jobs)
 !{var path = "/jobs/" + AdminClient.encode(job.id());}
-<tr><td class="key"><strong>${Words.capitalize(job.kind().equals("upkeep") ? job.id() : job.kind())}</strong> ${job.title()}<br><small>@if(job.kind().equals("import") || job.kind().equals("offload") || job.kind().equals("export"))<a href="/transfers/${job.id()}">${job.id()}</a>@else${job.id()}@endif</small></td>
+<tr><td class="key"><strong>${Words.capitalize(job.kind().equals("upkeep") ? job.id() : job.kind())}</strong> ${job.title()}<br><small>@if(job.kind().equals("import") || job.kind().equals("offload") || job.kind().equals("export"))<a href="/transfers/${job.id()}">${job.id()}</a>
+@elseif(job.kind().equals("survey") && visit.hasRole("operator"))<a href="/offload/surveys/${job.id()}">${job.id()}</a>
+@elseif(job.kind().equals("free-source") && visit.hasRole("operator"))<a href="/offload/free-jobs/${job.id()}">${job.id()}</a>
+@else${job.id()}@endif</small></td>
 <td data-name="State"><span class="${job.state().equals("failed") || job.failures() > 0 ? "badge bad" : job.state().equals("done") ? "badge good" : "badge"}">${Words.capitalize(job.outcome())}</span>@if(job.begun() != null)<br><small>begun @template.part.time(at = job.begun())</small>@endif</td>
 <td class="key" data-name="Progress">${job.progress()}
 @if(!job.ended() && job.total() != null)<div><progress value="${job.done()}" max="${Math.max(1, job.total())}" aria-label="${job.title()}"></progress></div>@endif

@@ -4,6 +4,7 @@
 <symbol id="icon-insights" viewbox="0 0 16 16"><path d="M2 2v12h12M5.5 11V8M9 11V4M12.5 11V6"></path></symbol>
 <symbol id="icon-usage" viewbox="0 0 16 16"><path d="M7 3a5.5 5.5 0 1 0 6 6H7zM9.5 1.5v5h5a5 5 0 0 0-5-5"></path></symbol>
 <symbol id="icon-transfer" viewbox="0 0 16 16"><path d="M5 2v11M2 10l3 3 3-3M11 14V3M8 6l3-3 3 3"></path></symbol>
+<symbol id="icon-offload" viewbox="0 0 16 16"><path d="M2 10v4h12v-4M8 11V2M5 5l3-3 3 3"></path></symbol>
 <symbol id="icon-policy" viewbox="0 0 16 16"><path d="M2 4h6M12 4h2M2 12h2M8 12h6M10 2a2 2 0 1 0 .01 0M6 10a2 2 0 1 0 .01 0"></path></symbol>
 <symbol id="icon-cloud" viewbox="0 0 16 16"><path d="M4.5 13a3 3 0 0 1-.5-6 4 4 0 0 1 8 0 3 3 0 0 1-.5 6z"></path></symbol>
 <symbol id="icon-activity" viewbox="0 0 16 16"><path d="M1.5 8h3l2-5 3 10 2-5h3"></path></symbol>

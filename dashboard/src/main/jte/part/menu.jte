@@ -20,6 +20,7 @@
 </ul>
 <p>Tiering</p>
 <ul>
+@template.part.menuItem(visit = visit, path = "/offload", icon = "offload", label = "Offload")
 @template.part.menuItem(visit = visit, path = "/policies", icon = "policy", label = "Policies", current = visit.isIn("/editor"))
 @template.part.menuItem(visit = visit, path = "/targets", icon = "cloud", label = "Targets")
 @template.part.menuItem(visit = visit, path = "/work", icon = "activity", label = "Activity")

@@ -8,7 +8,11 @@
 !{var job = shown.job(); var plan = job.plan(); var busy = TransferPages.Shown.isBusy(job);}
 @template.layout(visit = visit, title = Words.capitalize(job.kind()), command = "spillway job show " + job.transfer(), content = @`
 <div id="now" hx-get="/transfers/${job.transfer()}?refresh" hx-trigger="every ${busy ? "1s" : "300s"}" hx-select="#now" hx-swap="outerHTML">
+@if(job.selection() == null)
 <p class="path"><a href="/transfers">Import and export</a> /</p>
+@else
+<p class="path"><a href="/offload?step=offload">Offload</a> /</p>
+@endif
 <h1>${Words.capitalize(job.kind())}</h1>
 <p class="key">@template.transfer.state(job = job) From <code>${job.source()}</code> to <code>${job.destination()}</code></p>
 @if(job.problem() != null)
@@ -52,18 +56,24 @@
 <p>Unchanged objects were compared by their metadata; their stored data was not read. If they are tiered, <a href="/targets">audit the target</a> before you delete the source.</p>
 @endif
 <div class="deeds"><a class="button main" href="/policies">Choose a policy</a><a class="button" href="/insights">Show insights</a></div>
+@elseif(job.selection() != null && job.selection().due().objects() > 0)
+<div class="deeds"><a class="button main" href="/offload?step=free">Next: free the source</a></div>
 @endif
 </section>
 @endif
 <section>
 <h2>Plan</h2>
 <dl class="facts">
+@if(job.selection() != null)
+<div><dt>Due</dt><dd id="due">${job.selection().due().toString()}, by policy ${job.selection().policy()}</dd></div>
+<div><dt>Not due</dt><dd>${job.selection().notDue().toString()}</dd></div>
+@endif
 <div><dt>New</dt><dd>${plan.added().toString()}</dd></div>
 <div><dt>Changed</dt><dd>${plan.changed().toString()}</dd></div>
 <div><dt>Unchanged</dt><dd>${plan.unchanged().toString()}</dd></div>
 <div><dt>Time</dt><dd>about ${Words.duration(Duration.ofSeconds(plan.seconds()))}, ${plan.assumption()}</dd></div>
 @for(var rule : plan.rules())
-<div><dt>At the next policy run</dt><dd>Rule ${rule.policy()}/${rule.rule()} ${rule.action()}s ${Words.count(rule.objects(), "object")} (${Words.size(rule.bytes())})${rule.target() == null ? "" : " to " + rule.target()}</dd></div>
+<div><dt>${job.selection() == null ? "At the next policy run" : "Destination"}</dt><dd>Rule ${rule.policy()}/${rule.rule()} ${rule.action()}s ${Words.count(rule.objects(), "object")} (${Words.size(rule.bytes())})${rule.target() == null ? "" : " to " + rule.target()}</dd></div>
 @endfor
 </dl>
 @for(var note : plan.notes())

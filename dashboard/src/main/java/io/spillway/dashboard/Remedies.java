@@ -10,6 +10,8 @@ public final class Remedies {
             new Wording("with (--target \\S+ )+or permanently with: spillway target prices set",
                     "under \"Enter prices\""),
             new Wording("add --ca FILE to target add", "enter its certificate under \"Proxy and private CA\""),
+            new Wording("pass its receipt with --rehearsal", "enter its receipt"),
+            new Wording("--idle 0s", "an idle time of 0s"),
             new Wording("with --source-ca", "under \"Private CA\""),
             new Wording("--retain-from-mtime", "the option \"Count default retention from the modification time\""),
             new Wording("add --all-folders", "select \"Keep attributes of all folders\""),

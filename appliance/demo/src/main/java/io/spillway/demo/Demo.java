@@ -35,8 +35,8 @@ public final class Demo implements Callable<Integer> {
             + " folder (default: ./${DEFAULT-VALUE}). The files of an earlier demo there are replaced.")
     private Path data = Path.of("");
 
-    @Option(names = "--from", paramLabel = "DIR", description = "Use your own files instead of a sample from the"
-            + " checkout. They are only read. The default tour needs disk space for three copies of them.")
+    @Option(names = "--from", paramLabel = "DIR", description = "Survey, offload, free and put back a copy of"
+            + " up to 2,000 files and 256 MiB from this folder, which is only read. Other tours take their files from it.")
     private Optional<Path> from = Optional.empty();
 
     @Option(names = "--cloud", paramLabel = "CLOUD", defaultValue = "directory", description = "The target: directory,"
@@ -141,7 +141,9 @@ public final class Demo implements Callable<Integer> {
                     : new SixNodes(openFolder(), children, files);
         }
         if (from.isPresent()) {
-            return prepareTourOf(new SourceTree(from.get().toRealPath()), children);
+            return sites == 2
+                    ? prepareDisasterTour(new SourceTree(from.get().toRealPath()), children)
+                    : prepareOffloadTour(children);
         }
         if (sites == 2) {
             SourceFiles files = selectFiles(Limits.DEFAULT);
@@ -153,17 +155,22 @@ public final class Demo implements Callable<Integer> {
         return new ArchiveTour(terminal, singleNode(terminal, children), sample, DemoPolicy.BY_TYPE);
     }
 
-    private Tour prepareTourOf(SourceTree source, Children children) throws Exception {
+    private Tour prepareDisasterTour(SourceTree source, Children children) throws Exception {
         if (source.sumFileSizes(_ -> true) == 0) {
             throw new DemoException(source.root() + " holds no data; name another folder with --from");
         }
         narration.printParagraph("The files are those in %s, which the demo only reads.".formatted(source.root()));
-        if (sites == 2) {
-            return new DisasterTour(openFolder(), children, source);
+        return new DisasterTour(openFolder(), children, source);
+    }
+
+    private Tour prepareOffloadTour(Children children) throws Exception {
+        SourceFiles files = selectFiles(Limits.DEFAULT);
+        if (files.files().stream().allMatch(file -> file.size() == 0)) {
+            throw new DemoException("those files hold no data; name another folder with --from");
         }
-        DemoPolicy policy = source.choosePolicy();
         Terminal terminal = openFolder();
-        return new ArchiveTour(terminal, singleNode(terminal, children), source, policy);
+        ShareCopy copy = ShareCopy.create(files.files(), terminal.folder().sample());
+        return new OffloadTour(terminal, singleNode(terminal, children), copy);
     }
 
     private void run(Tour tour, Children children) throws Exception {

@@ -62,7 +62,7 @@ record DemoFolder(Path path) {
         return appliance().resolve("credentials");
     }
 
-    /** The files that the default tour imports. */
+    /** The files that the default tour imports, or the copy of the user's files. */
     Path sample() {
         return path.resolve("sample");
     }
@@ -99,6 +99,14 @@ record DemoFolder(Path path) {
         return path.resolve("archive.yaml");
     }
 
+    Path surveyPage() {
+        return path.resolve("survey.html");
+    }
+
+    Path rehearsal() {
+        return path.resolve("rehearsal");
+    }
+
     Path recoveryKey() {
         return path.resolve("recovery-key");
     }
@@ -119,7 +127,8 @@ record DemoFolder(Path path) {
     private List<Path> generatedPaths() {
         List<Path> made = new ArrayList<>(List.of(appliance(), cloud(), sample(), exported(), policy(), recoveryKey(),
                 log(), cloudLog("localstack"), cloudLog("b2_simulator"), cloudLog("azurite"),
-                cloudCredentials(), siteFolder(FIRST_SITE), siteLog(FIRST_SITE), siteFolder(SECOND_SITE),
+                surveyPage(), rehearsal(), cloudCredentials(), siteFolder(FIRST_SITE), siteLog(FIRST_SITE),
+                siteFolder(SECOND_SITE),
                 siteLog(SECOND_SITE)));
         for (int number = 1; number <= MAX_NODES; number++) {
             made.addAll(List.of(nodeFolder(number), nodeLog(number)));

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.datadirectory.DataDirectory;
+import io.spillway.transfer.ShareNames;
 
 /**
  * The files that a demo takes in, and what it leaves out.
@@ -135,7 +136,7 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
 
         private void visitEntry(Path entry, String key) {
             String name = entry.getFileName().toString();
-            if (name.startsWith(".")) {
+            if (name.startsWith(".") || ShareNames.isSnapshotFolder(name) || ShareNames.isWrittenBySpillway(name)) {
                 countSkipped(Reason.HIDDEN);
             } else if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
                 if (name.equals(BUILD_FOLDER)) {

@@ -19,7 +19,6 @@ import java.util.function.Predicate;
 
 import io.spillway.demo.SourceFiles.Limits;
 import io.spillway.demo.SourceFiles.SourceFile;
-import io.spillway.policy.fact.Facts;
 
 /** A folder that a tour imports whole. It may be of any size, so its files are never held in memory. */
 record SourceTree(Path root) {
@@ -38,19 +37,6 @@ record SourceTree(Path root) {
             }
         }
         return new SourceTree(destination.toRealPath());
-    }
-
-    /** Returns a policy that moves some of the files today: by age if any file is old enough, otherwise by type. */
-    DemoPolicy choosePolicy() throws IOException, DemoException {
-        Optional<Duration> age = ageThreshold();
-        if (age.isPresent()) {
-            return DemoPolicy.olderThan(age.get());
-        }
-        if (sumFileSizes(file -> !Facts.extensionOf(file.toString()).equals("md")) == 0) {
-            throw new DemoException("the demo would tier no file under " + root
-                    + ": it needs a file that is neither empty nor new Markdown; name another folder with --from");
-        }
-        return DemoPolicy.BY_TYPE;
     }
 
     /** Returns an age that some file exceeds, or nothing if all are less than a month old. */

@@ -46,13 +46,13 @@ record Terminal(Narration narration, CommandText commands, DemoFolder folder, Pa
                 narration.printLine(toString());
                 getBuffer().setLength(0);
             }
-        }, words);
+        }, withData(words));
     }
 
     /** Prints the command and its errors, but not its output. */
     void showQuietly(Object... words) throws DemoException {
         print(words);
-        execute(new StringWriter(), words);
+        execute(new StringWriter(), withData(words));
     }
 
     /** Prints the command, and returns its JSON answer for the tour to summarize. */
@@ -62,6 +62,10 @@ record Terminal(Narration narration, CommandText commands, DemoFolder folder, Pa
     }
 
     String run(Object... words) throws DemoException {
+        return runWithoutNode(withData(words));
+    }
+
+    String runWithoutNode(Object... words) throws DemoException {
         StringWriter out = new StringWriter();
         execute(out, words);
         return out.toString();
@@ -79,7 +83,7 @@ record Terminal(Narration narration, CommandText commands, DemoFolder folder, Pa
 
     private void execute(StringWriter out, Object... words) throws DemoException {
         int code = SpillwayCommand.run(new PrintWriter(out), narration.err(),
-                Stream.of(withData(words)).map(Object::toString).toArray(String[]::new));
+                Stream.of(words).map(Object::toString).toArray(String[]::new));
         out.flush();
         if (code != 0 && code != EXIT_PARTIAL_SUCCESS) {
             throw new DemoException("the command " + words[0] + " " + words[1] + " failed with exit code " + code);

@@ -10,6 +10,7 @@ import java.time.Instant;
 
 import io.spillway.admin.BillAnswer;
 import io.spillway.cluster.api.text.DataSize;
+import io.spillway.transfer.folder.FileStatus;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-/** Tests how the default tour chooses a policy for a folder, prices it, and compares it with its export. */
+/** Tests how the tours copy a folder, price it, and compares it with its export. */
 class SourceTreeTest {
     @TempDir
     private Path root;
@@ -25,17 +26,20 @@ class SourceTreeTest {
     private Path exported;
 
     @Test
-    void thePolicyMovesSomeFileToday() throws Exception {
-        SourceTree source = new SourceTree(root);
-        Path notes = write("notes.MD", 10);
-        write("empty", 0);
-        assertThatThrownBy(source::choosePolicy).isInstanceOf(DemoException.class).hasMessageContaining("--from");
+    void aCopyOfNewFilesIsBackdatedAndLeavesTheOriginalsUnread() throws Exception {
+        Path original = write("scan.tif", 10);
+        Files.setAttribute(original, "lastAccessTime", FileTime.fromMillis(0));
+        FileStatus before = FileStatus.of(original);
 
-        write("scan.tif", 10);
-        assertThat(source.choosePolicy()).isEqualTo(DemoPolicy.BY_TYPE);
+        ShareCopy copy = ShareCopy.create(SourceFiles.scanFolder(root, SourceFiles.Limits.DEFAULT).files(), exported);
 
-        Files.setLastModifiedTime(notes, FileTime.from(Instant.now().minus(Duration.ofDays(400))));
-        assertThat(source.choosePolicy()).isEqualTo(DemoPolicy.olderThan(Duration.ofDays(365)));
+        assertThat(FileStatus.of(original)).isEqualTo(before);
+        Path file = exported.resolve("scan.tif");
+        FileTime time = Files.getLastModifiedTime(file);
+        assertThat(time.toInstant()).isBefore(Instant.now().minus(Duration.ofDays(365)));
+        copy.requireIntact();
+        Files.setLastModifiedTime(Files.writeString(file, "0123456789"), time);
+        assertThatThrownBy(copy::requireIntact).hasMessageContaining("scan.tif");
     }
 
     @Test

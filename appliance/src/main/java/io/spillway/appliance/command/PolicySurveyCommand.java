@@ -74,7 +74,7 @@ final class PolicySurveyCommand extends ConsoleCommand implements Callable<Integ
     private Optional<Double> localCost = Optional.empty();
 
     @Option(names = "--speed", paramLabel = "RATE", converter = RateConverter.class,
-            description = "The upload bandwidth, in bytes per second; default: 100MiB.")
+            description = "The upload bandwidth, in bytes per second; default: 100MB.")
     private Optional<Long> speed = Optional.empty();
 
     @Option(names = "--location", paramLabel = "PLACE",

@@ -1,5 +1,6 @@
 package io.spillway.appliance.survey;
 
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -9,7 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 import io.spillway.admin.SurveyAnswer.Quote;
-import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.text.Plural;
 import io.spillway.policy.Budget;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Rule;
@@ -28,8 +29,8 @@ import io.spillway.policy.price.TariffId;
 import io.spillway.policy.scope.Scope;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.cost.price.BillRequest;
-import io.spillway.tiering.targets.LineSpeeds;
 import io.spillway.transfer.TransferException.Refused;
+import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.survey.FileSum;
 
 /** Prices the due files of a survey by simulating a year in which they are tiered at once, and then left alone. */
@@ -40,8 +41,6 @@ final class SurveyPricing {
             "b2:us-west:standard");
     private static final int MAX_LOCATIONS = 10;
     private static final double MAX_LOCAL_COST = 999_999;
-    private static final double TIB = 1L << 40;
-    private static final int MONTHS = 12;
     private static final String TARGET = "cold";
     private static final Policy TIER_ALL = new Policy("survey", Scope.EVERYTHING, Optional.empty(), false,
             new Schedule.Every(Duration.ofDays(1)), Window.ALWAYS, Budget.NONE, Duration.ZERO,
@@ -54,7 +53,7 @@ final class SurveyPricing {
 
     SurveyPricing(SurveyRequest request, PriceBooks books, Instant asOf) throws Refused, TierException {
         localCost = Optional.ofNullable(request.localCost());
-        speed = Objects.requireNonNullElse(request.speed(), LineSpeeds.ASSUMED_RATE.bytes());
+        speed = Objects.requireNonNullElse(request.speed(), TransferJob.ASSUMED_BYTES_PER_SECOND);
         List<String> names = Optional.ofNullable(request.locations()).filter(given -> !given.isEmpty())
                 .orElse(DEFAULT_LOCATIONS);
         if (speed <= 0) {
@@ -87,8 +86,9 @@ final class SurveyPricing {
                 localCost.map(cost -> Tariff.disks(cost, first.currency())), first.layout()).worthwhile(target, months);
     }
 
-    long uploadSeconds(long bytes) {
-        return Math.ceilDiv(bytes, speed);
+    /** Estimates the upload as the plan of an offload does. */
+    long uploadSeconds(long files, long bytes) {
+        return (long) Math.ceil((double) bytes / speed + (double) files / TransferJob.ASSUMED_FILES);
     }
 
     List<Quote> quote(List<FileSum> dueBySize, long freedBytes) {
@@ -109,8 +109,9 @@ final class SurveyPricing {
         Tariff tariff = tariffOf(terms);
         Money recall = tariff.inRegionReadCost(remoteObjects, bytes).plus(tariff.egressCost(bytes, bytes));
         return new Quote(tariff.place().toString(), terms.currency(), firstYear.amount(), recall.amount(),
-                localCost.filter(_ -> firstYear.complete())
-                        .map(cost -> freedBytes / TIB * cost * MONTHS - firstYear.amount()).orElse(null),
+                localCost.filter(_ -> firstYear.complete() && recall.complete())
+                        .map(cost -> Savings.yearlyLocalCost(freedBytes, cost) - firstYear.plus(recall).amount())
+                        .orElse(null),
                 firstYear.complete() && recall.complete());
     }
 
@@ -118,9 +119,12 @@ final class SurveyPricing {
         return List.of("The first year is the upload, storage, backups and audits of the files that are due today,"
                 + " without compression, reads, later rules or taxes. The oldest prices date from "
                 + locations.stream().map(terms -> tariffOf(terms).book().date()).sorted().findFirst().orElseThrow()
-                + ". Upload times assume " + new DataSize(speed) + "/s.",
+                + ". Upload times assume " + BigDecimal.valueOf(speed, 6).stripTrailingZeros().toPlainString()
+                + " MB/s and " + Plural.count(TransferJob.ASSUMED_FILES, "file") + " a second.",
+                "Before Spillway removes files, it downloads them once to compare them,"
+                        + " at the price of getting all back.",
                 localCost.map(cost -> "The saving values the freed space at " + Money.of(cost).formatWithCents() + " "
-                        + locations.getFirst().currency() + " per TiB-month.")
+                        + locations.getFirst().currency() + " per TiB-month, less the first year and that download.")
                         .orElse("No saving is shown, because no local cost was given.")
                         + " Snapshots of the file server keep freed space in use until they expire.");
     }

@@ -120,12 +120,13 @@ public final class Surveyor {
 
     private Scenario toScenario(ShareSurvey survey, int index) {
         List<FileSum> due = survey.dueBySize(index);
+        long files = due.stream().mapToLong(FileSum::files).sum();
         long bytes = survey.total().dueBytes(index);
         String name = policy.map(given -> "policy " + given.name())
                 .orElse((measure == ElapsedFact.IDLE ? "idle " : "unchanged ") + THRESHOLD_NAMES.get(index));
         return new Scenario(name, Objects.requireNonNullElseGet(request.policy(), () -> suggestPolicy(index)),
-                due.stream().mapToLong(FileSum::files).sum(), bytes, survey.freedBytes(index),
-                pricing.uploadSeconds(bytes), pricing.quote(due, survey.freedBytes(index)));
+                files, bytes, survey.freedBytes(index),
+                pricing.uploadSeconds(files, bytes), pricing.quote(due, survey.freedBytes(index)));
     }
 
     private String suggestPolicy(int index) {

@@ -25,6 +25,7 @@ import io.spillway.appliance.node.Bootstrap;
 import io.spillway.appliance.node.OutgoingConnections;
 import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.node.StartException;
+import io.spillway.appliance.survey.SurveyJobs;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
@@ -109,6 +110,7 @@ public final class Appliance implements AutoCloseable {
             context.getBean(BackupScheduler.class).start();
             context.getBean(EvacuationJobs.class).start();
             context.getBean(RollbackJobs.class).start();
+            context.getBean(SurveyJobs.class).start();
             context.getBean(ClusterNode.class).salvages().start(context.getBean(RemoteRemains.Finder.class));
             context.getBean(FunctionTriggers.class).start();
             context.getBean(ShutdownStack.class).add("offload schedules", PeriodicTask.of("offload schedules",

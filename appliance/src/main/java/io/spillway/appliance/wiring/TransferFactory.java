@@ -5,6 +5,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
@@ -12,6 +13,8 @@ import io.spillway.appliance.configuration.TransferConfiguration;
 import io.spillway.appliance.free.EngineOffsiteCopies;
 import io.spillway.appliance.free.FreeRequests;
 import io.spillway.appliance.node.NodeFolders;
+import io.spillway.appliance.survey.Savings;
+import io.spillway.appliance.survey.SurveyJobs;
 import io.spillway.appliance.transfer.EngineDirectTargets;
 import io.spillway.appliance.transfer.EngineOffloadTargets;
 import io.spillway.appliance.transfer.EngineTiering;
@@ -23,8 +26,10 @@ import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.keys.AccountKeys;
+import io.spillway.policy.Rule;
 import io.spillway.policy.fact.PoolUse;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.keys.Rehearsals;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
@@ -119,6 +124,25 @@ final class TransferFactory {
     @Singleton
     FreeRequests freeRequests(FreeJobs jobs, TransferRequests transfers, Rehearsals rehearsals) {
         return new FreeRequests(jobs, transfers, rehearsals, cluster.directory());
+    }
+
+    @Singleton
+    SurveyJobs surveys(PriceCatalog prices, TargetProviders providers, TargetRecords targets) {
+        return shutdown.add("surveys", new SurveyJobs(allowedFolders(TransferConfiguration.IMPORT_FOLDERS,
+                configuration.transfer().importFolders(), () -> providers.ownFolders(targets)), prices::books,
+                cluster.directory().levels(),
+                new JobRunner.Host(cluster.directory().stateStore(), cluster.directory()::isLeader, clock)));
+    }
+
+    @Singleton
+    Savings savings(FreeJobs jobs, PolicyRegistry policies, PriceCatalog prices) {
+        return new Savings(jobs.freed(), bucket -> cluster.directory().findContainer(bucket)
+                .flatMap(entry -> policies.governingPolicy(entry.account().value(), bucket.value())).stream()
+                .flatMap(version -> version.policy().rules().stream())
+                .flatMap(rule -> rule.then() instanceof Rule.Action.Tier tier
+                        ? Stream.of(tier.target())
+                        : Stream.empty())
+                .map(prices::movePrice).toList(), prices.localDiskPrice());
     }
 
     private AllowedFolders allowedFolders(String setting, List<Path> configured, Supplier<List<Path>> own) {

@@ -62,7 +62,7 @@ public final class AdminFixture {
                 tier.backups(), tier.recalls(), tier.history(), tier.engine(), tier.moves(), tier.census(),
                 tier.bills(), tier.insights(), tier.keys(), tier.encryption(), tier.webhooks(), tier.alerts(),
                 tier.transfers(), tier.activity(), tier.lines(), tier.prices(), tier.rollbacks(), tier.emptying(),
-                tier.forks(), tier.free())
+                tier.forks(), tier.surveys(), tier.savings(), tier.free())
                 .forEach(context::registerSingleton);
         context.registerSingleton(tier.reads().scanners());
         var functions = new FunctionCatalog(tier.functions());

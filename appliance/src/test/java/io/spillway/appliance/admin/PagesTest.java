@@ -113,7 +113,8 @@ class PagesTest {
         for (String page : List.of("/", "/objects", "/objects/raw-1", "/objects/raw-1?prefix=x",
                 "/objects/raw-1/expired",
                 "/policies", "/editor", "/insights", "/targets/new",
-                "/targets", "/sites", "/usage", "/work", "/jobs", "/transfers", "/settings", "/settings/webhooks",
+                "/targets", "/sites", "/usage", "/work", "/jobs", "/transfers", "/offload",
+                "/settings", "/settings/webhooks",
                 "/settings/administrators",
                 "/settings/changes", "/alerts", "/settings/identities", "/settings/sso",
                 "/settings/configuration")) {

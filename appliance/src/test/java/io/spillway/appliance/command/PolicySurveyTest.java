@@ -99,7 +99,7 @@ class PolicySurveyTest {
 
         Scenario cold = survey("--speed", "1GiB", "--local-cost", "999999").suggestedScenario();
 
-        assertThat(cold.uploadSeconds()).isEqualTo(1000);
+        assertThat(cold.uploadSeconds()).isEqualTo(1001);
         assertThat(cold.quotes()).extracting(quote -> quote.location().split(":", 2)[0])
                 .containsExactly("aws", "azure", "b2");
         Quote aws = cold.quotes().getFirst();
@@ -111,7 +111,8 @@ class PolicySurveyTest {
                 .out(), BillAnswer.class);
         assertThat(aws.firstYear()).isGreaterThan(12 * 1000 * 0.004).isCloseTo(bill.total().firstYear(), within(0.05));
         assertThat(aws.recall()).isCloseTo(1000 * 0.03 + 900 * 0.09, within(0.01));
-        assertThat(aws.saving()).isCloseTo(12 * 999_999.0 * (double) cold.freedBytes() / 1024 / GIB - aws.firstYear(),
+        assertThat(aws.saving()).isCloseTo(
+                12 * 999_999.0 * (double) cold.freedBytes() / 1024 / GIB - aws.firstYear() - aws.recall(),
                 within(0.01));
     }
 

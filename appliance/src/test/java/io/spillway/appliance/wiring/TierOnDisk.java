@@ -24,6 +24,8 @@ import io.spillway.appliance.free.FreeRequests;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.metrics.StateMetrics;
 import io.spillway.appliance.protect.ProtectionSurvey;
+import io.spillway.appliance.survey.Savings;
+import io.spillway.appliance.survey.SurveyJobs;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterConfiguration;
 import io.spillway.cluster.ClusterConfiguration.Storage;
@@ -247,7 +249,8 @@ public final class TierOnDisk implements AutoCloseable {
                 beans.getBean(Alerts.class),
                 beans.getBean(TransferRequests.class), beans.getBean(TransferActivity.class),
                 beans.getBean(LineSpeeds.class), beans.getBean(RollbackJobs.class),
-                beans.getBean(EvacuationJobs.class), beans.getBean(TargetForks.class),
+                beans.getBean(EvacuationJobs.class), beans.getBean(TargetForks.class), beans.getBean(SurveyJobs.class),
+                beans.getBean(Savings.class),
                 beans.getBean(FreeRequests.class));
     }
 
@@ -262,7 +265,8 @@ public final class TierOnDisk implements AutoCloseable {
             TierStatistics census, CostEstimates bills, PriceCatalog prices, Insights insights, AccountKeys keys,
             KeyRotation encryption,
             Webhooks webhooks, Alerts alerts, TransferRequests transfers, TransferActivity activity,
-            LineSpeeds lines, RollbackJobs rollbacks, EvacuationJobs emptying, TargetForks forks, FreeRequests free) {}
+            LineSpeeds lines, RollbackJobs rollbacks, EvacuationJobs emptying, TargetForks forks, SurveyJobs surveys,
+            Savings savings, FreeRequests free) {}
 
     /** The cluster as it is, for tests that need more than a view that is made up. */
     public ClusterView view(NodeIdentity identity) {

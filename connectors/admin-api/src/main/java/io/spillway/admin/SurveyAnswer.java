@@ -36,9 +36,9 @@ public record SurveyAnswer(String folder, Instant asOf, long files, long bytes, 
             List<Quote> quotes) {}
 
     /**
-     * The cost of a scenario's files at one price location: the upload and twelve months of storage, and one download of
-     * them all. {@code saving} is the yearly price of the freed space less the first year; null without a local cost.
-     * The amounts are lower bounds unless the prices are {@code complete}.
+     * The cost of a scenario's files at one price location: the upload and twelve months of storage, and one download
+     * of them all. {@code saving} is the yearly price of the freed space less both, because files are read back before
+     * they are freed; null without a local cost. The amounts are lower bounds unless the prices are {@code complete}.
      */
     @Serdeable
     @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -48,7 +48,8 @@ public record SurveyAnswer(String folder, Instant asOf, long files, long bytes, 
     /** A survey on the appliance, with its job's {@code state}. Its {@code result} is null until it is done. */
     @Serdeable
     @JsonInclude(JsonInclude.Include.ALWAYS)
-    public record SurveyJobAnswer(String id, String folder, Instant begun, String state, @Nullable String problem,
+    public record SurveyJobAnswer(String id, String folder, @Nullable String bucket, List<String> exclude,
+            Instant begun, String state, @Nullable String problem,
             long files, @Nullable SurveyAnswer result) {}
 
     public Scenario suggestedScenario() {

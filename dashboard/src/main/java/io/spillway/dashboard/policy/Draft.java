@@ -13,6 +13,7 @@ import io.spillway.admin.InsightsAnswer.InsightBar;
 import io.spillway.admin.InsightsAnswer.InsightChart;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.call.PolicyCalls;
+import io.spillway.admin.call.SurveyCalls;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.Visit;
 import io.spillway.dashboard.insights.Charts;
@@ -49,6 +50,16 @@ public record Draft(Optional<PolicyAnswer> policy, String text, String note, Lis
                 .orElseThrow(
                         () -> new RefusedException("the suggestions have expired; open Insights and ask for them again",
                                 HttpStatus.NOT_FOUND.getCode()));
+    }
+
+    /** Returns the policy of one of a survey's thresholds. */
+    static Draft ofSurvey(Visit visit, String id, String scenario) throws UnreachableException, RefusedException {
+        return Optional.ofNullable(visit.call(SurveyCalls.show(id)).result()).stream()
+                .flatMap(survey -> survey.scenarios().stream()).filter(one -> one.name().equals(scenario)).findFirst()
+                .map(one -> new Draft(Optional.empty(), one.policy(), "Applying this policy copies nothing from the"
+                        + " share. Afterwards, continue with step 2 on the Offload page.", List.of()))
+                .orElseThrow(() -> new RefusedException("the survey has no such threshold; open it on the Offload page",
+                        HttpStatus.NOT_FOUND.getCode()));
     }
 
     /** A rule for the objects of a bar on the Insights page. */

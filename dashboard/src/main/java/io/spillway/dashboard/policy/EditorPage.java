@@ -92,6 +92,9 @@ public class EditorPage {
         if (!parameter(request, "suggestion").isEmpty()) {
             return Draft.ofSuggestion(visit, bucket, parameter(request, "suggestion"));
         }
+        if (!parameter(request, "survey").isEmpty()) {
+            return Draft.ofSurvey(visit, parameter(request, "survey"), parameter(request, "scenario"));
+        }
         if (!bar.isEmpty()) {
             return Draft.ofBar(visit, bar, target, bucket, into);
         }

@@ -88,12 +88,12 @@ class DemoIT {
             assertThat(appliance.isAlive()).isFalse();
             assertThat(demo.output()).doesNotContain("Exception");
         }
-        tourOfAnArchive();
+        tourOfAnOffload();
     }
 
     @Test
-    void anArchiveMovesToAzure() throws Exception {
-        assertThat(tourOfAnArchive("--cloud", "azure")).contains("Start Azurite", "--type azure");
+    void aCopyOfTheUsersFilesIsOffloadedToAzure() throws Exception {
+        assertThat(tourOfAnOffload("--cloud", "azure")).contains("Start Azurite", "--type azure");
     }
 
     @Test
@@ -116,18 +116,32 @@ class DemoIT {
         }
     }
 
-    /** Three files are old and move. The empty one has nothing to move, and protection saves the others. */
-    private String tourOfAnArchive(String... options) throws Exception {
+    /** Three files are old and move. The empty one has nothing to move. */
+    private String tourOfAnOffload(String... options) throws Exception {
         for (String name : List.of("README.md", "empty", "small/one.txt", "large/three hundred.jpg")) {
             Files.setLastModifiedTime(folder.resolve("files").resolve(name), FileTime.fromMillis(1_400_000_000_000L));
         }
+        List<String> originals = describeFiles();
         try (Demo demo = Demo.start(folder,
                 Stream.concat(Stream.of("--exit"), Stream.of(options)).toArray(String[]::new))) {
             assertThat(demo.end(INSTALL.plus(TOUR))).as(demo.output()).isZero();
-            assertTheWholeStory(demo, "16", "3");
+            assertThat(demo.output().replaceAll("\\s+", " ")).containsSubsequence("Survey:", "aws:", "azure:", "b2:",
+                    "with encryption on", "named by a backup", "--rehearse", "Deleted 3 files", "Put back:",
+                    "16 files compared by SHA-256 and modification time: 0 lost, 0 changed");
+            assertThat(describeFiles()).isEqualTo(originals);
             assertThat(demo.appliance().filter(ProcessHandle::isAlive)).isEmpty();
             return demo.output();
         }
+    }
+
+    private List<String> describeFiles() throws IOException {
+        List<String> files = new ArrayList<>();
+        try (Stream<Path> paths = Files.walk(folder.resolve("files"))) {
+            for (Path file : paths.filter(Files::isRegularFile).sorted().toList()) {
+                files.add(file + " " + Files.readAttributes(file, "unix:ino,ctime,lastAccessTime"));
+            }
+        }
+        return files;
     }
 
     /** The counts are regular expressions. */
@@ -150,7 +164,7 @@ class DemoIT {
     @CsvSource({"localstack,Start LocalStack", "b2,Start the Backblaze B2 simulator"})
     @Tag("faults") // a minute each, of a tour that CI gives on a folder
     void theTourIsTheSameOnACloud(String cloud, String start) throws Exception {
-        assertThat(tourOfAnArchive("--cloud", cloud)).contains(start, "is bucket spillway-demo at http://127.0.0.1:");
+        assertThat(tourOfAnOffload("--cloud", cloud)).contains(start, "is bucket spillway-demo at http://127.0.0.1:");
     }
 
     /** One of them is killed in the middle of a load, and the demo itself looks for all that was acknowledged. */

@@ -71,7 +71,7 @@ final class ManualExamplesIT {
 
     @ParameterizedTest
     @Order(2)
-    @CsvSource({"offload, tier to offsite: released", "disaster, + diff -r", "policy, azure:eastus"})
+    @CsvSource({"offload, Deleted 1 file (3.2 MiB) from the share", "disaster, + diff -r", "policy, azure:eastus"})
     void theGuidesDoWhatTheySay(String guide, String result) throws Exception {
         assertThat(run(Path.of("../docs/guides", guide + ".md"))).contains(result);
     }

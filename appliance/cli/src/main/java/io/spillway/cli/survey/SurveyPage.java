@@ -73,12 +73,13 @@ public final class SurveyPage {
 
     private void addKeyFigures(Scenario scenario) {
         Quote cheapest = Collections.min(scenario.quotes(),
-                Comparator.comparing((Quote quote) -> !quote.complete()).thenComparingDouble(Quote::firstYear));
+                Comparator.comparing((Quote quote) -> !quote.complete())
+                        .thenComparingDouble(quote -> quote.firstYear() + quote.recall()));
         html.append("<dl>");
         addFigure("Space freed", SurveyText.size(scenario.freedBytes()), Plural.count(scenario.files(), "file"));
-        addFigure("Lowest first-year bill", money(cheapest, cheapest.firstYear()), cheapest.location());
+        addFigure("First-year bill", money(cheapest, cheapest.firstYear()), cheapest.location());
         if (cheapest.saving() != null) {
-            addFigure("First-year saving", money(cheapest, cheapest.saving()), "after that bill");
+            addFigure("First-year saving", money(cheapest, cheapest.saving()), "after the bill and one download");
         }
         addFigure("Getting all back", money(cheapest, cheapest.recall()), "once, from there");
         addFigure("Upload", ActivityAnswer.time(scenario.uploadSeconds()), SurveyText.size(scenario.bytes()));

@@ -4,6 +4,7 @@ import java.util.Map;
 
 import io.spillway.admin.Call;
 import io.spillway.admin.SurveyAnswer.SurveyJobAnswer;
+import io.spillway.admin.free.SavingAnswer;
 
 /** The calls for surveys of the folders that the appliance may import. */
 public final class SurveyCalls {
@@ -20,5 +21,9 @@ public final class SurveyCalls {
 
     public static Call<SurveyJobAnswer> show(String id) {
         return Call.get(SurveyJobAnswer.class, "/v1/surveys/%s", id);
+    }
+
+    public static Call<SavingAnswer> saving(Map<String, ?> query) {
+        return Call.get(SavingAnswer.class, "/v1/offload-saving").with(query);
     }
 }

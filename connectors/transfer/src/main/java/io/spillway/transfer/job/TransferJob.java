@@ -34,7 +34,7 @@ public record TransferJob(String id, TransferRequest request, Instant begun, Job
         Progress progress, Optional<String> problem, Optional<Instant> ended) implements StoredJob<TransferJob> {
     /** The bytes per second that estimates assume until the job has measured its speed. */
     public static final long ASSUMED_BYTES_PER_SECOND = 100_000_000;
-    private static final long ASSUMED_FILES = 1000;
+    public static final long ASSUMED_FILES = 1000;
     private static final long ASSUMED_S3_OBJECTS = 200;
     private static final Duration MEASURED_AFTER = Duration.ofSeconds(5);
 

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.survey.FolderReader.Entry;
@@ -21,6 +22,7 @@ final class AllocatedSpace {
     private final int maxTrackedFiles;
     private final Map<Inode, Links> incomplete = new HashMap<>();
     private final FileSum space = new FileSum("");
+    private long linkedDueBytes;
     private boolean estimated;
 
     private record Inode(long device, long number) {}
@@ -42,14 +44,19 @@ final class AllocatedSpace {
         if (before == null && (estimated || incomplete.size() >= maxTrackedFiles)) {
             // From here on, an unknown file may have been seen before. Each of its names takes an equal share.
             estimated = true;
-            space.addFile(file.allocatedBytes() / status.links(), dueIn);
+            addLinked(file.allocatedBytes() / status.links(), dueIn);
         } else if (before == null) {
             incomplete.put(inode, new Links(1, dueIn, file.allocatedBytes()));
         } else if (before.found + 1 < status.links()) {
             incomplete.put(inode, new Links(before.found + 1, before.allDueIn & dueIn, file.allocatedBytes()));
         } else {
-            space.addFile(file.allocatedBytes(), before.allDueIn & dueIn);
+            addLinked(file.allocatedBytes(), before.allDueIn & dueIn);
         }
+    }
+
+    private void addLinked(long bytes, int dueIn) {
+        space.addFile(bytes, dueIn);
+        linkedDueBytes += dueIn == 0 ? 0 : bytes;
     }
 
     long usedBytes() {
@@ -65,6 +72,10 @@ final class AllocatedSpace {
         if (!incomplete.isEmpty()) {
             notes.add(Plural.count(incomplete.size(), "file", "has", "have")
                     + " hard links outside the survey, and would free no space.");
+        }
+        if (linkedDueBytes > 0) {
+            notes.add("Up to " + new DataSize(linkedDueBytes) + " of the space freed is in files with hard links."
+                    + " Spillway offloads them, but does not remove them from the share.");
         }
         if (estimated) {
             notes.add("The share has too many hard links to match them all, so the space freed is an upper bound.");

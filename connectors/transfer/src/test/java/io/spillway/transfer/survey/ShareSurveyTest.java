@@ -141,7 +141,7 @@ class ShareSurveyTest {
 
         assertThat(space.freedBytes(0)).isEqualTo(2 * BLOCK);
         assertThat(space.usedBytes()).isEqualTo(3 * BLOCK);
-        assertThat(space.notes()).singleElement().asString().contains("upper bound");
+        assertThat(space.notes()).asString().contains("Up to 8", "upper bound");
     }
 
     @Test
