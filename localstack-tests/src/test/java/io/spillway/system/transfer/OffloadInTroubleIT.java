@@ -43,7 +43,7 @@ class OffloadInTroubleIT {
     @TempDir(factory = OnDisk.class)
     private Path folder;
 
-    /** The default temporary folder may be in memory, and a target here grows to 7 GB. */
+    /** The default temporary folder may be in memory, and a target here grows to 11 GB. */
     static final class OnDisk implements TempDirFactory {
         @Override
         public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context) throws IOException {
@@ -70,12 +70,12 @@ class OffloadInTroubleIT {
                 // Hard links save space here, and each is uploaded on its own.
                 Files.createLink(share.resolve(i % 20 + "/" + i), share.resolve("0/0"));
             } else {
-                oldFile(share, i % 20 + "/" + i, i % 10 == 0 ? 30 << 20 : 100_000);
+                oldFile(share, i % 20 + "/" + i, i % 10 == 0 ? 46 << 20 : 100_000);
             }
         }
-        sh(share, "head -c 700M /dev/urandom > 0/huge; touch -d 2015-01-01 0/huge");
+        sh(share, "head -c 1100M /dev/urandom > 0/huge; touch -d 2015-01-01 0/huge");
         Operator restored = new Operator(folder.resolve("restored"));
-        try (LoopDisk disk = LoopDisk.make(LoopDisk.Kind.EXT4, folder, 340L << 20)) {
+        try (LoopDisk disk = LoopDisk.make(LoopDisk.Kind.EXT4, folder, 520L << 20)) {
             Launch launch = Launch.on(disk.mountPoint().resolve("data"));
             Operator operator = new Operator(launch.data());
             String id;
@@ -95,7 +95,7 @@ class OffloadInTroubleIT {
                     "--master-key", launch.data().resolve("master.key"), "--yes");
             assertThat(restore.code()).as(restore.out() + restore.err()).isZero();
         }
-        try (RunningAppliance _ = EmbeddedAppliance.start(Launch.on(restored.data()))) {
+        try (ApplianceProcess _ = ApplianceProcess.start(Launch.on(restored.data()))) {
             assertExportEquals(restored, share);
             assertThat(restored.ask("bucket", "source", "list").at("/0/every").asText()).isEqualTo("7 days");
         }
