@@ -41,6 +41,7 @@ record Plan(long seed, int steps, Set<String> without) {
         PROTECTION(35),
         HIDDEN_FAULTS(60),
         B2_TARGET(30),
+        SHARES(50),
         PREVIOUS_RELEASE(15);
         // spotless:on
 

@@ -106,9 +106,10 @@ final class Restores {
         return !bucket.home.orElse(on.primary).equals(on.primary);
     }
 
-    static void rehearse(Deployment on) throws Exception {
-        run(on, "restore --rehearse", List.of("--data", Files.createTempDirectory(on.folder, "rehearsal-")),
-                Survivors.MASTER_KEY);
+    /** Returns the receipt that freeing a share needs. */
+    static String rehearse(Deployment on) throws Exception {
+        return run(on, "restore --rehearse", List.of("--data", Files.createTempDirectory(on.folder, "rehearsal-")),
+                Survivors.MASTER_KEY).json().path("receipt").asText();
     }
 
     /** Makes a read-only restore, and returns its data directory. */

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class Thrasher {
     static final List<Action> ACTIONS = Stream.of(ClientActions.ALL, SettingActions.ALL, OperatorActions.ALL,
             NodeFaults.ALL, LineFaults.ALL, SiteActions.ALL, Restores.ALL, ProtectionActions.ALL, PolicyActions.ALL,
-            DataFaults.ALL, MachineFaults.ALL, SwiftActions.ALL)
+            DataFaults.ALL, MachineFaults.ALL, SwiftActions.ALL, ShareActions.ALL)
             .flatMap(List::stream)
             .toList();
 

@@ -33,6 +33,8 @@ class ThrasherIT {
     private static final long PROTECTION_SEED = 123953;
     private static final List<String> PROTECTION_STEPS = List.of("rollback", "await-recovery-point", "restore");
 
+    /** Its one step offloads, frees and puts back a share on a single node. */
+    private static final long SHARE_SEED = 36777;
     private static final long HIDDEN_FAULTS_SEED = 4255;
     private static final List<String> HIDDEN_FAULTS_STEPS = List.of("delete-packs", "delete-backups");
 
@@ -43,7 +45,7 @@ class ThrasherIT {
 
     static Stream<Plan> plans() {
         boolean fixed = System.getProperty("thrasher.seeds") == null && System.getProperty("thrasher.minutes") == null;
-        Set<String> without = Set.copyOf(listed("thrasher.without", fixed ? "hidden-faults,b2-target" : ""));
+        Set<String> without = Set.copyOf(listed("thrasher.without", fixed ? "hidden-faults,b2-target,shares" : ""));
         assertThat(without).as("thrasher.without").isSubsetOf(Stream.concat(Thrasher.ACTIONS.stream().map(Action::name),
                 Stream.of(Feature.values()).map(Feature::toString)).toList());
         int minutes = Integer.getInteger("thrasher.minutes", 0);
@@ -57,7 +59,8 @@ class ThrasherIT {
         return fixed
                 ? Stream.concat(plans, Stream.of(new Plan(WIDE_AREA_SEED, 1, without),
                         limitedTo(PROTECTION_STEPS, PROTECTION_SEED, without),
-                        limitedTo(HIDDEN_FAULTS_STEPS, HIDDEN_FAULTS_SEED, Set.of())))
+                        limitedTo(HIDDEN_FAULTS_STEPS, HIDDEN_FAULTS_SEED, Set.of()),
+                        limitedTo(List.of("offload-share"), SHARE_SEED, Set.of())))
                 : plans;
     }
 
