@@ -13,8 +13,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "offload", description = {
         "Copies the cold files of a share straight to a target.",
-        "The bucket's policy selects the files. They need no space on the appliance's disks. The job is done when they are"
-                + " verified in the target and named by a backup, and it continues after a restart. The share is never changed."},
+        "The bucket's policy selects the files. They need no space on the appliance's disks. The"
+                + " job is done when they are"
+                + " verified in the target and named by a backup, and it continues after a restart."
+                + " The share is never changed."},
         footer = {"%nExamples:",
                 "  spillway bucket offload /mnt/share archive --plan",
                 "  spillway bucket offload /mnt/share archive --every 7d --wait"})
@@ -23,7 +25,8 @@ final class OffloadCommand extends ConsoleCommand implements Callable<Integer> {
     private String source = "";
 
     @Parameters(index = "1", paramLabel = "BUCKET[/PREFIX]",
-            description = "Where the objects go. A policy must govern the bucket, which is created if it does not exist.")
+            description = "Where the objects go. A policy must govern the bucket, which is created"
+                    + " if it does not exist.")
     private String destination = "";
 
     @Option(names = "--account", paramLabel = "ACCOUNT",

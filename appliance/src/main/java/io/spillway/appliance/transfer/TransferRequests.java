@@ -91,8 +91,9 @@ public final class TransferRequests {
             @Nullable String grant) {}
 
     /**
-     * An offload of the files in the folder {@code source} that the policy of {@code bucket} would tier. {@code every} is
-     * an interval such as {@code 1d}, at which it repeats once it has started. The other fields are as for an import.
+     * An offload of the files in the folder {@code source} that the policy of {@code bucket} would tier. {@code every}
+     * is an interval such as {@code 1d}, at which it repeats once it has started. The other fields are as for an
+     * import.
      */
     @Serdeable
     public record WantedOffload(@Nullable String source, @Nullable String bucket, @Nullable String prefix,
@@ -101,9 +102,9 @@ public final class TransferRequests {
             @Nullable String grant) {}
 
     /**
-    * Puts the files of {@code bucket} under {@code prefix} back into the share whose root is {@code folder}. {@code path}
-    * selects a file or folder relative to that root. The other fields are as for an import.
-    */
+     * Puts the files of {@code bucket} under {@code prefix} back into the share whose root is {@code folder}.
+     * {@code path} selects a file or folder relative to that root. The other fields are as for an import.
+     */
     @Serdeable
     public record WantedPutBack(@Nullable String bucket, @Nullable String prefix, @Nullable String folder,
             @Nullable String path, @Nullable Long rate, @Nullable List<String> exclude, @Nullable String grant) {}

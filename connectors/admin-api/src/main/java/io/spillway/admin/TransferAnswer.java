@@ -8,8 +8,8 @@ import io.spillway.cluster.api.text.DataSize;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An import, offload or export, as its {@code kind} says. Its {@code state} is {@code planning}, {@code ready} (it starts
- * when it is resumed), {@code running}, {@code paused}, {@code done}, {@code failed} or {@code cancelled}; its
+ * An import, offload or export, as its {@code kind} says. Its {@code state} is {@code planning}, {@code ready} (it
+ * starts when it is resumed), {@code running}, {@code paused}, {@code done}, {@code failed} or {@code cancelled}; its
  * {@code phase} is {@code plan}, {@code copy} or {@code compare}. {@code rate} is its limit in bytes a second, or 0.
  * {@code problem} says why it failed or what it waits for. {@code report} is null until the comparison begins. A job
  * that is done with 0 {@code problems} has copied everything. From an S3 source, each version and delete marker counts
@@ -33,7 +33,8 @@ public record TransferAnswer(String transfer, String kind, String source, @Nulla
 
     /**
      * How a {@code version} of a {@code policy} divides the files of an offload. Those that are {@code due} are copied,
-     * unless the bucket has them. The others stay on the share; a rule would delete the {@code expiring} ones on arrival.
+     * unless the bucket has them. The others stay on the share; a rule would delete the {@code expiring} ones on
+     * arrival.
      */
     @Serdeable
     public record Selection(String policy, long version, Volume due, Volume notDue, Volume expiring) {}

@@ -78,7 +78,8 @@ class OffloadIT {
             oldFile(share, name, 300_000);
         }
         sh(share,
-                "seq 200000 >> late; touch -d 2015-01-01 late; mkdir busy; echo x | tee a/warm > busy/warm; chmod 775 a/b");
+                "seq 200000 >> late; touch -d 2015-01-01 late; mkdir busy; echo x | tee a/warm >"
+                        + " busy/warm; chmod 775 a/b");
         operator.apply("due", OLD + ", { name: junk, when: 'object.extension == \"tmp\"', then: { expire: {} } }");
 
         JsonNode job = offload("due");
@@ -169,7 +170,8 @@ class OffloadIT {
             oldFile(share, name, 1000 + name.length());
         }
         sh(share,
-                "touch -a read/b; echo x > written/new; ln -s a done/link; touch -d 2015-01-01 done/empty; ln done/a done/twin");
+                "touch -a read/b; echo x > written/new; ln -s a done/link; touch -d 2015-01-01"
+                        + " done/empty; ln done/a done/twin");
         Path policy = operator.apply("projects",
                 "{ name: idle, when: folder(1).idle > days(365), then: { tier: cold } }");
         CommandProcess survey = CommandProcess.within("policy", "survey", share, "--policy", policy, "--exclude",

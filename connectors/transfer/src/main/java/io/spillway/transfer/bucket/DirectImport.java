@@ -34,8 +34,8 @@ import io.spillway.transfer.TransferRequest;
 
 /**
  * Writes new files that a rule would tier on arrival straight into packs. Files that a pack does not take, for whatever
- * reason, are stored locally as usual, and the policy's next run moves them. An offload gives each of them a pack of its own
- * instead.
+ * reason, are stored locally as usual, and the policy's next run moves them. An offload gives each of them a pack of
+ * its own instead.
  */
 public record DirectImport(TransferRequest request, Forecast forecast, BucketWriter writer, DirectTargets targets) {
     /** Fewer files do not justify partly filled packs and a metadata backup. */

@@ -54,7 +54,8 @@ public final class Mounts {
             if (!mounted.contains(mount)
                     && !(Files.exists(FileNames.path(mount).resolve(".")) && read(MOUNTED).contains(mount))) {
                 throw new TransferException.Unreachable("nothing is mounted at " + mount + " on the leader; mount it."
-                        + " If it is gone for good, remove it from /etc/fstab, and the share from spillway bucket source list");
+                        + " If it is gone for good, remove it from /etc/fstab, and the share from"
+                        + " spillway bucket source list");
             }
         }
     }

@@ -46,7 +46,9 @@ public final class OffloadedShares {
         this.alarms = alarms;
     }
 
-    /** Returns the shares, with the progress of running offloads. {@link #startDue} reports those that are unreadable. */
+    /**
+     * Returns the shares, with the progress of running offloads. {@link #startDue} reports those that are unreadable.
+     */
     public List<OffloadedShare> list() {
         List<OffloadedShare> shares = new ArrayList<>();
         for (String id : rows.ids()) {

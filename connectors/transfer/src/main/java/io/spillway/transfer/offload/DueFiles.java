@@ -15,9 +15,9 @@ import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
 
 /**
- * Decides from metadata alone which files of a share a policy would tier at one instant. The survey and the offload both
- * ask this class, so their figures agree. It is thread-safe, provided that all calls of {@link #addToFolders} happen
- * before the first verdict. Names are relative to the share.
+ * Decides from metadata alone which files of a share a policy would tier at one instant. The survey and the offload
+ * both ask this class, so their figures agree. It is thread-safe, provided that all calls of {@link #addToFolders}
+ * happen before the first verdict. Names are relative to the share.
  */
 public final class DueFiles {
     private final List<PolicyVersion> policies;

@@ -198,8 +198,8 @@ public sealed interface ObjectCommand extends ContainerCommand {
     }
 
     /**
-     * Commits a version whose only copy is a verified pack of its own. Its metachunks, staged or not, are remote. Returns
-     * {@link Outcome.Written}.
+     * Commits a version whose only copy is a verified pack of its own. Its metachunks, staged or not, are remote.
+     * Returns {@link Outcome.Written}.
      */
     record ImportRemote(ImportObject object, DirectPack.Receipt pack) implements ObjectCommand {
         @Override
