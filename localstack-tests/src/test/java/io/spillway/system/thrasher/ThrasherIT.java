@@ -34,7 +34,7 @@ class ThrasherIT {
     private static final List<String> PROTECTION_STEPS = List.of("rollback", "await-recovery-point", "restore");
 
     /** Its one step offloads, frees and puts back a share on a single node. */
-    private static final long SHARE_SEED = 36777;
+    private static final long SHARE_SEED = 40902;
     private static final long HIDDEN_FAULTS_SEED = 4255;
     private static final List<String> HIDDEN_FAULTS_STEPS = List.of("delete-packs", "delete-backups");
 

@@ -29,6 +29,7 @@ import io.spillway.transfer.folder.Xattrs;
  */
 final class ExportedAttributes {
     private static final int PERMISSION_BITS = 0777;
+    private static final int READ_BY_OTHERS = 04;
     /** Writing a descriptor under this name also sets its owner, which needs a privilege on the server. */
     private static final String SMB_WITH_OWNER = "system.cifs_ntsd";
 
@@ -121,9 +122,7 @@ final class ExportedAttributes {
         boolean hasGroup = trySetOwner(file, -1, gid);
         if (type != FileStatus.LINK) {
             setXattrs(file, ExportedAttributes::isUserXattr);
-            if (knowsAcls || (isNew && fromImport)) {
-                removeAcls(file);
-            }
+            Optional<String> descriptor = knowsAcls || (isNew && fromImport) ? removeAcls(file) : Optional.empty();
             if (!hasGroup && !FileAcls.select(acls).isEmpty()) {
                 // The ACL's entry for the owning group would apply to another group.
                 mode &= ~077;
@@ -131,6 +130,9 @@ final class ExportedAttributes {
             setMode(file, mode & earlyBits);
             if (hasGroup && !acls.isEmpty() && tryApplyAcls(file, fullMode & earlyBits, mode & earlyBits)) {
                 mode = fullMode;
+            } else if (descriptor.isPresent() && isRestricted()) {
+                // An SMB mount may ignore the mode.
+                new Xattrs(file).set(FileAcls.SMB, FileAcls.toSmbOwnerOnly(descriptor.get()));
             }
         }
         if (!trySetOwner(file, metadata.uid().orElse(-1), -1) || !hasGroup) {
@@ -142,6 +144,10 @@ final class ExportedAttributes {
         }
         setXattrs(file, this::isTrustedXattr);
         return true;
+    }
+
+    private boolean isRestricted() {
+        return (narrowMode & READ_BY_OTHERS) == 0 || !FileAcls.select(imported.xattrs()).isEmpty();
     }
 
     private boolean isComplete(Path file) throws IOException {
@@ -169,10 +175,11 @@ final class ExportedAttributes {
                         || trySet(file, acl.getKey(), acl.getValue()));
     }
 
-    /** Leaves a file that had ACLs to its owner alone. An SMB descriptor cannot be removed, and is reported later. */
-    static void removeAcls(Path file) throws IOException {
+    /** Leaves a file that had ACLs to its owner alone. Returns its SMB descriptor, which cannot be removed. */
+    static Optional<String> removeAcls(Path file) throws IOException {
         var xattrs = new Xattrs(file);
-        for (String name : FileAcls.select(xattrs.readAll()).keySet()) {
+        Map<String, String> present = FileAcls.select(xattrs.readAll());
+        for (String name : present.keySet()) {
             if (name.startsWith("system.nfs4_")) {
                 xattrs.set(FileAcls.NFS4, FileAcls.NFS4_OWNER_ONLY);
             } else if (!name.equals(FileAcls.SMB)) {
@@ -180,6 +187,7 @@ final class ExportedAttributes {
                 xattrs.remove(name);
             }
         }
+        return Optional.ofNullable(present.get(FileAcls.SMB));
     }
 
     private void setXattrs(Path file, Predicate<String> selected) {
@@ -254,8 +262,8 @@ final class ExportedAttributes {
         if (imported.omitsAcls()
                 || (knowsAcls && !FileAcls.select(imported.xattrs()).equals(FileAcls.select(present)))) {
             omissions.put(Kind.ACL,
-                    present.containsKey(FileAcls.SMB)
-                            ? "it has the ACL that the SMB server gave it; check who can read it"
+                    !FileAcls.select(present).isEmpty()
+                            ? "it has another ACL than its source; check who can use it"
                             : "it has only the mode %o".formatted(status.mode() & 07777));
         }
         List<String> missing = new ArrayList<>(xattrs.keySet());

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class FileAttributesTest {
     private static final ObjectKey KEY = new ObjectKey("a");
@@ -65,6 +66,16 @@ class FileAttributesTest {
         assertThat(FileAcls.narrow(0644, Map.of(FileAcls.NFS4, deniesUser1000))).isEqualTo(0600);
         assertThat(FileAcls.narrow(0644, Map.of(FileAcls.NFS4, deniesUser1000.substring(0, 12)))).isEqualTo(0600);
         assertThat(FileAcls.narrow(0755, Map.of(FileAcls.SMB, "AQAE"))).isEqualTo(0700);
+    }
+
+    @Test
+    void anSmbDescriptorIsNarrowedToItsOwner() throws Exception {
+        String owner = "010100000000000512000000";
+        String open = base64(HexFormat.of().parseHex("0100008014000000" + "00".repeat(12) + owner));
+
+        assertThat(HexFormat.of().formatHex(Base64.getDecoder().decode(FileAcls.toSmbOwnerOnly(open))))
+                .isEqualTo("01000490" + "00".repeat(12) + "14000000" + "02001c0001000000" + "00001400ff011f00" + owner);
+        assertThatThrownBy(() -> FileAcls.toSmbOwnerOnly(open.substring(0, 40))).hasMessageContaining("no owner");
     }
 
     @Test
