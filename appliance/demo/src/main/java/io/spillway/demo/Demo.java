@@ -36,7 +36,8 @@ public final class Demo implements Callable<Integer> {
     private Path data = Path.of("");
 
     @Option(names = "--from", paramLabel = "DIR", description = "Survey, offload, free and put back a copy of"
-            + " up to 2,000 files and 256 MiB from this folder, which is only read. Other tours take their files from it.")
+            + " up to 2,000 files and 256 MiB from this folder, which is only read. Other tours take"
+            + " their files from it.")
     private Optional<Path> from = Optional.empty();
 
     @Option(names = "--cloud", paramLabel = "CLOUD", defaultValue = "directory", description = "The target: directory,"

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A job of any kind.
  *
- * @param kind import, export, recall, policy, evacuation, audit, backup, salvage, batch, move or upkeep
+ * @param kind import, export, recall, policy, evacuation, audit, backup, salvage, batch, move, upkeep, survey,
+ *     offload or free-source
  * @param title what it works on, for people
  * @param state planning, ready (it starts when it is resumed), running, paused, cancelling, done, failed, cancelled or
  *     idle

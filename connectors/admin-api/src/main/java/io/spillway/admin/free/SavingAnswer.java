@@ -6,8 +6,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.micronaut.serde.annotation.Serdeable;
 
 /**
- * The files that were deleted from all shares and not put back, with the cost of storing them for a year: on file servers
- * at {@code localCost} per TiB-month, and in their targets. {@code yearlyTargetCost} leaves out the
+ * The files that were deleted from all shares and not put back, with the cost of storing them for a year: on file
+ * servers at {@code localCost} per TiB-month, and in their targets. {@code yearlyTargetCost} leaves out the
  * {@code unpricedBuckets}, whose targets have no price in this currency.
  */
 @Serdeable
