@@ -27,6 +27,7 @@ import io.spillway.admin.free.FreedSpaceAnswer;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.wiring.Appliance;
 import io.spillway.cli.common.ExitCode;
+import io.spillway.cluster.api.account.CredentialsFile;
 import io.spillway.cluster.datadirectory.AdminToken;
 import io.spillway.transfer.ShareNames;
 import org.junit.jupiter.api.AfterAll;
@@ -37,6 +38,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -108,7 +112,7 @@ class FreeSourceTest {
                 Map.entry("a/read", "recently_read"),
                 Map.entry("a/open", "in_use"), Map.entry("a/linked", "hard_link"), Map.entry("a/expires", "expiring"));
         assertThat(job.quarantined().files()).isEqualTo(7);
-        assertThat(share.resolve("a/" + NOTE)).content().contains("  - gone\n", "  - -odd%0A%25name\n",
+        assertThat(share.resolve("a/" + NOTE)).content().contains("- gone\t(modified 2015-01-01T00:00:00Z)\n", "- -odd%0A%25name\t",
                 "spillway bucket put-back " + bucket + " " + share + " a/\n").doesNotContain("touched");
 
         byte[] changed = flipByteKeepingTime(quarantined(job, "a/written-later"));
@@ -245,6 +249,33 @@ class FreeSourceTest {
         assertThat(free(ExitCode.DONE, "--grace", "0s", "--exclude", "b").deleted().files())
                 .as("the next job takes over").isEqualTo(2);
         assertThat(share.resolve("b/taken")).hasBinaryContent(DisasterScenario.content("b/taken"));
+    }
+
+    @Test
+    @Tag("slow")
+    void aFreedFileThatTheBucketNoLongerShowsIsNamedAndNeverOverwritten() throws Exception {
+        write("a/deleted", "a/back", "b/reused");
+        offload();
+        free(ExitCode.DONE, "--grace", "0s");
+        Map<String, String> key = CredentialsFile.read(appliance.data().resolve("credentials"));
+        try (S3Client s3 = S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1).forcePathStyle(true)
+                .credentialsProvider(() -> AwsBasicCredentials.create(key.get("aws_access_key_id"), key.get("aws_secret_access_key"))).build()) {
+            s3.deleteObject(delete -> delete.bucket(bucket).key("a/deleted"));
+            CommandRun incomplete = run("bucket", "put-back", bucket, share, "a", "--wait");
+
+            Files.setLastModifiedTime(Files.writeString(share.resolve("b/reused"), "another file"), FileTime.from(OLD.toInstant().plusSeconds(60)));
+            s3.putBucketVersioning(put -> put.bucket(bucket).versioningConfiguration(state -> state.status("Suspended")));
+            CommandRun refused = run("bucket", "offload", share, bucket, "--yes", "--wait");
+            assertThat(List.of(incomplete.code(), refused.code())).containsExactly(ExitCode.PARTLY, ExitCode.FAILED);
+            assertThat(incomplete.out()).contains("a/deleted").doesNotContain("b/reused");
+            assertThat(refused.err()).contains("versioning");
+
+            s3.putBucketVersioning(put -> put.bucket(bucket).versioningConfiguration(state -> state.status("Enabled")));
+            offload();
+            assertThat(succeed("bucket", "put-back", bucket, share, "b/reused", "--wait")).containsIgnoringWhitespaces("older version", OLD.toString());
+            assertThat(share.resolve("b/" + NOTE)).exists();
+            assertThat(s3.getObjectAsBytes(get -> get.bucket(bucket).key("b/reused").versionId("null")).asByteArray()).isEqualTo(DisasterScenario.content("b/reused"));
+        }
     }
 
     private CommandRun run(Object... words) {

@@ -30,6 +30,7 @@ import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.ItemBatch;
 import io.spillway.transfer.PartsDigest;
+import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Count;
 import io.spillway.transfer.Transfer;
@@ -47,6 +48,7 @@ import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.ForeignEntry;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.SourceFile;
+import io.spillway.transfer.free.Quarantine;
 
 /** Copies the current objects of a bucket into a folder, with their times, modes and owners. Deletes nothing there. */
 public final class FolderExport implements Transfer {
@@ -87,7 +89,8 @@ public final class FolderExport implements Transfer {
         if (putBack.isPresent()) {
             if (empty) {
                 throw new TransferException.Refused(request.source() + " is neither a file nor a folder in the bucket;"
-                        + " give the path from the root of the share, in the same upper and lower case");
+                        + " give the path from the root of the share, as it was spelled at the offload,"
+ + " or look among the bucket's deleted objects");
             }
             return List.of(new Notice("Only missing files are put back; nothing is replaced. Those in the quarantine"
                     + " need neither a download nor free space.", false));
@@ -170,7 +173,20 @@ public final class FolderExport implements Transfer {
     }
 
     @Override
-    public void finishComparison(Tally compared) {}
+    public void finishComparison(Tally compared) throws TransferException, ObjectStoreException {
+        if (putBack.isEmpty()) {
+            return;
+        }
+        Path root = allowed.open(folder);
+        try (Quarantine quarantine = Quarantine.find(root).orElse(null)) {
+            if (quarantine != null) {
+                new NoteComparison(bucket, quarantine, new Excludes(request.excludes()), compared)
+                        .compare(root, request.putBackPath().orElseThrow(), allowed.ownFolders(), throttle);
+            }
+        } catch (IOException e) {
+            compared.report(Kind.NOTE_UNREAD, ShareNames.NOTE, Posix.reason(e));
+        }
+    }
 
     /** Objects that share their requests to a target, and their syncs. */
     private final class Batch extends ItemBatch {

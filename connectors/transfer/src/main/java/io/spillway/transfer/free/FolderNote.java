@@ -7,10 +7,14 @@ import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.name.Shell;
@@ -28,9 +32,10 @@ record FolderNote(Descriptor folder, int owner) {
     private static final String HEADING = """
             The files listed below were moved from this folder to the Spillway archive.
             To get one back, ask your administrator to run the command above its name, or
-            to use "Put back" on the dashboard. A listed file that is here was put back.
+            to use "Put back" on the dashboard. Some may be back already.
             """;
     private static final String ITEM = "  - ";
+    private static final String MODIFIED = "\t(modified ";
     private static final int GROUP_AND_OTHER_SEARCH = 0011;
 
     void append(FreeRequest request, String relative, List<CheckedFile> files, Instant now) throws IOException {
@@ -40,7 +45,8 @@ record FolderNote(Descriptor folder, int owner) {
                 + (request.bucket().namespace().isDefault() ? "" : " --namespace " + request.bucket().namespace());
         var text = new StringBuilder("\nMoved on %s. This command puts back the whole folder:\n%s\n"
                 .formatted(LocalDate.ofInstant(now, ZoneOffset.UTC), command));
-        files.forEach(file -> text.append(ITEM).append(escape(file.fileName())).append('\n'));
+        files.forEach(file -> text.append(ITEM).append(escape(file.fileName())).append(MODIFIED)
+.append(file.status().modified().truncatedTo(ChronoUnit.SECONDS)).append(")\n"));
         folder.requireInPlace();
         if (!folder.has(ShareNames.NOTE)) {
             Files.createFile(folder.child(ShareNames.NOTE));
@@ -80,17 +86,29 @@ record FolderNote(Descriptor folder, int owner) {
         }
     }
 
-    void deleteIfNothingIsMissing() throws IOException {
+    /** Returns the listed files that are not back. Another file of the same name does not count. */
+    List<FreedFile> findMissing(int limit) throws IOException {
+        Set<FreedFile> missing = new LinkedHashSet<>();
         try (Descriptor note = open(); BufferedReader lines = Files.newBufferedReader(note.handle())) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                if (line.startsWith(ITEM)
-                        && !folder.has(URLDecoder.decode(line.substring(ITEM.length()).replace("+", "%2B"), UTF_8))) {
-                    return;
+            for (String line = lines.readLine(); line != null && missing.size() < limit; line = lines.readLine()) {
+                int end = line.indexOf(MODIFIED);
+                if (line.startsWith(ITEM) && end > 0 && line.endsWith(")")) {
+                    var file = new FreedFile(URLDecoder.decode(line.substring(ITEM.length(), end).replace("+", "%2B"), UTF_8),
+                            Instant.parse(line.substring(end + MODIFIED.length(), line.length() - 1)));
+                    if (!folder.has(file.name()) || !file.wasModifiedAt(FileStatus.of(folder.child(file.name())).modified())) {
+                        missing.add(file);
+                    }
                 }
             }
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | DateTimeException e) {
             throw new IOException("the note was edited", e);
         }
-        Files.delete(folder.child(ShareNames.NOTE));
+        return List.copyOf(missing);
+    }
+
+    void deleteIfNothingIsMissing() throws IOException {
+        if (findMissing(1).isEmpty()) {
+            Files.delete(folder.child(ShareNames.NOTE));
+        }
     }
 }

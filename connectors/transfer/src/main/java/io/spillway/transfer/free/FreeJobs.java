@@ -102,6 +102,13 @@ public final class FreeJobs extends JobRunner<FreeJob> {
                 + " add --free " + Shell.quote(folder.path());
     }
 
+    /** Returns whether files were or are being removed from a share because this bucket holds them. */
+    public boolean dependsOn(ContainerName bucket) {
+        return freed.list().stream().anyMatch(row -> row.bucket().equals(bucket) && row.freed().objects() > 0)
+                || list().stream().anyMatch(job -> job.request().bucket().equals(bucket) && !job.state().isOver()
+                        && !job.request().listOnly() && job.progress().phase() != Phase.PLAN);
+    }
+
     /** A job whose row cannot be read counts as open, so that no other job touches its files. */
     boolean isOpen(String id) {
         return unreadable().containsKey(id) || find(id).filter(job -> !job.state().isOver()).isPresent();

@@ -138,7 +138,7 @@ final class FreeRun {
                     recount(Total.RETURNED, own);
                     finish(cancelled ? JobState.CANCELLED : JobState.DONE);
                     if (run.job().state().isOver()) {
-                        quarantine.removeEmptyFolders(id);
+                        quarantine.removeJob(id);
                     }
                 }
             }
@@ -227,7 +227,8 @@ final class FreeRun {
         List<String> notices = new ArrayList<>();
         if (!share.isLocal()) {
             notices.add("On " + share.fileSystem() + ", open files cannot be seen. A file that is written during the"
-                    + " grace period returns to its folder. The server's snapshots hold the space until they expire.");
+                    + " grace period returns to its folder. The server's snapshots hold the space until they expire."
+ + " Files get their owners back only if the server lets the service set them.");
         }
         if (jobs.store.versioning(owner, request.bucket()) != Versioning.ENABLED) {
             notices.add((request.listOnly()
@@ -285,7 +286,7 @@ final class FreeRun {
         FreeProgress next = progress().begin(Phase.VERIFY);
         for (String job : findAbandonedJobs(quarantine)) {
             next = returnFiles(quarantine, job, next).advanceTo("", List.of());
-            quarantine.removeEmptyFolders(job);
+            quarantine.removeJob(job);
         }
         save(next);
     }
@@ -357,10 +358,10 @@ final class FreeRun {
                     }
                 }
                 Path _ = openShare();
-                CheckedFile.safeByFolder(files).keySet().forEach(quarantine::removeOutdatedNote);
                 after = after.advanceTo(files.getLast().name(), files.stream().filter(file -> !file.isSafe()).toList());
             }
         }
+        quarantine.removeNotesAndEmptyFolders(job);
         return after;
     }
 }

@@ -179,6 +179,15 @@ public final class Quarantine implements Closeable {
         }
     }
 
+    /** Returns the first files that the note of a folder, given relative to the root, lists and that are not back. */
+    public List<FreedFile> findMissing(String folder, int limit) throws IOException {
+        try (Descriptor opened = share.openFolder(folder)) {
+            return new FolderNote(opened, jobs.status().uid()).findMissing(limit);
+        } catch (NoSuchFileException _) {
+            return List.of();
+        }
+    }
+
     /** Deletes the note of a folder, given relative to the root, if all files that it lists are back. */
     public void removeOutdatedNote(String folder) {
         try (Descriptor opened = share.openFolder(folder)) {
@@ -188,19 +197,32 @@ public final class Quarantine implements Closeable {
         }
     }
 
-    /** Removes the empty folders of a job. The quarantine itself stays, so that no user can take its name. */
-    void removeEmptyFolders(String job) throws IOException {
-        Files.walkFileTree(jobs.child(job), new SimpleFileVisitor<>() {
+    /** Removes the empty folders below a job's folder, each after the outdated note of its folder on the share. */
+    void removeNotesAndEmptyFolders(String job) throws IOException {
+        Path top = jobs.child(job);
+        Files.walkFileTree(top, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException failure) throws IOException {
-                try {
-                    Files.delete(folder);
-                } catch (DirectoryNotEmptyException _) {
-                    // The job reports the files that could not return.
+                removeOutdatedNote(FileNames.text(folder).substring(FileNames.text(top).length()));
+                if (!folder.equals(top)) {
+                    deleteIfEmpty(folder);
                 }
                 return FileVisitResult.CONTINUE;
             }
         });
+    }
+
+    /** Removes the folder of a job that has ended. The quarantine stays, so that no user can take its name. */
+    void removeJob(String job) throws IOException {
+        deleteIfEmpty(jobs.child(job));
+    }
+
+    private static void deleteIfEmpty(Path folder) throws IOException {
+        try {
+            Files.deleteIfExists(folder);
+        } catch (DirectoryNotEmptyException _) {
+            // The job reports the files that could not return.
+        }
     }
 
     @Override

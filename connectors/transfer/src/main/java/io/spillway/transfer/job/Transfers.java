@@ -10,6 +10,7 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.object.BatchReads;
+import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Hardware;
@@ -51,6 +52,10 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
             throws TransferException, ObjectStoreException {
         TransferRequest request = job.request();
         Bucket bucket = new Bucket(store, reads, request, tiering.losses());
+        if (!request.isExport() && bucket.exists() && bucket.versioning() == Versioning.SUSPENDED && freeJobs.dependsOn(request.bucket())) {
+            throw new TransferException.Refused("bucket " + request.bucket().localName() + " has the only copies of freed"
+                    + " files, which new files of the same names would replace; turn its versioning on again");
+        }
         BucketWriter writer = new BucketWriter(store, imports, request, job.id(), job.begun(), space, throttle,
                 threads);
         Forecast forecast = new Forecast(tiering.governingPolicies(request.account(), request.bucket()), clock,

@@ -127,6 +127,9 @@ class QuarantineTest {
         assertThat(quarantine.takeBack("a/file")).isTrue();
         assertThat(moved).doesNotExist();
         assertThat(place).hasContent("old");
+
+        quarantine.removeNotesAndEmptyFolders("job");
+        assertThat(root.resolve("a").toFile().list()).as("a later attempt removes the note").containsExactly("file");
     }
 
     @Test

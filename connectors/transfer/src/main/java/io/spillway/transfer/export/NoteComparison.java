@@ -1,0 +1,86 @@
+package io.spillway.transfer.export;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.line.pace.Throttle;
+import io.spillway.transfer.Excludes;
+import io.spillway.transfer.Finding.Kind;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.bucket.Bucket;
+import io.spillway.transfer.folder.FileMetadata;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.FolderWalk;
+import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.free.FreedFile;
+import io.spillway.transfer.free.Quarantine;
+
+/**
+ * Compares the notes of a share with the bucket after a put-back. The bucket alone cannot tell that a freed file is
+ * missing, since a client or a rule may have deleted or replaced its object.
+ */
+record NoteComparison(Bucket bucket, Quarantine quarantine, Excludes excludes, Tally tally) {
+    /** A report lists no more names of one kind. */
+    private static final int MAX_LISTED = 5000;
+    private static final int MAX_MISSING_PER_FOLDER = 100_000;
+
+    /** @param path a file or folder relative to the root; empty for the whole share */
+    void compare(Path root, String path, Set<Path> own, Throttle throttle) throws IOException, ObjectStoreException {
+        Path start = FileNames.path(FileNames.text(root) + "/" + path);
+        if (!Files.isDirectory(start, LinkOption.NOFOLLOW_LINKS)) {
+            compareFolder(path.substring(0, path.lastIndexOf('/') + 1), path::equals);
+            return;
+        }
+        String top = path.isEmpty() || path.endsWith("/") ? path : path + "/";
+        compareFolder(top, _ -> true);
+        var walk = new FolderWalk(start, "", new Excludes(List.of()).withoutSnapshots(), own, FolderWalk.BATCH);
+        for (Optional<FolderWalk.Entry> entry = walk.next(); entry.isPresent(); entry = walk.next()) {
+            throttle.throwIfStopped();
+            if (entry.get() instanceof FolderWalk.Entry.Found found && found.status().type() == FileStatus.FOLDER) {
+                compareFolder(top + found.name(), _ -> true);
+            }
+        }
+    }
+
+    private void compareFolder(String folder, Predicate<String> wanted) throws ObjectStoreException {
+        try {
+            for (FreedFile file : quarantine.findMissing(folder, MAX_MISSING_PER_FOLDER)) {
+                String name = folder + file.name();
+                if (wanted.test(name) && !excludes.matches(name)) {
+                    compareFile(name, file);
+                }
+            }
+        } catch (IOException e) {
+            report(Kind.NOTE_UNREAD, folder + ShareNames.NOTE, Posix.reason(e));
+        }
+    }
+
+    private void compareFile(String name, FreedFile file) throws ObjectStoreException {
+        Optional<ObjectKey> key = bucket.key(name);
+        Optional<ObjectStat> object = key.isPresent() ? bucket.current(key.get()) : Optional.empty();
+        if (object.isEmpty()) {
+            report(Kind.NOT_IN_BUCKET, name, "modified " + file.modified());
+        } else if (FileMetadata.time(object.get().attributes().metadata(), "mtime").filter(file::wasModifiedAt).isEmpty()) {
+            report(Kind.SUPERSEDED, name, "modified " + file.modified());
+        }
+    }
+
+    private void report(Kind kind, String name, String detail) {
+        if (tally.found().getOrDefault(kind, 0L) < MAX_LISTED) {
+            tally.report(kind, name, detail);
+        } else {
+            tally.add(kind, 1);
+        }
+    }
+}
