@@ -52,6 +52,11 @@ final class Restores {
         List<Deployment.Target> targets = on.targetsOf(Site.DEFAULT);
         // Without the master key, the S3 target can be read only with the credentials on the command line.
         Deployment.Target from = survivors == Survivors.NOTHING ? targets.getFirst() : on.any(targets);
+        return run(on, command, configuration, survivors, from);
+    }
+
+    private static Report run(Deployment on, String command, List<Object> configuration, Survivors survivors,
+            Deployment.Target from) throws Exception {
         List<Object> options = new ArrayList<>(
                 List.of("--json", "--from", from.name(), "--recovery-key", on.recoveryKey));
         options.addAll(from.options());
@@ -106,10 +111,14 @@ final class Restores {
         return !bucket.home.orElse(on.primary).equals(on.primary);
     }
 
-    /** Returns the receipt that freeing a share needs. */
-    static String rehearse(Deployment on) throws Exception {
+    static void rehearse(Deployment on) throws Exception {
+        rehearse(on, on.any(on.targetsOf(Site.DEFAULT)));
+    }
+
+    /** Returns the receipt that freeing a share needs for this target. */
+    static String rehearse(Deployment on, Deployment.Target from) throws Exception {
         return run(on, "restore --rehearse", List.of("--data", Files.createTempDirectory(on.folder, "rehearsal-")),
-                Survivors.MASTER_KEY).json().path("receipt").asText();
+                Survivors.MASTER_KEY, from).json().path("receipt").asText();
     }
 
     /** Makes a read-only restore, and returns its data directory. */

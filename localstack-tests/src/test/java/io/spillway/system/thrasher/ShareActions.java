@@ -34,6 +34,7 @@ final class ShareActions {
     private final Deployment on;
     private final ModelShare share;
     private final String bucket;
+    private final Deployment.Target target;
     private final List<Disturbance> disturbances = new ArrayList<>();
 
     private ShareActions(Deployment on, ModelShare share, String bucket) {
@@ -52,6 +53,7 @@ final class ShareActions {
                 disturbances.add(new Disturbance("kill all nodes", stage, NodeFaults::killAll));
             }
         }
+        target = on.any(on.targetsOf(Site.DEFAULT));
     }
 
     private static void run(Deployment on) throws Exception {
@@ -70,7 +72,7 @@ final class ShareActions {
 
     private void offload() throws Exception {
         Tenant tenant = on.tenants.getFirst();
-        on.applyPolicy(on.primary, tenant, bucket, bucket, "tier: " + on.any(on.targetsOf(Site.DEFAULT)).name());
+        on.applyPolicy(on.primary, tenant, bucket, bucket, "tier: " + target.name());
         String id = ask("bucket offload --yes --rate 4MB --account", tenant.account, share.root, location())
                 .get("transfer").asText();
         int bytes = on.random.nextInt(7_000_000);
@@ -84,7 +86,7 @@ final class ShareActions {
         for (Site.Node node : on.primary.nodes) {
             CommandLine.of(node.data).done("node folder add --free", share.root);
         }
-        String id = ask("bucket free-source --yes --grace 2s --rehearsal", Restores.rehearse(on), share.root,
+        String id = ask("bucket free-source --yes --grace 2s --rehearsal", Restores.rehearse(on, target), share.root,
                 location()).get("id").asText();
         int moved = 1 + on.random.nextInt(FILES / 2);
         awaitFiles(id, () -> share.countIn(share.root) <= FILES - moved);
