@@ -29,11 +29,12 @@ import io.spillway.dashboard.PageAccess.BeforeLogin;
 @Controller("/assets")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class Assets {
-    private static final String SCRIPT = "text/javascript;charset=utf-8";
-    private static final Map<String, String> TYPES = new TreeMap<>(Map.of("style.css", "text/css;charset=utf-8",
-            "pages.js", SCRIPT, "htmx.js", SCRIPT, "uplot.js", SCRIPT, "icon.svg", "image/svg+xml"));
+    private static final String SCRIPT_MEDIA_TYPE = "text/javascript;charset=utf-8";
+    private static final Map<String, String> MEDIA_TYPES = new TreeMap<>(Map.of("style.css", "text/css;charset=utf-8",
+            "pages.js", SCRIPT_MEDIA_TYPE, "htmx.js", SCRIPT_MEDIA_TYPE, "uplot.js", SCRIPT_MEDIA_TYPE, "icon.svg",
+            "image/svg+xml"));
     /** Served as one style.css and one pages.js. */
-    private static final List<String> SOURCES = """
+    private static final List<String> BUNDLED_FILES = """
             style.css
             components.css
             objects.css
@@ -59,7 +60,7 @@ public class Assets {
 
         private static String computeChecksum() {
             CRC32 sum = new CRC32();
-            TYPES.keySet().forEach(file -> sum.update(read(file)));
+            MEDIA_TYPES.keySet().forEach(file -> sum.update(read(file)));
             return Long.toHexString(sum.getValue());
         }
     }
@@ -72,7 +73,7 @@ public class Assets {
     @Get("/{version}/{file}")
     @BeforeLogin
     HttpResponse<byte[]> serveFile(String version, String file) {
-        String type = TYPES.get(file);
+        String type = MEDIA_TYPES.get(file);
         if (type == null || !version.equals(Version.TEXT)) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND, "there is no such file; load the page again");
         }
@@ -94,7 +95,7 @@ public class Assets {
     }
 
     private static Stream<String> readSources(String extension) {
-        return SOURCES.stream().filter(file -> file.endsWith(extension)).map(Assets::readResource);
+        return BUNDLED_FILES.stream().filter(file -> file.endsWith(extension)).map(Assets::readResource);
     }
 
     /** The library's jar names its version, which is part of the path. */

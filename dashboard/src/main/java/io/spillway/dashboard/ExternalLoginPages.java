@@ -35,16 +35,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 /** Logging in through OpenID Connect or LDAP. */
-@Controller(PageAccess.LOGIN)
+@Controller(PageAccess.LOGIN_PATH)
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 class ExternalLoginPages {
     private static final Logger LOG = LoggerFactory.getLogger(ExternalLoginPages.class);
     /** A login may take this long, enough for a password and a second factor. */
     private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(10);
 
-    private final ExternalLogin providers;
+    private final ExternalLogin externalLogin;
     private final Sessions sessions;
     private final PageAccess access;
     private final AdministrationApi api;
@@ -55,9 +55,9 @@ class ExternalLoginPages {
         Secret exchange() throws IamException;
     }
 
-    ExternalLoginPages(ExternalLogin providers, Sessions sessions, PageAccess access, AdministrationApi api,
+    ExternalLoginPages(ExternalLogin externalLogin, Sessions sessions, PageAccess access, AdministrationApi api,
             Clock clock) {
-        this.providers = providers;
+        this.externalLogin = externalLogin;
         this.sessions = sessions;
         this.access = access;
         this.api = api;
@@ -67,12 +67,12 @@ class ExternalLoginPages {
     @Get("/oidc")
     @PageAccess.BeforeLogin
     HttpResponse<?> begin() {
-        if (!providers.offersRedirect()) {
+        if (!externalLogin.offersRedirect()) {
             return notConfigured();
         }
         String attempt = sessions.randomCode();
         try {
-            return HttpResponse.seeOther(providers.redirect(attempt))
+            return HttpResponse.seeOther(externalLogin.redirect(attempt))
                     .cookie(loginAttemptCookie(attempt).maxAge(LOGIN_TIMEOUT));
         } catch (IamException e) {
             return renderLoginPage(HttpStatus.BAD_GATEWAY, e.text());
@@ -83,7 +83,7 @@ class ExternalLoginPages {
     @PageAccess.BeforeLogin
     HttpResponse<?> finishOidcLogin(HttpRequest<?> request, @Nullable @QueryValue String state,
             @Nullable @QueryValue String code) throws UnreachableException {
-        if (!providers.offersRedirect()) {
+        if (!externalLogin.offersRedirect()) {
             return notConfigured();
         }
         Optional<String> attempt = request.getCookies().findCookie(loginAttemptCookie("").getName())
@@ -98,7 +98,7 @@ class ExternalLoginPages {
             return renderLoginPage(HttpStatus.BAD_REQUEST,
                     "The login was refused, took too long, or began at another address. Log in again.");
         }
-        return openSession(request, () -> providers.withCode(attempt.get(), state, code))
+        return openSession(request, () -> externalLogin.withCode(attempt.get(), state, code))
                 .cookie(loginAttemptCookie("").maxAge(0));
     }
 
@@ -106,9 +106,9 @@ class ExternalLoginPages {
     @PageAccess.BeforeLogin
     HttpResponse<?> logInWithPassword(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException {
-        return providers.offersPassword()
+        return externalLogin.offersPassword()
                 ? openSession(request,
-                        () -> providers.withPassword(form.getOrDefault("user", "").strip(),
+                        () -> externalLogin.withPassword(form.getOrDefault("user", "").strip(),
                                 form.getOrDefault("password", "")))
                 : notConfigured();
     }
@@ -155,6 +155,6 @@ class ExternalLoginPages {
     }
 
     private MutableHttpResponse<String> renderLoginPage(HttpStatus status, String problem) {
-        return Visit.renderHtml(status, out -> JteloginGenerated.render(out, null, problem, providers));
+        return Visit.renderHtml(status, out -> JteloginGenerated.render(out, null, problem, externalLogin));
     }
 }

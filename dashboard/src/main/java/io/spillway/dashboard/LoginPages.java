@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /** Handles logout, and login with an admin token, an access key or the one-time link printed at startup. */
 @Controller
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 class LoginPages {
     private static final Logger LOG = LoggerFactory.getLogger(LoginPages.class);
@@ -50,18 +50,18 @@ class LoginPages {
     private final PageAccess access;
     private final AdministrationApi api;
     private final LoginThrottle throttle;
-    private final ExternalLogin providers;
+    private final ExternalLogin externalLogin;
 
     LoginPages(Sessions sessions, PageAccess access, AdministrationApi api, LoginThrottle throttle,
-            ExternalLogin providers) {
-        this.providers = providers;
+            ExternalLogin externalLogin) {
+        this.externalLogin = externalLogin;
         this.sessions = sessions;
         this.access = access;
         this.api = api;
         this.throttle = throttle;
     }
 
-    @Get(PageAccess.LOGIN)
+    @Get(PageAccess.LOGIN_PATH)
     @BeforeLogin
     HttpResponse<?> showLogin(HttpRequest<?> request, @Nullable @QueryValue String once) throws UnreachableException {
         if (once == null) {
@@ -74,7 +74,7 @@ class LoginPages {
                         "This link was used already, or is older than 15 minutes. Log in with a token.");
     }
 
-    @Post(PageAccess.LOGIN)
+    @Post(PageAccess.LOGIN_PATH)
     @BeforeLogin
     HttpResponse<?> logIn(HttpRequest<?> request, @Body Map<String, String> form) throws UnreachableException {
         String token = form.getOrDefault("token", "").strip();
@@ -89,7 +89,7 @@ class LoginPages {
         return openSession(request, token);
     }
 
-    @Post(PageAccess.LOGIN + "/key")
+    @Post(PageAccess.LOGIN_PATH + "/key")
     @BeforeLogin
     HttpResponse<?> enterAsTenant(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
@@ -132,7 +132,7 @@ class LoginPages {
     @PageAccess.ForTenants
     HttpResponse<?> logOut(HttpRequest<?> request) {
         sessions.close(PageAccess.currentVisit(request).session().id());
-        return HttpResponse.noContent().header("HX-Redirect", PageAccess.LOGIN).cookie(access.sessionCookie(""));
+        return HttpResponse.noContent().header("HX-Redirect", PageAccess.LOGIN_PATH).cookie(access.sessionCookie(""));
     }
 
     private HttpResponse<?> openSession(HttpRequest<?> request, String token) throws UnreachableException {
@@ -159,6 +159,6 @@ class LoginPages {
     }
 
     private MutableHttpResponse<String> renderLoginPage(HttpStatus status, String problem) {
-        return Visit.renderHtml(status, out -> JteloginGenerated.render(out, null, problem, providers));
+        return Visit.renderHtml(status, out -> JteloginGenerated.render(out, null, problem, externalLogin));
     }
 }

@@ -27,7 +27,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 /** Lists, creates and removes namespaces, and selects the one that the other pages show. */
 @Controller("/namespaces")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class NamespacePages {
     private final PageAccess access;

@@ -29,7 +29,7 @@ import io.spillway.admin.call.PolicyCalls;
 /** Serves the overview of health, usage and upcoming moves. */
 @Controller
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 public class OverviewPage {
     @Get
     HttpResponse<String> overview(HttpRequest<?> request, @QueryValue(defaultValue = "hour") String range)

@@ -41,7 +41,7 @@ public final class PageAccess implements Ordered {
     static final String CSRF_HEADER = "X-Spillway-Proof";
     /** This query parameter marks automatic refreshes, which do not keep a session alive. */
     static final String REFRESH_PARAMETER = "refresh";
-    static final String LOGIN = "/login";
+    static final String LOGIN_PATH = "/login";
     private static final long MAX_LOGIN_BYTES = 4096;
     private static final String CONTENT_ORIGIN_ATTRIBUTE = "spillway.content";
     private static final String NAMESPACE_COOKIE = "-namespace";
@@ -154,11 +154,11 @@ public final class PageAccess implements Ordered {
 
     static MutableHttpResponse<?> redirectToLogin(HttpRequest<?> request) {
         if (request.getHeaders().contains("HX-Request")) {
-            return HttpResponse.unauthorized().header("HX-Redirect", LOGIN);
+            return HttpResponse.unauthorized().header("HX-Redirect", LOGIN_PATH);
         }
         return isChange(request)
                 ? HttpResponse.unauthorized()
-                : HttpResponse.status(HttpStatus.SEE_OTHER).header(HttpHeaders.LOCATION, LOGIN);
+                : HttpResponse.status(HttpStatus.SEE_OTHER).header(HttpHeaders.LOCATION, LOGIN_PATH);
     }
 
     private static boolean isChange(HttpRequest<?> request) {

@@ -14,13 +14,13 @@ import io.spillway.admin.AdminClient.UnreachableException;
 
 /** Shows API errors, as a page or beside the button that sent the request. */
 @Controller
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 class PageErrors {
     private final Sessions sessions;
-    private final ExternalLogin providers;
+    private final ExternalLogin externalLogin;
 
-    PageErrors(Sessions sessions, ExternalLogin providers) {
-        this.providers = providers;
+    PageErrors(Sessions sessions, ExternalLogin externalLogin) {
+        this.externalLogin = externalLogin;
         this.sessions = sessions;
     }
 
@@ -46,7 +46,7 @@ class PageErrors {
             return Visit.renderHtml(status, out -> JterefusalGenerated.render(out, null, message));
         }
         return PageAccess.isBeforeLogin(request)
-                ? Visit.renderHtml(status, out -> JteloginGenerated.render(out, null, message, providers))
+                ? Visit.renderHtml(status, out -> JteloginGenerated.render(out, null, message, externalLogin))
                 : Visit.renderHtml(status,
                         out -> JteproblemGenerated.render(out, null, PageAccess.currentVisit(request), message));
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * fifth target on, the colours repeat with stripes.
  */
 public final class Places {
-    private static final int COLOURS = 4;
+    private static final int COLOUR_COUNT = 4;
     /** The minimum width keeps a small share visible and easy to point at. */
     private static final double MIN_WIDTH_PERCENT = 0.4;
 
@@ -35,12 +35,12 @@ public final class Places {
     /** Returns the CSS class of a target's colour; null means local storage. */
     public String cssClass(@Nullable String target) {
         int number = targetNumber(target);
-        return number <= COLOURS ? "place-" + number : "striped";
+        return number <= COLOUR_COUNT ? "place-" + number : "striped";
     }
 
     /** The CSS variable of a line, which has no stripes. */
     String colourClass(String target) {
-        return "place-" + (Math.floorMod(targetNumber(target) - 1, COLOURS) + 1);
+        return "place-" + (Math.floorMod(targetNumber(target) - 1, COLOUR_COUNT) + 1);
     }
 
     /** The targets that a place is made of: itself, or both of a pair. */
@@ -56,7 +56,7 @@ public final class Places {
     /** The pattern that fills a striped place; null for all others. */
     public @Nullable String stripePatternUrl(@Nullable String target) {
         int number = targetNumber(target);
-        return number <= COLOURS ? null : "url(#stripes-" + ((number - 1) % COLOURS + 1) + ")";
+        return number <= COLOUR_COUNT ? null : "url(#stripes-" + ((number - 1) % COLOUR_COUNT + 1) + ")";
     }
 
     /** Places side by side, each as wide as its share of all bytes. Empty ones are left out. */

@@ -41,7 +41,7 @@ import io.spillway.admin.call.ResourceCalls;
 /** Serves the pages for access keys, administrators, the audit log and the configuration. */
 @Controller("/settings")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class SettingsPages {
 

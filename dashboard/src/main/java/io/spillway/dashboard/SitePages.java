@@ -38,7 +38,7 @@ import io.spillway.admin.call.SiteCalls;
 /** Serves the page for site replication and failover. */
 @Controller("/sites")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class SitePages {
 

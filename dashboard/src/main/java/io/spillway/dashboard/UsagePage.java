@@ -35,7 +35,7 @@ import io.spillway.dashboard.Places.Part;
 /** Serves the page of usage and quotas by account and bucket. */
 @Controller("/usage")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class UsagePage {
     @Get

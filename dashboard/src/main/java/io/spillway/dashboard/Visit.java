@@ -21,21 +21,21 @@ import io.spillway.dashboard.Sessions.Session;
 
 /** The context of one authenticated dashboard request: the user, and an API client with that user's permissions. */
 public final class Visit {
-    public static final String HTML = "text/html;charset=utf-8";
+    public static final String HTML_MEDIA_TYPE = "text/html;charset=utf-8";
     /** Each role includes the permissions of the roles before it. */
     private static final List<String> ROLES = List.of("viewer", "author", "operator");
 
     private final Session session;
     private final String path;
     private final NamespaceName namespace;
-    private final InetAddress browser;
+    private final InetAddress browserAddress;
     private final AdministrationApi api;
 
-    Visit(Session session, NamespaceName namespace, String path, InetAddress browser, AdministrationApi api) {
+    Visit(Session session, NamespaceName namespace, String path, InetAddress browserAddress, AdministrationApi api) {
         this.session = session;
         this.path = path;
         this.namespace = namespace;
-        this.browser = browser;
+        this.browserAddress = browserAddress;
         this.api = api;
     }
 
@@ -50,7 +50,7 @@ public final class Visit {
 
     /** Returns this request in another namespace, for a page whose URL names one. */
     public Visit inNamespace(NamespaceName other) {
-        return new Visit(session, other, path, browser, api);
+        return new Visit(session, other, path, browserAddress, api);
     }
 
     public String role() {
@@ -98,7 +98,7 @@ public final class Visit {
     }
 
     private AdminClient client() throws UnreachableException {
-        return api.client(session.token(), browser).in(namespace);
+        return api.client(session.token(), browserAddress).in(namespace);
     }
 
     /** Returns the named form fields that are not blank. */
@@ -121,7 +121,7 @@ public final class Visit {
     public static MutableHttpResponse<String> renderHtml(HttpStatus status, Template template) {
         StringOutput text = new StringOutput();
         template.write(new OwaspHtmlTemplateOutput(text));
-        return HttpResponse.<String>status(status).contentType(HTML).body(text.toString());
+        return HttpResponse.<String>status(status).contentType(HTML_MEDIA_TYPE).body(text.toString());
     }
 
     public static MutableHttpResponse<String> renderHtml(Template template) {

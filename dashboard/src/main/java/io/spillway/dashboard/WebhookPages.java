@@ -30,7 +30,7 @@ import io.spillway.policy.DurationText;
 /** Serves the page of webhooks and their delivery status. */
 @Controller("/settings/webhooks")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class WebhookPages {
 

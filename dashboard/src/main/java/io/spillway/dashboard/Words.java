@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 public final class Words {
     private static final long COUNTED_IN_FULL = 9_999_999;
     /** Matches ISO instants, except as the argument of --to, which must stay exact. */
-    private static final Pattern INSTANT = Pattern
+    private static final Pattern INSTANT_PATTERN = Pattern
             .compile("(?<!--to )\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?Z");
-    private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT);
-    private static final DateTimeFormatter SECOND = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
+    private static final DateTimeFormatter TIME_OF_DAY_FORMAT = DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT);
+    private static final DateTimeFormatter TO_THE_SECOND_FORMAT = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
     private static final DateTimeFormatter DAY_FORMAT = DateTimeFormatter.ofPattern("d MMMM", Locale.ENGLISH);
     private static final DateTimeFormatter SHORT_DAY = DateTimeFormatter.ofPattern("d MMM", Locale.ENGLISH);
     private static final DateTimeFormatter DAY_AND_YEAR_FORMAT = DateTimeFormatter.ofPattern("d MMMM yyyy",
@@ -71,16 +71,16 @@ public final class Words {
         LocalDate day = there.toLocalDate();
         LocalDate today = now.toLocalDate();
         if (day.equals(today)) {
-            return CLOCK.format(there);
+            return TIME_OF_DAY_FORMAT.format(there);
         }
         if (day.equals(today.plusDays(1))) {
-            return "tomorrow " + CLOCK.format(there);
+            return "tomorrow " + TIME_OF_DAY_FORMAT.format(there);
         }
         if (day.equals(today.minusDays(1))) {
-            return "yesterday " + CLOCK.format(there);
+            return "yesterday " + TIME_OF_DAY_FORMAT.format(there);
         }
         return day.getYear() == today.getYear()
-                ? DAY_FORMAT.format(there) + ", " + CLOCK.format(there)
+                ? DAY_FORMAT.format(there) + ", " + TIME_OF_DAY_FORMAT.format(there)
                 : DAY_AND_YEAR_FORMAT.format(there);
     }
 
@@ -91,7 +91,7 @@ public final class Words {
         }
         ZonedDateTime there = at.atZone(ZoneId.systemDefault());
         return there.toLocalDate().equals(LocalDate.now(ZoneId.systemDefault()))
-                ? SECOND.format(there)
+                ? TO_THE_SECOND_FORMAT.format(there)
                 : formatTime(at);
     }
 
@@ -118,7 +118,7 @@ public final class Words {
 
     /** Replaces the ISO instants in an API message with readable times. */
     public static String formatEmbeddedTimes(String text) {
-        return INSTANT.matcher(text).replaceAll(instant -> formatTime(Instant.parse(instant.group())));
+        return INSTANT_PATTERN.matcher(text).replaceAll(instant -> formatTime(Instant.parse(instant.group())));
     }
 
     /** A day of this year without the year. */

@@ -29,7 +29,7 @@ import io.spillway.admin.call.TransferCalls;
 /** Serves the page of running and scheduled background work. */
 @Controller("/work")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 public class WorkPage {
     private static final int MAX_FINISHED_SHOWN = 8;
 

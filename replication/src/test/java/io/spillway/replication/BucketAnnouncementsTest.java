@@ -59,7 +59,7 @@ class BucketAnnouncementsTest extends TwoSites {
         a.pair().replicate(List.of("other"), List.of(), List.of());
         ContainerRef copy = b.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow().ref();
         await("the secondary keeps its copy",
-                () -> b.node().directory().stream().isReplicaRetained(copy, Section.SITE));
+                () -> b.node().directory().stream().isReplicaRetained(copy, Section.SITE_FOLLOWER));
         a.delete(BUCKET, "k", Optional.empty());
         a.store().deleteContainer(SiteOnDisk.context(), new ContainerName(BUCKET));
         a.pair().replicate(List.of("*"), List.of(), List.of());

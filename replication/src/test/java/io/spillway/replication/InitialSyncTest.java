@@ -47,13 +47,13 @@ class InitialSyncTest extends TwoSites {
         var entry = a.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow();
         bucket = entry.ref();
         var _ = b.node().directory().adoptContainer(entry).applied();
-        a.node().directory().stream().addFollower(bucket, Section.SITE);
+        a.node().directory().stream().addFollower(bucket, Section.SITE_FOLLOWER);
         return take(next(b.node().directory().stream().replicationState(bucket)));
     }
 
     private Section next(Standing there) throws Exception {
         return a.node().directory().stream()
-                .nextSection(bucket, new Section.Ask(Section.SITE, there, List.of(), Map.of(),
+                .nextSection(bucket, new Section.Ask(Section.SITE_FOLLOWER, there, List.of(), Map.of(),
                         Map.of(), SECTION_BYTES, 0, Optional.of(true)))
                 .orElseThrow();
     }

@@ -55,9 +55,11 @@ class ReplicatedRenamesTest extends TwoSites {
                     a.rename(BUCKET, keys(a).get(random.nextInt(OBJECTS)), to);
                 }
             }
-            Optional<Section> next = a.node().directory().stream().nextSection(bucket, new Section.Ask(Section.SITE,
-                    b.node().directory().stream().replicationState(bucket), List.of(), Map.of(), Map.of(), 1_700, 0,
-                    Optional.empty()));
+            Optional<Section> next = a.node().directory().stream().nextSection(bucket,
+                    new Section.Ask(Section.SITE_FOLLOWER,
+                            b.node().directory().stream().replicationState(bucket), List.of(), Map.of(), Map.of(),
+                            1_700, 0,
+                            Optional.empty()));
             if (next.isPresent()) {
                 assertThat(b.node().directory().stream().applySection(bucket, next.get(), List.of()).late()).isZero();
                 assertThat(keys(b)).hasSize(OBJECTS);

@@ -96,9 +96,10 @@ class ReplicatedRollbackTest extends TwoSites {
     /** Carries one section to the secondary, which is cut off. */
     private void sendSection(int mostBytes) throws Exception {
         DirectoryStream there = b.node().directory().stream();
-        there.applySection(bucket, a.node().directory().stream().nextSection(bucket, new Section.Ask(Section.SITE,
-                there.replicationState(bucket), List.of(), Map.of(), Map.of(), mostBytes, 0, Optional.empty()))
-                .orElseThrow(),
+        there.applySection(bucket,
+                a.node().directory().stream().nextSection(bucket, new Section.Ask(Section.SITE_FOLLOWER,
+                        there.replicationState(bucket), List.of(), Map.of(), Map.of(), mostBytes, 0, Optional.empty()))
+                        .orElseThrow(),
                 List.of());
     }
 

@@ -330,7 +330,7 @@ class RetainedCopiesTest extends TwoSites {
         assertThat(b.contents(BUCKET)).isEqualTo(copy);
         assertThat(problems(run(a))).isEmpty();
 
-        there.endReplicaRetention(bucket(b), Section.SITE);
+        there.endReplicaRetention(bucket(b), Section.SITE_FOLLOWER);
         assertThat(there.applySection(bucket(b), late, List.of()).position()).isEqualTo(late.to());
         assertThat(holds(b, "small")).as("it would have fitted").isFalse();
     }

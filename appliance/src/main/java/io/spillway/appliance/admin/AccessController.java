@@ -45,18 +45,18 @@ import org.jspecify.annotations.Nullable;
 public class AccessController {
     private final ClusterNode cluster;
     private final AccessKeyRegister keys;
-    private final Authenticator credentials;
+    private final Authenticator authenticator;
     private final IdentityAdministration identities;
-    private final NodeDescription facts;
+    private final NodeDescription nodeDescription;
     private final Clock clock;
 
-    AccessController(ClusterNode cluster, AccessKeyRegister keys, Authenticator credentials,
-            IdentityAdministration identities, NodeDescription facts, Clock clock) {
+    AccessController(ClusterNode cluster, AccessKeyRegister keys, Authenticator authenticator,
+            IdentityAdministration identities, NodeDescription nodeDescription, Clock clock) {
         this.cluster = cluster;
         this.keys = keys;
-        this.credentials = credentials;
+        this.authenticator = authenticator;
         this.identities = identities;
-        this.facts = facts;
+        this.nodeDescription = nodeDescription;
         this.clock = clock;
     }
 
@@ -110,7 +110,9 @@ public class AccessController {
 
     private AccountPrincipal findPrincipal(String id) {
         try {
-            return (id.startsWith("arn:") ? credentials.principal(id) : credentials.find(id).map(AccessKey::principal))
+            return (id.startsWith("arn:")
+                    ? authenticator.principal(id)
+                    : authenticator.find(id).map(AccessKey::principal))
                     .orElseThrow(() -> new IllegalArgumentException(
                             "there is no such active key, user or role; see \"spillway key list\" and"
                                     + " \"spillway account identity list\". For a session, name its role's ARN"));
@@ -140,7 +142,7 @@ public class AccessController {
         return all -> {
             all.add("aws:CurrentTime", clock.instant());
             all.add("aws:EpochTime", clock.instant().getEpochSecond());
-            all.add("aws:SecureTransport", "https".equals(facts.s3().getScheme()));
+            all.add("aws:SecureTransport", "https".equals(nodeDescription.s3().getScheme()));
             all.replace(named);
         };
     }

@@ -40,32 +40,32 @@ import org.slf4j.LoggerFactory;
  */
 @ServerFilter(Filter.MATCH_ALL_PATTERN)
 public final class AccessFilter implements Ordered {
-    private static final String SCHEME = "Bearer ";
-    static final String ACCOUNT = "spillway.account";
-    static final String CALLER = "spillway.caller";
-    private static final String KEY = "spillway.key";
+    private static final String AUTHORIZATION_PREFIX = "Bearer ";
+    static final String ACCOUNT_ATTRIBUTE = "spillway.account";
+    static final String CALLER_ATTRIBUTE = "spillway.caller";
+    private static final String ADMIN_KEY_ATTRIBUTE = "spillway.key";
     private static final int MAX_PATH_LENGTH = 200;
     private static final Logger LOG = LoggerFactory.getLogger(AccessFilter.class);
 
     private final AdminKeys keys;
-    private final SingleSignOn logins;
+    private final SingleSignOn singleSignOn;
     private final AdminConfiguration configuration;
     private final Connections connections;
     private final PageAccess pages;
-    private final LocalAdminApi own;
+    private final LocalAdminApi localApi;
     private final Optional<ClusterAudit> clusterAudit;
     /** Tracks refused requests by key name; callers without a valid token share one entry. */
     private final Map<String, RefusalLogThrottle> refusalLogThrottles = new ConcurrentHashMap<>();
 
-    AccessFilter(AdminKeys keys, SingleSignOn logins, AdminConfiguration configuration, Connections connections,
+    AccessFilter(AdminKeys keys, SingleSignOn singleSignOn, AdminConfiguration configuration, Connections connections,
             PageAccess pages,
-            LocalAdminApi own, Optional<ClusterAudit> clusterAudit) {
+            LocalAdminApi localApi, Optional<ClusterAudit> clusterAudit) {
         this.clusterAudit = clusterAudit;
-        this.own = own;
+        this.localApi = localApi;
         this.pages = pages;
         this.connections = connections;
         this.keys = keys;
-        this.logins = logins;
+        this.singleSignOn = singleSignOn;
         this.configuration = configuration;
     }
 
@@ -81,8 +81,8 @@ public final class AccessFilter implements Ordered {
             return null;
         }
         Optional<AdminKeys.Entry> caller = request.getHeaders().getAuthorization()
-                .filter(header -> header.regionMatches(true, 0, SCHEME, 0, SCHEME.length()))
-                .flatMap(header -> find(header.substring(SCHEME.length()).strip()));
+                .filter(header -> header.regionMatches(true, 0, AUTHORIZATION_PREFIX, 0, AUTHORIZATION_PREFIX.length()))
+                .flatMap(header -> find(header.substring(AUTHORIZATION_PREFIX.length()).strip()));
         connections.recordAuthentication(request.getRemoteAddress(), caller.isPresent());
         if (caller.isEmpty()) {
             return logRefusal(request, "without a valid token",
@@ -98,7 +98,7 @@ public final class AccessFilter implements Ordered {
                             + " key admin create")
                             .formatted(name, caller.get().role(), needed));
         }
-        request.setAttribute(KEY, caller.get());
+        request.setAttribute(ADMIN_KEY_ATTRIBUTE, caller.get());
         if (needed.compareTo(Role.VIEWER) > 0 && request.getMethod() != HttpMethod.GET) {
             if (!AuditLog.hasCapacity()) {
                 return logRefusal(request, "with the key " + name, HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE),
@@ -106,31 +106,31 @@ public final class AccessFilter implements Ordered {
                                 + " if it stays"
                                 + " so, look at the disk of log.folder");
             }
-            request.setAttribute(CALLER, name);
+            request.setAttribute(CALLER_ATTRIBUTE, name);
         }
         return null;
     }
 
     private Optional<AdminKeys.Entry> find(String token) {
-        return keys.find(token).or(() -> logins.find(token)
+        return keys.find(token).or(() -> singleSignOn.find(token)
                 .map(login -> new AdminKeys.Entry(login.name(), Role.fromName(login.role()), login.issued())));
     }
 
     /** Keeps a request out of this audit log, because another node carries it out or it changes nothing. */
     public static void skipAudit(HttpRequest<?> request) {
-        request.removeAttribute(CALLER, String.class);
+        request.removeAttribute(CALLER_ATTRIBUTE, String.class);
     }
 
     /** The key that let this request in. */
     public static AdminKeys.Entry authenticatedKey(HttpRequest<?> request) {
-        return request.getAttribute(KEY, AdminKeys.Entry.class)
+        return request.getAttribute(ADMIN_KEY_ATTRIBUTE, AdminKeys.Entry.class)
                 .orElseThrow(() -> new IllegalStateException("a route that wants a key was reached without one"));
     }
 
     @ResponseFilter
     @ExecuteOn(TaskExecutors.BLOCKING)
     void record(HttpRequest<?> request, HttpResponse<?> response) {
-        request.getAttribute(CALLER, String.class).ifPresent(caller -> audit(request, caller, response));
+        request.getAttribute(CALLER_ATTRIBUTE, String.class).ifPresent(caller -> audit(request, caller, response));
     }
 
     @Override
@@ -142,7 +142,7 @@ public final class AccessFilter implements Ordered {
         Role named = RouteAttributes.getRouteMatch(request)
                 .flatMap(route -> route.getAnnotationMetadata().enumValue(Needs.class, Role.class))
                 .orElse(Role.OPERATOR);
-        boolean metrics = named == Role.ANYONE && request.getPath().equals(MetricsController.ROUTE);
+        boolean metrics = named == Role.ANYONE && request.getPath().equals(MetricsController.ROUTE_PATH);
         return metrics && configuration.metrics() == AdminConfiguration.Metrics.TOKEN ? Role.VIEWER : named;
     }
 
@@ -151,7 +151,7 @@ public final class AccessFilter implements Ordered {
         long count = refusalLogThrottles.computeIfAbsent(caller, _ -> new RefusalLogThrottle()).add();
         if (count > 0) {
             LOG.warn("refused a request {}: {} from {}, answered {}; refused since the last such line: {}", caller,
-                    describeRoute(request), own.clientAddress(request), response.code(), count);
+                    describeRoute(request), localApi.clientAddress(request), response.code(), count);
         }
         return response.body(new ErrorAnswer(why));
     }
@@ -159,7 +159,7 @@ public final class AccessFilter implements Ordered {
     private void audit(HttpRequest<?> request, String caller, HttpResponse<?> response) {
         Map<String, String> subject = AuditedFields.of(request, response);
         var change = AuditLog.write(caller, describeRoute(request), subject, response.code(),
-                own.clientAddress(request));
+                localApi.clientAddress(request));
         clusterAudit.ifPresent(nodes -> nodes.replicate(change));
     }
 

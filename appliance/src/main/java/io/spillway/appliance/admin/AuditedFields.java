@@ -28,7 +28,8 @@ final class AuditedFields {
 
     static Map<String, String> of(HttpRequest<?> request, HttpResponse<?> response) {
         Map<String, String> subject = new TreeMap<>();
-        request.getAttribute(AccessFilter.ACCOUNT, String.class).ifPresent(account -> subject.put("account", account));
+        request.getAttribute(AccessFilter.ACCOUNT_ATTRIBUTE, String.class)
+                .ifPresent(account -> subject.put("account", account));
         RequestNamespace.of(request).ifPresent(namespace -> subject.put("namespace", namespace.name().value()));
         request.getBody().ifPresent(body -> addAuditedFields(body, subject));
         if (response.code() < HttpStatus.BAD_REQUEST.getCode()) {

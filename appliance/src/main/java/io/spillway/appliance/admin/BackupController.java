@@ -26,10 +26,10 @@ import io.spillway.tiering.backup.BackupScheduler;
 @Controller("/v1/backups")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class BackupController {
-    private final BackupScheduler runs;
+    private final BackupScheduler backupScheduler;
 
-    BackupController(BackupScheduler runs) {
-        this.runs = runs;
+    BackupController(BackupScheduler backupScheduler) {
+        this.backupScheduler = backupScheduler;
     }
 
     /** Begins a backup of every bucket and of the namespace to a target. */
@@ -40,14 +40,14 @@ public class BackupController {
         if (target == null) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, "a backup needs a target");
         }
-        return toAnswer(runs.begin(RequestNamespace.qualify(target)));
+        return toAnswer(backupScheduler.begin(RequestNamespace.qualify(target)));
     }
 
     /** The last few backups, newest first. */
     @Get
     @Needs(Role.VIEWER)
     List<BackupAnswer> list() {
-        return runs.list().stream()
+        return backupScheduler.list().stream()
                 .filter(run -> RequestNamespace.contains(run.target())).map(BackupController::toAnswer).toList();
     }
 
@@ -55,7 +55,7 @@ public class BackupController {
     @Get("/{id}")
     @Needs(Role.VIEWER)
     BackupAnswer find(@PathVariable String id) {
-        return toAnswer(runs.find(id).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
+        return toAnswer(backupScheduler.find(id).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                 "no backup " + id + " is known; only the last backup jobs are kept, see: spillway job list")));
     }
 

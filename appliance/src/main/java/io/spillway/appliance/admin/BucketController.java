@@ -26,7 +26,7 @@ import io.spillway.tiering.status.ObjectHistory;
 @Controller("/v1")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class BucketController {
-    private static final int PAGE = 100;
+    private static final int PAGE_SIZE = 100;
 
     private final ObjectHistory history;
     private final Quotas quotas;
@@ -41,12 +41,12 @@ public class BucketController {
     @Needs(Role.VIEWER)
     BucketsAnswer buckets(@Nullable @QueryValue String after) throws ObjectStoreException {
         List<ContainerEntry> page = history.buckets(RequestNamespace.current(),
-                Optional.ofNullable(after).map(RequestNamespace::qualifyBucket), PAGE + 1);
+                Optional.ofNullable(after).map(RequestNamespace::qualifyBucket), PAGE_SIZE + 1);
         List<BucketsAnswer.Bucket> buckets = new ArrayList<>();
-        for (ContainerEntry bucket : page.subList(0, Math.min(PAGE, page.size()))) {
+        for (ContainerEntry bucket : page.subList(0, Math.min(PAGE_SIZE, page.size()))) {
             buckets.add(toAnswer(bucket));
         }
-        return new BucketsAnswer(buckets, page.size() > PAGE ? buckets.getLast().bucket() : null);
+        return new BucketsAnswer(buckets, page.size() > PAGE_SIZE ? buckets.getLast().bucket() : null);
     }
 
     /** Lists up to 100 objects with {@code prefix} after {@code after}, with their locations and next transitions. */
@@ -56,7 +56,7 @@ public class BucketController {
             @Nullable @QueryValue String after) throws ObjectStoreException {
         ObjectHistory.Listing listing = history.list(RequestNamespace.qualifyBucket(bucket),
                 prefix == null ? "" : prefix,
-                Optional.ofNullable(after).map(key -> Parameter.read(ObjectKey::new, key)), PAGE);
+                Optional.ofNullable(after).map(key -> Parameter.read(ObjectKey::new, key)), PAGE_SIZE);
         return new ListingAnswer(listing.objects().stream().map(BucketController::toAnswer).toList(),
                 listing.next().map(ObjectKey::value).orElse(null));
     }

@@ -32,20 +32,20 @@ import io.spillway.tiering.cost.price.PriceCatalog;
 @Requires(beans = ClusterMembership.class)
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class CacheController {
-    private static final String ROUTE = "/read-cache";
+    private static final String ROUTE_PATH = "/read-cache";
     private static final String CLEAR = "clear";
 
-    private final ClusterMembership nodes;
+    private final ClusterMembership membership;
     private final PriceCatalog prices;
 
-    CacheController(ClusterMembership nodes, PriceCatalog prices) {
-        this.nodes = nodes;
+    CacheController(ClusterMembership membership, PriceCatalog prices) {
+        this.membership = membership;
         this.prices = prices;
     }
 
     /** Lets the leader read and clear this node's cache. */
     public static void registerPeerRoute(ClusterMembership nodes, ReadCache cache) {
-        nodes.routes().registerText(ROUTE, order -> {
+        nodes.routes().registerText(ROUTE_PATH, order -> {
             if (order.equals(CLEAR)) {
                 cache.clear();
             }
@@ -71,7 +71,7 @@ public class CacheController {
 
     private CacheAnswer collectFromNodes(String order) throws IOException {
         List<CacheAnswer> all = new ArrayList<>();
-        for (String answer : nodes.routes().collect(ROUTE, order)) {
+        for (String answer : membership.routes().collect(ROUTE_PATH, order)) {
             all.add(Objects.requireNonNull(ObjectMapper.getDefault().readValue(answer, CacheAnswer.class)));
         }
         Map<String, HitStatistics> uses = new TreeMap<>();
@@ -82,7 +82,7 @@ public class CacheController {
                         HitStatistics::plus));
         return new CacheAnswer(all.stream().mapToLong(CacheAnswer::bytes).sum(),
                 all.stream().mapToLong(CacheAnswer::capacityBytes).sum(),
-                Math.max(0, nodes.cluster().member().members().size() - all.size()),
+                Math.max(0, membership.cluster().member().members().size() - all.size()),
                 uses.entrySet().stream()
                         .map(use -> toTargetReads(NamespaceName.local(use.getKey()), use.getValue(),
                                 prices.tariffOf(use.getKey())))

@@ -42,10 +42,10 @@ import org.slf4j.LoggerFactory;
 public final class ClusterAudit {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterAudit.class);
     private static final String OWN_CHANGES = "/audit/changes";
-    private static final String ADD = "/audit/add";
-    private static final String FETCH = "/audit/fetch";
+    private static final String ADD_PATH = "/audit/add";
+    private static final String FETCH_PATH = "/audit/fetch";
     /** A node reports this many entries of its own audit log below format level 25. */
-    private static final int CHANGES = 100;
+    private static final int MAX_REPORTED_ENTRIES = 100;
     /** Ten seconds. */
     private static final int HEARTBEATS_PER_FETCH = 5;
     /** Each may bring a whole replica. */
@@ -55,7 +55,7 @@ public final class ClusterAudit {
     private static final Comparator<Change> NEWEST_FIRST = Comparator
             .comparing(change -> change.time().replace("Z", ""), Comparator.reverseOrder());
 
-    private final ClusterMembership nodes;
+    private final ClusterMembership membership;
     private final LogConfiguration log;
     private final Path file;
     private final Runnable onUncopied;
@@ -63,23 +63,24 @@ public final class ClusterAudit {
     private @Nullable AuditReplica replica;
     private long heartbeats;
 
-    public ClusterAudit(ClusterMembership nodes, LogConfiguration log, Path data, Runnable onUncopied) {
-        this.nodes = nodes;
+    public ClusterAudit(ClusterMembership membership, LogConfiguration log, Path data, Runnable onUncopied) {
+        this.membership = membership;
         this.log = log;
         this.onUncopied = onUncopied;
         this.file = data.resolve("cluster-audit");
-        nodes.routes().registerText(OWN_CHANGES, _ -> log.audit() == Destination.FILE ? ownChanges() : "");
-        nodes.routes().registerText(ADD, lines -> mergeEntries(lines) ? "stored" : "");
-        nodes.routes().registerText(FETCH, theirs -> replica().fingerprint().equals(theirs) ? "" : replica().text());
-        nodes.onHeartbeat(this::catchUp);
+        membership.routes().registerText(OWN_CHANGES, _ -> log.audit() == Destination.FILE ? ownChanges() : "");
+        membership.routes().registerText(ADD_PATH, lines -> mergeEntries(lines) ? "stored" : "");
+        membership.routes().registerText(FETCH_PATH,
+                theirs -> replica().fingerprint().equals(theirs) ? "" : replica().text());
+        membership.onHeartbeat(this::catchUp);
     }
 
     boolean isCluster() {
-        return nodes.isTogether();
+        return membership.isTogether();
     }
 
     boolean isReplicated() {
-        return isCluster() && nodes.cluster().member().levels().current().isAtLeast(FormatLevel.V25);
+        return isCluster() && membership.cluster().member().levels().current().isAtLeast(FormatLevel.V25);
     }
 
     /**
@@ -90,10 +91,10 @@ public final class ClusterAudit {
         if (!isReplicated()) {
             return;
         }
-        String line = AuditReplica.formatEntry(change, nodes.self().toString());
+        String line = AuditReplica.formatEntry(change, membership.self().toString());
         var copied = new CompletableFuture<Boolean>();
-        var calls = nodes.routes().otherNodes().stream().map(node -> CompletableFuture.runAsync(() -> {
-            if (!callNode(node, ADD, line).orElse("").isEmpty()) {
+        var calls = membership.routes().otherNodes().stream().map(node -> CompletableFuture.runAsync(() -> {
+            if (!callNode(node, ADD_PATH, line).orElse("").isEmpty()) {
                 copied.complete(true);
             }
         }, Thread::startVirtualThread)).toArray(CompletableFuture<?>[]::new);
@@ -108,15 +109,15 @@ public final class ClusterAudit {
     /** The entries of all nodes, newest first. */
     AuditAnswer read(UnaryOperator<Stream<Change>> selection) throws IOException {
         if (isReplicated()) {
-            List<String> unread = nodes.routes().otherNodes().stream()
+            List<String> unread = membership.routes().otherNodes().stream()
                     .gather(Gatherers.mapConcurrent(PARALLEL_FETCHES,
                             node -> fetchEntriesFrom(node) ? "" : node.toString()))
                     .filter(node -> !node.isEmpty()).toList();
             return new AuditAnswer(selection.apply(replica().newestFirst()).toList(), unread);
         }
-        List<String> unread = new ArrayList<>(nodes.nodes().stream().map(node -> node.node().toString()).toList());
+        List<String> unread = new ArrayList<>(membership.nodes().stream().map(node -> node.node().toString()).toList());
         List<Change> changes = new ArrayList<>();
-        for (String answer : nodes.routes().collect(OWN_CHANGES, "")) {
+        for (String answer : membership.routes().collect(OWN_CHANGES, "")) {
             String[] parts = answer.split(" ", 2);
             unread.remove(parts[0]);
             // The default mapper omits an empty list.
@@ -131,10 +132,11 @@ public final class ClusterAudit {
         if (!isReplicated() || heartbeats++ % HEARTBEATS_PER_FETCH != 0) {
             return;
         }
-        List<NodeId> others = nodes.routes().otherNodes();
+        List<NodeId> others = membership.routes().otherNodes();
         if (!others.isEmpty() && fetching.compareAndSet(false, true)) {
             NodeId node = others
-                    .get(Math.floorMod(heartbeats / HEARTBEATS_PER_FETCH + nodes.self().hashCode(), others.size()));
+                    .get(Math.floorMod(heartbeats / HEARTBEATS_PER_FETCH + membership.self().hashCode(),
+                            others.size()));
             Thread.startVirtualThread(() -> {
                 try {
                     boolean _ = fetchEntriesFrom(node);
@@ -146,7 +148,7 @@ public final class ClusterAudit {
     }
 
     private boolean fetchEntriesFrom(NodeId node) {
-        Optional<String> lines = callNode(node, FETCH, replica().fingerprint());
+        Optional<String> lines = callNode(node, FETCH_PATH, replica().fingerprint());
         lines.ifPresent(this::mergeEntries);
         return lines.isPresent();
     }
@@ -154,7 +156,8 @@ public final class ClusterAudit {
     private Optional<String> callNode(NodeId node, String route, String request) {
         try {
             return Optional
-                    .of(new String(nodes.routes().call(node, route, request.getBytes(StandardCharsets.UTF_8), TIMEOUT),
+                    .of(new String(
+                            membership.routes().call(node, route, request.getBytes(StandardCharsets.UTF_8), TIMEOUT),
                             StandardCharsets.UTF_8));
         } catch (IOException | UncheckedIOException e) {
             LOG.debug("Node {} does not answer", node, e);
@@ -180,7 +183,7 @@ public final class ClusterAudit {
             try {
                 if (!Files.exists(file)) {
                     replica.merge(AuditLog.readLatest(log.folder(), Integer.MAX_VALUE).stream()
-                            .map(change -> AuditReplica.formatEntry(change, nodes.self().toString()))
+                            .map(change -> AuditReplica.formatEntry(change, membership.self().toString()))
                             .collect(Collectors.joining()));
                 }
             } catch (IOException e) {
@@ -192,8 +195,9 @@ public final class ClusterAudit {
 
     private String ownChanges() {
         try {
-            return nodes.self() + " "
-                    + AdminClient.write(new AuditAnswer(AuditLog.readLatest(log.folder(), CHANGES), List.of()));
+            return membership.self() + " "
+                    + AdminClient
+                            .write(new AuditAnswer(AuditLog.readLatest(log.folder(), MAX_REPORTED_ENTRIES), List.of()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

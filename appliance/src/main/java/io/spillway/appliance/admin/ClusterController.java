@@ -39,38 +39,39 @@ import org.jspecify.annotations.Nullable;
 @Requires(beans = ClusterMembership.class)
 @ExecuteOn(TaskExecutors.BLOCKING)
 class ClusterController {
-    private final ClusterMembership nodes;
+    private final ClusterMembership membership;
 
-    ClusterController(ClusterMembership nodes) {
-        this.nodes = nodes;
+    ClusterController(ClusterMembership membership) {
+        this.membership = membership;
     }
 
     /** The nodes; none while the appliance has only one. */
     @Get
     @Needs(Role.VIEWER)
     ClusterAnswer status() {
-        Groups groups = nodes.cluster().member().groups();
+        Groups groups = membership.cluster().member().groups();
         GroupMap map = groups.map();
         Optional<GroupSurvey> survey = groups.surveyWorkers();
-        return new ClusterAnswer(nodes.nodes().stream()
+        return new ClusterAnswer(membership.nodes().stream()
                 .map(node -> new ClusterAnswer.NodeAnswer(node.node().toString(), node.address().toString(),
                         node.leads(), node.answers(),
                         survey.map(all -> all.entriesBehind(map, node.node().toString())).orElse(node.behind()),
                         node.volumes(), roleOfNode(map, node.node())))
                 .toList(),
-                repair(), RecurringJobSettings.of(nodes.cluster().registry().stateStore(), Repair.NAME).isPaused(),
-                survey.map(_ -> groups.tolerableNodeFailures(nodes.cluster().conscience()::isReachable)).orElse(null));
+                repair(), RecurringJobSettings.of(membership.cluster().registry().stateStore(), Repair.NAME).isPaused(),
+                survey.map(_ -> groups.tolerableNodeFailures(membership.cluster().conscience()::isReachable))
+                        .orElse(null));
     }
 
     private static String roleOfNode(GroupMap map, NodeId node) {
         return map.groups().stream().filter(group -> group.findReplicaOnNode(node.toString()).isPresent()).findFirst()
-                .map(group -> group.id() == GroupMap.ROOT ? "root" : "metadata").orElse("storage");
+                .map(group -> group.id() == GroupMap.ROOT_GROUP ? "root" : "metadata").orElse("storage");
     }
 
     /** Sums the replicas created by all nodes. The other counts are already cluster-wide on each node. */
     @Nullable
     private RepairAnswer repair() {
-        ClusterNode own = nodes.cluster();
+        ClusterNode own = membership.cluster();
         long made = Job.progress(own.registry(), Repair.NAME).values().stream()
                 .mapToLong(one -> one.count(Repair.FILES_WRITTEN)).sum();
         return own.repair().lastCompletedPass().map(run -> new RepairAnswer(
@@ -88,7 +89,7 @@ class ClusterController {
                 .map(text -> Parameter.read(NodeAddress::parse, text));
         Optional<NodeId> replaced = Optional.ofNullable(wish.replaces()).map(ClusterController::parseNodeId);
         try {
-            return new InvitationAnswer(nodes.invite(address, replaced));
+            return new InvitationAnswer(membership.invite(address, replaced));
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, e.getMessage());
         }
@@ -99,7 +100,7 @@ class ClusterController {
     @Needs(Role.OPERATOR)
     void remove(@PathVariable String node) throws IOException {
         try {
-            nodes.remove(parseNodeId(node));
+            membership.remove(parseNodeId(node));
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, e.getMessage());
         }

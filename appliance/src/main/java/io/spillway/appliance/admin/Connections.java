@@ -51,7 +51,7 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
 
     private final AdminServer.ConnectionRules rules;
     /** Holds at most {@link #MAX_CONNECTIONS} open connections, plus those from the local machine. */
-    private final Set<Connection> open = new HashSet<>();
+    private final Set<Connection> openConnections = new HashSet<>();
 
     Connections(AdminServer.ConnectionRules rules) {
         this.rules = rules;
@@ -70,7 +70,7 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
 
     /** Notes whether the last request of this client showed a valid token. */
     synchronized void recordAuthentication(InetSocketAddress client, boolean token) {
-        open.stream().filter(each -> each.client.equals(client)).forEach(each -> each.trusted = token);
+        openConnections.stream().filter(each -> each.client.equals(client)).forEach(each -> each.trusted = token);
     }
 
     /**
@@ -80,7 +80,7 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
     public void closeWith(InetSocketAddress client, Closeable body) throws IOException {
         Optional<Connection> connection;
         synchronized (this) {
-            connection = open.stream().filter(each -> each.client.equals(client)).findAny();
+            connection = openConnections.stream().filter(each -> each.client.equals(client)).findAny();
         }
         if (connection.isPresent()) {
             var _ = connection.get().channel.closeFuture().addListener(_ -> body.close());
@@ -90,26 +90,26 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
     }
 
     private synchronized boolean tryAdmit(Connection added) {
-        if (open.size() >= MAX_CONNECTIONS) {
+        if (openConnections.size() >= MAX_CONNECTIONS) {
             Optional<Connection> leaves = evictionCandidate();
             leaves.ifPresent(one -> {
-                open.remove(one);
+                openConnections.remove(one);
                 var _ = one.channel.close();
             });
             boolean here = added.client.getAddress().isLoopbackAddress();
-            if (leaves.isEmpty() && !(here && open.size() < MAX_CONNECTIONS + LOOPBACK_RESERVE)) {
+            if (leaves.isEmpty() && !(here && openConnections.size() < MAX_CONNECTIONS + LOOPBACK_RESERVE)) {
                 return false;
             }
         }
-        return open.add(added);
+        return openConnections.add(added);
     }
 
     /** Returns empty if every connection is serving an authenticated request. */
     private Optional<Connection> evictionCandidate() {
-        Map<ByteBuffer, Long> strangers = open.stream().filter(each -> !each.trusted)
+        Map<ByteBuffer, Long> strangers = openConnections.stream().filter(each -> !each.trusted)
                 .collect(Collectors.groupingBy(Connection::network, Collectors.counting()));
         long now = System.nanoTime();
-        return open.stream().filter(each -> !each.trusted || !each.busy)
+        return openConnections.stream().filter(each -> !each.trusted || !each.busy)
                 .max(Comparator.<Connection, Boolean>comparing(each -> !each.trusted)
                         .thenComparing(each -> !each.busy)
                         .thenComparingLong(each -> each.trusted ? 0 : strangers.getOrDefault(each.network(), 0L))
@@ -117,7 +117,7 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
     }
 
     private synchronized void removeConnection(Connection gone) {
-        open.remove(gone);
+        openConnections.remove(gone);
     }
 
     /** The mutable fields are guarded by the lock of {@link Connections}. */

@@ -22,19 +22,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Presents divergent metadata changes in the left-behind list, where they follow the objects. */
 final class DivergentChangeAnswers {
-    private static final String CURSOR = "changes/";
+    private static final String CURSOR_PREFIX = "changes/";
 
     private DivergentChangeAnswers() {}
 
     /** Returns nothing for a cursor among the objects. */
     static Optional<Cursor> parseCursor(@Nullable String from) {
-        return Optional.ofNullable(from).filter(text -> text.matches(CURSOR + "(here|there)/[^/]*/[0-9]{1,18}"))
+        return Optional.ofNullable(from).filter(text -> text.matches(CURSOR_PREFIX + "(here|there)/[^/]*/[0-9]{1,18}"))
                 .map(text -> text.split("/"))
                 .map(parts -> new Cursor(parts[1].equals("here"), parts[2], Long.parseLong(parts[3])));
     }
 
     private static @Nullable String formatCursor(Optional<Cursor> cursor) {
-        return cursor.map(at -> CURSOR + (at.here() ? "here/" : "there/") + at.bucket() + "/" + at.id()).orElse(null);
+        return cursor.map(at -> CURSOR_PREFIX + (at.here() ? "here/" : "there/") + at.bucket() + "/" + at.id())
+                .orElse(null);
     }
 
     static LeftBehindAnswer append(LeftBehindAnswer objects, DivergentChangePage page) {

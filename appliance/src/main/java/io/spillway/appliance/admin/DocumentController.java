@@ -17,15 +17,15 @@ import io.swagger.v3.oas.annotations.Hidden;
 @Controller("/v1/openapi.yml")
 @ExecuteOn(TaskExecutors.BLOCKING)
 class DocumentController {
-    private static final String DOCUMENT = "/META-INF/swagger/spillway-administration-v1.yml";
+    private static final String OPENAPI_RESOURCE = "/META-INF/swagger/spillway-administration-v1.yml";
 
     @Get
     @Needs(Role.VIEWER)
     @Produces("application/yaml")
     byte[] document() throws IOException {
-        try (InputStream stream = DocumentController.class.getResourceAsStream(DOCUMENT)) {
+        try (InputStream stream = DocumentController.class.getResourceAsStream(OPENAPI_RESOURCE)) {
             if (stream == null) {
-                throw new IOException("this build lacks " + DOCUMENT);
+                throw new IOException("this build lacks " + OPENAPI_RESOURCE);
             }
             return stream.readAllBytes();
         }

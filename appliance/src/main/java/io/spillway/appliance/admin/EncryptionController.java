@@ -37,20 +37,21 @@ import io.spillway.tiering.targets.admin.TargetAdministration.TargetDescription;
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class EncryptionController {
     private final AccountKeys keys;
-    private final KeyRotation changes;
+    private final KeyRotation keyRotation;
     private final TargetAdministration targets;
     private final BackupScheduler backups;
-    private final AdminServer.NodeDescription facts;
+    private final AdminServer.NodeDescription nodeDescription;
     private final Optional<SitePairs> sitePairs;
 
-    EncryptionController(AccountKeys keys, KeyRotation changes, TargetAdministration targets, BackupScheduler backups,
-            AdminServer.NodeDescription facts, Optional<SitePairs> sitePairs) {
+    EncryptionController(AccountKeys keys, KeyRotation keyRotation, TargetAdministration targets,
+            BackupScheduler backups,
+            AdminServer.NodeDescription nodeDescription, Optional<SitePairs> sitePairs) {
         this.sitePairs = sitePairs;
         this.targets = targets;
         this.backups = backups;
-        this.facts = facts;
+        this.nodeDescription = nodeDescription;
         this.keys = keys;
-        this.changes = changes;
+        this.keyRotation = keyRotation;
     }
 
     /** Compares the public half of a recovery key that somebody has with the one that keys are wrapped for. */
@@ -60,7 +61,7 @@ public class EncryptionController {
         if (keys.recovery().isEmpty()) {
             throw new TierException("there is no recovery key yet; it comes with the first encrypted target");
         }
-        Changed<RecoveryPublicKey> confirmed = changes.confirm(half.parse())
+        Changed<RecoveryPublicKey> confirmed = keyRotation.confirm(half.parse())
                 .orElseThrow(() -> new TierException(
                         "this is not the newest recovery key of this node. That one was shown by"
                                 + " the last \"spillway key recovery rotate\", or with the first encrypted target. If"
@@ -73,7 +74,7 @@ public class EncryptionController {
     @Post("/recovery/renewals")
     @Needs(Role.OPERATOR)
     RecoveryAnswer renew() throws IOException {
-        Changed<RecoveryKey> renewed = changes.rotateRecoveryKey();
+        Changed<RecoveryKey> renewed = keyRotation.rotateRecoveryKey();
         return new RecoveryAnswer(renewed.result().text(), false, renewed.problems());
     }
 
@@ -81,8 +82,8 @@ public class EncryptionController {
     @Post("/master-key/renewals")
     @Needs(Role.OPERATOR)
     MasterKeyAnswer renewMasterKey() throws IOException, TierException {
-        changes.rotateMasterKey();
-        return new MasterKeyAnswer(facts.dataDirectory().resolve("master.key").toString(), backUpEverywhere(),
+        keyRotation.rotateMasterKey();
+        return new MasterKeyAnswer(nodeDescription.dataDirectory().resolve("master.key").toString(), backUpEverywhere(),
                 keys.master().vaultKey().orElse(null));
     }
 
@@ -109,7 +110,7 @@ public class EncryptionController {
         if (peer.isPresent() && pair.orElseThrow().follows(account)) {
             throw new TierException("nothing was destroyed: " + peer.get() + " is the primary; run this there");
         }
-        List<String> left = new ArrayList<>(changes.shred(account).problems());
+        List<String> left = new ArrayList<>(keyRotation.shred(account).problems());
         if (peer.isPresent()) {
             try {
                 pair.orElseThrow().sendKeys();

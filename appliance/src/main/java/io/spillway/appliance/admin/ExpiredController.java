@@ -41,25 +41,25 @@ import io.spillway.tiering.status.TierStatistics;
 @Controller("/v1/expired")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class ExpiredController {
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
 
     private final TieringEngine engine;
     private final Expiry expiry;
     private final Recalls recalls;
     private final PolicyRegistry policies;
-    private final PolicyScheduler runs;
-    private final TierStatistics census;
+    private final PolicyScheduler policyScheduler;
+    private final TierStatistics tierStatistics;
     private final ObjectHistory history;
     private final Clock clock;
 
-    ExpiredController(TieringEngine engine, Recalls recalls, PolicyRegistry policies, PolicyScheduler runs,
-            TierStatistics census, ObjectHistory history, Clock clock) {
+    ExpiredController(TieringEngine engine, Recalls recalls, PolicyRegistry policies, PolicyScheduler policyScheduler,
+            TierStatistics tierStatistics, ObjectHistory history, Clock clock) {
         this.engine = engine;
         this.expiry = engine.directory().expiry();
         this.recalls = recalls;
         this.policies = policies;
-        this.runs = runs;
-        this.census = census;
+        this.policyScheduler = policyScheduler;
+        this.tierStatistics = tierStatistics;
         this.history = history;
         this.clock = clock;
     }
@@ -69,7 +69,7 @@ public class ExpiredController {
     @Needs(Role.VIEWER)
     List<ExpiredAnswer.Aside> buckets() throws ObjectStoreException {
         List<ExpiredAnswer.Aside> buckets = new ArrayList<>();
-        List<ContainerEntry> page = history.buckets(RequestNamespace.current(), Optional.empty(), PAGE);
+        List<ContainerEntry> page = history.buckets(RequestNamespace.current(), Optional.empty(), PAGE_SIZE);
         while (!page.isEmpty()) {
             for (ContainerEntry bucket : page) {
                 Expiry.Aside aside = expiry.softDeletedUsage(bucket.ref());
@@ -77,7 +77,7 @@ public class ExpiredController {
                     buckets.add(new ExpiredAnswer.Aside(bucket.name().value(), aside.versions(), aside.bytes()));
                 }
             }
-            page = history.buckets(RequestNamespace.current(), Optional.of(page.getLast().name()), PAGE);
+            page = history.buckets(RequestNamespace.current(), Optional.of(page.getLast().name()), PAGE_SIZE);
         }
         return buckets;
     }
@@ -105,7 +105,7 @@ public class ExpiredController {
     private List<Expired> listExpiredPage(ContainerRef container, @Nullable String prefix, @Nullable String from)
             throws ObjectStoreException {
         return expiry.listExpired(container, prefix == null ? "" : prefix, Optional.ofNullable(from).map(
-                ExpiredController::parseCursor), PAGE);
+                ExpiredController::parseCursor), PAGE_SIZE);
     }
 
     /** Parses a VERSION/KEY cursor. The key comes last because it may contain slashes. */
@@ -116,7 +116,7 @@ public class ExpiredController {
     }
 
     private static @Nullable String nextCursor(List<Expired> page) {
-        return page.size() < PAGE ? null : page.getLast().version().value() + "/" + page.getLast().key();
+        return page.size() < PAGE_SIZE ? null : page.getLast().version().value() + "/" + page.getLast().key();
     }
 
     /** A version that is not in force any more expires nothing, held or not. */
@@ -140,7 +140,7 @@ public class ExpiredController {
             VersionId object = gone.marked()
                     ? history.newestHiddenVersion(container, gone.key()).orElse(gone.version())
                     : gone.version();
-            (census.isLost(container, gone.key(), object) ? lost : whole).add(gone);
+            (tierStatistics.isLost(container, gone.key(), object) ? lost : whole).add(gone);
         }
         Set<VersionId> back = Set.copyOf(expiry.undelete(container, whole.stream().map(Expired::version).toList(),
                 clock.instant().plus(Recalls.DEFAULT_PIN_DURATION)));
@@ -189,8 +189,9 @@ public class ExpiredController {
     }
 
     private Duration pastNextRuns(ContainerRef container, Instant now) throws ObjectStoreException {
-        return expiry.brakedPolicies(container).stream().flatMap(held -> runs.nextRunTime(held.policy().split(":")[0])
-                .stream())
+        return expiry.brakedPolicies(container).stream()
+                .flatMap(held -> policyScheduler.nextRunTime(held.policy().split(":")[0])
+                        .stream())
                 .map(next -> Duration.between(now, next)).filter(Duration::isPositive)
                 .max(Comparator.naturalOrder()).orElse(Duration.ZERO).plus(Expiry.BRAKE_WINDOW);
     }

@@ -47,14 +47,14 @@ import org.jspecify.annotations.Nullable;
 class GroupController {
     private static final int LISTED_MOVES = 100;
 
-    private final ClusterMembership nodes;
+    private final ClusterMembership membership;
 
-    GroupController(ClusterMembership nodes) {
-        this.nodes = nodes;
+    GroupController(ClusterMembership membership) {
+        this.membership = membership;
     }
 
     private Groups groups() {
-        return nodes.cluster().member().groups();
+        return membership.cluster().member().groups();
     }
 
     /** The groups with their members, and the pending moves. */
@@ -151,7 +151,7 @@ class GroupController {
     }
 
     private void applyChange(Change change) throws ObjectStoreException {
-        nodes.cluster().registry().awaitCurrent();
+        membership.cluster().registry().awaitCurrent();
         try {
             change.make();
         } catch (IllegalArgumentException e) {
@@ -163,13 +163,13 @@ class GroupController {
 
     private ContainerRef find(String bucket) throws ObjectStoreException {
         ContainerName name = RequestNamespace.qualifyBucket(bucket);
-        return nodes.cluster().registry().findContainer(name)
+        return membership.cluster().registry().findContainer(name)
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name)).ref();
     }
 
     private BucketMove toAnswer(ContainerRef bucket, Optional<BucketMoves.Request> move) {
         return new BucketMove(
-                nodes.cluster().registry().findContainer(bucket).map(entry -> entry.name().value())
+                membership.cluster().registry().findContainer(bucket).map(entry -> entry.name().value())
                         .orElse(bucket.value()),
                 groups().groupOf(bucket), move.map(BucketMoves.Request::to).orElse(null),
                 move.flatMap(BucketMoves.Request::problem).orElse(null));

@@ -23,14 +23,14 @@ import io.spillway.membership.ClusterMembership;
 @ExecuteOn(TaskExecutors.BLOCKING)
 class HealthController {
     private final ClusterView view;
-    private final NodeDescription facts;
+    private final NodeDescription nodeDescription;
     private final Optional<ClusterMembership> membership;
     private final Optional<Bootstrap> bootstrap;
 
-    HealthController(ClusterView view, NodeDescription facts, Optional<ClusterMembership> membership,
+    HealthController(ClusterView view, NodeDescription nodeDescription, Optional<ClusterMembership> membership,
             Optional<Bootstrap> bootstrap) {
         this.bootstrap = bootstrap;
-        this.facts = facts;
+        this.nodeDescription = nodeDescription;
         this.view = view;
         this.membership = membership;
     }
@@ -55,7 +55,8 @@ class HealthController {
                 return notReadyResponse("the cluster is still forming; see the logs of the other peers");
             }
             ClusterStatus status = view.status();
-            if (status.nodes().stream().anyMatch(one -> one.node().equals(facts.node()) && one.reading() == 0)) {
+            if (status.nodes().stream()
+                    .anyMatch(one -> one.node().equals(nodeDescription.node()) && one.reading() == 0)) {
                 return notReadyResponse("this node is out of service; see: spillway node list");
             }
             if (!status.writable()) {

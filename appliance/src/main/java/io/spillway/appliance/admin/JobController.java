@@ -34,23 +34,23 @@ import org.jspecify.annotations.Nullable;
 @ExecuteOn(TaskExecutors.BLOCKING)
 class JobController {
 
-    private final ClusterMembership nodes;
+    private final ClusterMembership membership;
 
-    JobController(ClusterMembership nodes) {
-        this.nodes = nodes;
+    JobController(ClusterMembership membership) {
+        this.membership = membership;
     }
 
     @Get
     @Needs(Role.VIEWER)
     List<JobAnswer> jobs() {
-        return nodes.cluster().upkeep().jobIds().stream().map(this::job).toList();
+        return membership.cluster().upkeep().jobIds().stream().map(this::job).toList();
     }
 
     private JobAnswer job(String name) {
-        ClusterNode own = nodes.cluster();
+        ClusterNode own = membership.cluster();
         Map<NodeId, Job.Progress> runs = Job.progress(own.registry(), name);
         // This node's live progress is newer than its stored progress.
-        runs.put(nodes.self(), own.upkeep().progress().get(name));
+        runs.put(membership.self(), own.upkeep().progress().get(name));
         RecurringJobSettings order = own.upkeep().find(name).orElseThrow();
         return new JobAnswer(name, order.isPaused(), order.bytesPerSecond(), runs.entrySet().stream()
                 .filter(run -> !run.getValue().reason().isEmpty() && !own.conscience().isRemoved(run.getKey()))
@@ -63,7 +63,7 @@ class JobController {
     @Post("/{name}")
     @Needs(Role.OPERATOR)
     JobAnswer order(@PathVariable String name, @Body Wish wish) throws ObjectStoreException {
-        UpkeepJobs upkeep = nodes.cluster().upkeep();
+        UpkeepJobs upkeep = membership.cluster().upkeep();
         if (!upkeep.jobIds().contains(name)) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND,
                     "there is no job " + name + "; there are " + String.join(", ", upkeep.jobIds()));

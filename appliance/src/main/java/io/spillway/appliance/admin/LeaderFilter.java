@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
 final class LeaderFilter implements Ordered {
     private static final Set<String> FORWARDED_HEADERS = Set.of("authorization", "content-type", "accept");
 
-    private final ClusterMembership nodes;
+    private final ClusterMembership membership;
     private final LocalAdminApi api;
 
-    LeaderFilter(ClusterMembership nodes, LocalAdminApi api) {
-        this.nodes = nodes;
+    LeaderFilter(ClusterMembership membership, LocalAdminApi api) {
+        this.membership = membership;
         this.api = api;
     }
 
@@ -46,16 +46,17 @@ final class LeaderFilter implements Ordered {
     HttpResponse<?> forward(HttpRequest<?> request, @Body byte @Nullable [] body) {
         URI uri = request.getUri();
         String path = uri.getRawPath();
-        if (!nodes.isTogether() || !path.startsWith(LocalAdminApi.ROUTES) || path.startsWith(UpgradeController.ROUTE)
+        if (!membership.isTogether() || !path.startsWith(LocalAdminApi.ROUTE_PREFIX)
+                || path.startsWith(UpgradeController.ROUTE_PATH)
                 || path.equals("/v1/audit")
-                || path.startsWith(TenantFilter.ROUTES + "/endpoint")) {
+                || path.startsWith(TenantFilter.ROUTE_PREFIX + "/endpoint")) {
             return null;
         }
         Map<String, String> headers = new HashMap<>();
         FORWARDED_HEADERS.forEach(name -> Optional.ofNullable(request.getHeaders().get(name))
                 .ifPresent(value -> headers.put(name, value)));
         try {
-            return nodes.forwarding().forwardAdminRequest(new AdminRequestHandler.Request(request.getMethodName(),
+            return membership.forwarding().forwardAdminRequest(new AdminRequestHandler.Request(request.getMethodName(),
                     uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery(), api.clientAddress(request),
                     headers,
                     body == null ? new byte[0] : body)).map(answer -> {

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 @Bean(preDestroy = "close")
 public final class LocalAdminApi implements AdministrationApi, AdminRequestHandler, AutoCloseable {
     /** What all routes of the API begin with. */
-    static final String ROUTES = "/v1/";
+    static final String ROUTE_PREFIX = "/v1/";
     private static final String CLIENT_HEADER = "X-Spillway-Person";
     /** The forwarding node gives up after this time. */
     private static final Duration FORWARD_TIMEOUT = Duration.ofMinutes(2);
@@ -71,7 +71,7 @@ public final class LocalAdminApi implements AdministrationApi, AdminRequestHandl
     /** Executes a request forwarded by a follower. */
     @Override
     public Answer answer(Request request) throws IOException {
-        if (!request.route().startsWith(ROUTES)) {
+        if (!request.route().startsWith(ROUTE_PREFIX)) {
             throw new IOException("no route of the API: " + request.route());
         }
         java.net.http.HttpRequest.Builder own = java.net.http.HttpRequest

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 @Controller("/v1/lost-objects")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class LostController {
-    private static final Pattern CURSOR = Pattern.compile("([^/]+)/([0-9a-f]{64})/(k.*|v(?:[0-9a-f]{32})?)",
+    private static final Pattern CURSOR_PATTERN = Pattern.compile("([^/]+)/([0-9a-f]{64})/(k.*|v(?:[0-9a-f]{32})?)",
             Pattern.DOTALL);
 
     private final LostVersions versions;
@@ -50,7 +50,7 @@ public class LostController {
     }
 
     private static LostVersions.Cursor parseCursor(String from) {
-        Matcher parts = CURSOR.matcher(from);
+        Matcher parts = CURSOR_PATTERN.matcher(from);
         if (!parts.matches() || parts.group(3).getBytes(StandardCharsets.UTF_8).length > ObjectKey.MAX_BYTES + 1) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "\"" + from + "\" is not a valid cursor; use the field next of the previous page");

@@ -10,10 +10,10 @@ import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.metrics.Metrics;
 
 /** Metrics for Prometheus. {@code admin.metrics} tells whether a scraper needs a token. */
-@Controller(MetricsController.ROUTE)
+@Controller(MetricsController.ROUTE_PATH)
 @ExecuteOn(TaskExecutors.BLOCKING)
 class MetricsController {
-    static final String ROUTE = "/metrics";
+    static final String ROUTE_PATH = "/metrics";
 
     private final Metrics metrics;
 

@@ -32,10 +32,10 @@ import io.spillway.cluster.registry.NamespaceRegistry;
 import org.jspecify.annotations.Nullable;
 
 /** Namespaces. The query parameter {@code namespace} selects one on the other routes. */
-@Controller(NamespaceController.ROUTE)
+@Controller(NamespaceController.ROUTE_PATH)
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class NamespaceController {
-    static final String ROUTE = "/v1/namespaces";
+    static final String ROUTE_PATH = "/v1/namespaces";
 
     private final RegistryDirectory directory;
     private final NamespaceRegistry registry;

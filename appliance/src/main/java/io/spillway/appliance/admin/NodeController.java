@@ -28,19 +28,19 @@ import org.jspecify.annotations.Nullable;
 @Controller("/v1")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class NodeController {
-    private final NodeDescription facts;
+    private final NodeDescription nodeDescription;
     private final Optional<ClusterAudit> clusterAudit;
 
-    NodeController(NodeDescription facts, Optional<ClusterAudit> clusterAudit) {
+    NodeController(NodeDescription nodeDescription, Optional<ClusterAudit> clusterAudit) {
         this.clusterAudit = clusterAudit;
-        this.facts = facts;
+        this.nodeDescription = nodeDescription;
     }
 
     /** Every key of the configuration with its value, and where that was given. No key holds a secret. */
     @Get("/configuration")
     @Needs(Role.VIEWER)
     ConfigurationAnswer configuration() {
-        return new ConfigurationAnswer(facts.configuration().settings());
+        return new ConfigurationAnswer(nodeDescription.configuration().settings());
     }
 
     /**
@@ -55,7 +55,7 @@ public class NodeController {
         if (limit < 1) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, "the limit must be at least 1");
         }
-        LogConfiguration log = facts.configuration().log();
+        LogConfiguration log = nodeDescription.configuration().log();
         if (log.audit() != Destination.FILE && clusterAudit.filter(ClusterAudit::isReplicated).isEmpty()) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND,
                     "log.audit is stderr, so the audit log is in the appliance's output, for example in journalctl");

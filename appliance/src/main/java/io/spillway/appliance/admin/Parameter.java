@@ -17,7 +17,7 @@ import io.spillway.policy.TimeText;
 /** Parses request parameters into domain types. */
 public final class Parameter {
     /** The first instant that has more than four digits in its year. */
-    private static final Instant END = Instant.parse("+10000-01-01T00:00:00Z");
+    private static final Instant FIRST_FIVE_DIGIT_YEAR = Instant.parse("+10000-01-01T00:00:00Z");
 
     private Parameter() {}
 
@@ -50,7 +50,7 @@ public final class Parameter {
             return Optional.empty();
         }
         Optional<Instant> at = TimeText.parseWithUtcDays(text)
-                .filter(time -> !time.isBefore(Instant.EPOCH) && time.isBefore(END));
+                .filter(time -> !time.isBefore(Instant.EPOCH) && time.isBefore(FIRST_FIVE_DIGIT_YEAR));
         if (at.isPresent()) {
             return Optional.of(at.get().truncatedTo(ChronoUnit.MILLIS));
         }

@@ -59,19 +59,19 @@ public class PlacementController {
 
     private final ClusterView view;
     private final AccessKeyRegister keys;
-    private final NodeDescription facts;
+    private final NodeDescription nodeDescription;
     private final Clock clock;
-    private final AccountKeys encryption;
+    private final AccountKeys accountKeys;
     private final TieringEngine engine;
 
-    PlacementController(ClusterView view, AccessKeyRegister keys, NodeDescription facts, Clock clock,
-            AccountKeys encryption,
+    PlacementController(ClusterView view, AccessKeyRegister keys, NodeDescription nodeDescription, Clock clock,
+            AccountKeys accountKeys,
             TieringEngine engine) {
-        this.encryption = encryption;
+        this.accountKeys = accountKeys;
         this.engine = engine;
         this.view = view;
         this.keys = keys;
-        this.facts = facts;
+        this.nodeDescription = nodeDescription;
         this.clock = clock;
     }
 
@@ -104,7 +104,7 @@ public class PlacementController {
                         + " has no access key that may read this object; make one with: spillway key create --account "
                         + account));
         return new PlacementAnswer.Download(
-                new UrlPresigner(facts.s3At(wanted.host()), facts.configuration().s3().region())
+                new UrlPresigner(nodeDescription.s3At(wanted.host()), nodeDescription.configuration().s3().region())
                         .presignDownload(key, object, now, URL_LIFETIME).toString(),
                 now.plus(URL_LIFETIME));
     }
@@ -187,6 +187,6 @@ public class PlacementController {
         // The location of a pair holds two fingerprints instead of a bucket name, so it is omitted.
         String bucket = TargetRecords.members(copy.target()).size() == 1 ? copy.bucket() : null;
         return new PlacementAnswer.Remote(copy.target(), bucket, copy.key(), copy.version().orElse(null),
-                copy.offset(), copy.stored(), encryption.isShredded(copy.key()), null);
+                copy.offset(), copy.stored(), accountKeys.isShredded(copy.key()), null);
     }
 }

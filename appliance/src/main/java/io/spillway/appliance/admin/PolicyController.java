@@ -67,23 +67,24 @@ public class PolicyController {
     /** A client that needs to wait longer for a run repeats the request. */
     private static final int MAX_WAIT_SECONDS = 30;
     private static final int MAX_VERSIONS = 50;
-    private static final String PLANNED = IntentCounts.stageName(new TransitionState.Planned());
+    private static final String PLANNED_STAGE = IntentCounts.stageName(new TransitionState.Planned());
 
     private final PolicyRegistry policies;
     private final PolicyRecords records;
-    private final PolicyScheduler runs;
-    private final RunProgress moves;
+    private final PolicyScheduler policyScheduler;
+    private final RunProgress runProgress;
     private final TieringEngine engine;
     private final Promises promises;
     private final Clock clock;
 
-    PolicyController(PolicyRegistry policies, PolicyRecords records, PolicyScheduler runs, TieringEngine engine,
+    PolicyController(PolicyRegistry policies, PolicyRecords records, PolicyScheduler policyScheduler,
+            TieringEngine engine,
             PolicyPlans plans, Clock clock) {
         this.promises = plans.costPromises();
         this.policies = policies;
         this.records = records;
-        this.runs = runs;
-        this.moves = new RunProgress(engine);
+        this.policyScheduler = policyScheduler;
+        this.runProgress = new RunProgress(engine);
         this.engine = engine;
         this.clock = clock;
     }
@@ -119,7 +120,7 @@ public class PolicyController {
     @Needs(Role.VIEWER)
     List<LifecycleAnswer> lifecycles() {
         List<LifecycleAnswer> answers = new ArrayList<>();
-        Instant next = runs.nextRunTime(BucketLifecycles.NAME).orElse(clock.instant());
+        Instant next = policyScheduler.nextRunTime(BucketLifecycles.NAME).orElse(clock.instant());
         for (ContainerEntry bucket : policies.lifecycles().buckets()) {
             if (!RequestNamespace.contains(bucket.account())) {
                 continue;
@@ -206,14 +207,14 @@ public class PolicyController {
     @Post("/{policy}/pause")
     @Needs(Role.AUTHOR)
     PolicyAnswer pause(@PathVariable String policy) throws TierException {
-        runs.pause(RequestNamespace.qualifyPolicy(policy));
+        policyScheduler.pause(RequestNamespace.qualifyPolicy(policy));
         return show(policy);
     }
 
     @Post("/{policy}/resume")
     @Needs(Role.AUTHOR)
     PolicyAnswer resume(@PathVariable String policy) throws TierException {
-        runs.resume(RequestNamespace.qualifyPolicy(policy));
+        policyScheduler.resume(RequestNamespace.qualifyPolicy(policy));
         return show(policy);
     }
 
@@ -221,7 +222,7 @@ public class PolicyController {
     @Get("/{policy}/runs")
     @Needs(Role.VIEWER)
     List<RunAnswer> history(@PathVariable String policy) {
-        return runs.history(RequestNamespace.qualifyPolicy(policy)).stream()
+        return policyScheduler.history(RequestNamespace.qualifyPolicy(policy)).stream()
                 .map(run -> toAnswer(run, IntentCounts.NONE, null, List.of())).toList();
     }
 
@@ -229,7 +230,7 @@ public class PolicyController {
     @Post("/{policy}/runs")
     @Needs(Role.AUTHOR)
     AskedAnswer run(@PathVariable String policy, @Body NewRun request) throws TierException {
-        PolicyScheduler.RequestedRun asked = runs.requestRun(RequestNamespace.qualifyPolicy(policy),
+        PolicyScheduler.RequestedRun asked = policyScheduler.requestRun(RequestNamespace.qualifyPolicy(policy),
                 Parameter.parseInstant(request.at()));
         String note = asked.behind().map(before -> "run " + before.number() + " of the policy is still running; run "
                 + asked.run().number() + " follows it").orElse(asked.joined()
@@ -251,14 +252,14 @@ public class PolicyController {
     public RunAnswer settle(@PathVariable String policy, @PathVariable long run, @Body Patience patience)
             throws ObjectStoreException, InterruptedException {
         PolicyRunRecord found = find(policy, run);
-        boolean settled = moves.settle(found,
+        boolean settled = runProgress.settle(found,
                 Duration.ofSeconds(Math.clamp(patience.seconds(), 0, MAX_WAIT_SECONDS)));
         Optional<PolicyVersion> version = policies.version(found.policy(), found.version());
         IntentCounts counts = version.isEmpty() || settled
                 ? countIntents(found)
-                : moves.lastCounts(found, version.get());
+                : runProgress.lastCounts(found, version.get());
         List<String> waitsFor = new ArrayList<>();
-        if (!settled || counts.byRule().values().stream().anyMatch(states -> states.containsKey(PLANNED))) {
+        if (!settled || counts.byRule().values().stream().anyMatch(states -> states.containsKey(PLANNED_STAGE))) {
             policies.newest(RequestNamespace.qualifyPolicy(policy))
                     .ifPresent(newest -> waitsFor.addAll(describeDelays(newest.policy())));
         }
@@ -287,7 +288,7 @@ public class PolicyController {
 
     private IntentCounts countIntents(PolicyRunRecord run) throws ObjectStoreException {
         Optional<PolicyVersion> version = policies.version(run.policy(), run.version());
-        return version.isPresent() ? moves.counts(run, version.get()) : IntentCounts.NONE;
+        return version.isPresent() ? runProgress.counts(run, version.get()) : IntentCounts.NONE;
     }
 
     private PolicyRecord requireActivePolicy(String policy) {
@@ -297,7 +298,7 @@ public class PolicyController {
     }
 
     private PolicyRunRecord find(String policy, long run) {
-        return runs.find(RequestNamespace.qualifyPolicy(policy), run)
+        return policyScheduler.find(RequestNamespace.qualifyPolicy(policy), run)
                 .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                         "there is no run " + run + " of policy " + policy + "; its last 100 are known"));
     }
@@ -351,8 +352,8 @@ public class PolicyController {
                         .orElse(List.of()),
                 version.map(known -> known.policy().run().toString()).orElse(""),
                 version.map(known -> known.policy().window().toString()).orElse(""),
-                runs.nextRunTime(record.policy()).orElse(null),
-                runs.history(record.policy()).stream().findFirst()
+                policyScheduler.nextRunTime(record.policy()).orElse(null),
+                policyScheduler.history(record.policy()).stream().findFirst()
                         .map(run -> toAnswer(run, IntentCounts.NONE, null, List.of())).orElse(null),
                 record.text(), promise);
     }

@@ -11,34 +11,34 @@ import jakarta.inject.Singleton;
 /** Connects the dashboard's login page to the identity providers. */
 @Singleton
 final class ProviderLogins implements ExternalLogin {
-    private final SingleSignOn providers;
+    private final SingleSignOn singleSignOn;
 
-    ProviderLogins(SingleSignOn providers) {
-        this.providers = providers;
+    ProviderLogins(SingleSignOn singleSignOn) {
+        this.singleSignOn = singleSignOn;
     }
 
     @Override
     public boolean offersRedirect() {
-        return providers.settings().oidc().flatMap(SsoSettings.Oidc::redirect).isPresent();
+        return singleSignOn.settings().oidc().flatMap(SsoSettings.Oidc::redirect).isPresent();
     }
 
     @Override
     public boolean offersPassword() {
-        return providers.settings().ldap().isPresent();
+        return singleSignOn.settings().ldap().isPresent();
     }
 
     @Override
     public URI redirect(String attempt) throws IamException {
-        return providers.oidc().loginUrl(attempt);
+        return singleSignOn.oidc().loginUrl(attempt);
     }
 
     @Override
     public Secret withCode(String attempt, String state, String code) throws IamException {
-        return providers.adminToken(providers.oidc().finishLogin(attempt, state, code));
+        return singleSignOn.adminToken(singleSignOn.oidc().finishLogin(attempt, state, code));
     }
 
     @Override
     public Secret withPassword(String user, String password) throws IamException {
-        return providers.adminToken(providers.ldap().authenticate(user, password));
+        return singleSignOn.adminToken(singleSignOn.ldap().authenticate(user, password));
     }
 }

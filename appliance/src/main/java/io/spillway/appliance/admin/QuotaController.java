@@ -41,10 +41,10 @@ import io.spillway.tiering.status.TierStatistics.Count;
 public class QuotaController {
     private final Quotas quotas;
     private final AccessKeyRegister keys;
-    private final TierStatistics census;
+    private final TierStatistics tierStatistics;
 
-    QuotaController(Quotas quotas, AccessKeyRegister keys, TierStatistics census) {
-        this.census = census;
+    QuotaController(Quotas quotas, AccessKeyRegister keys, TierStatistics tierStatistics) {
+        this.tierStatistics = tierStatistics;
         this.quotas = quotas;
         this.keys = keys;
     }
@@ -73,7 +73,7 @@ public class QuotaController {
     @Get("/usage")
     @Needs(Role.VIEWER)
     List<UsageAnswer> usage() {
-        Optional<Map<ContainerName, Map<String, Long>>> removalKeyword = census.latest().map(Count::buckets);
+        Optional<Map<ContainerName, Map<String, Long>>> removalKeyword = tierStatistics.latest().map(Count::buckets);
         return quotas.usages().stream()
                 .filter(bucket -> RequestNamespace.contains(bucket.account()))
                 .map(bucket -> toAnswer(bucket, removalKeyword.map(all -> all.getOrDefault(bucket.bucket(), Map.of()))))

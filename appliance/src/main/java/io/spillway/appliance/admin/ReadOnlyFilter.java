@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 @ServerFilter(Filter.MATCH_ALL_PATTERN)
 @Requires(beans = DataDirectory.class)
 final class ReadOnlyFilter implements Ordered {
-    private static final Pattern ALLOWED = Pattern.compile("/v1/(exports|transfers/[^/]+/[a-z]+|keys(/[^/]+)?)");
+    private static final Pattern ALLOWED_PATHS = Pattern.compile("/v1/(exports|transfers/[^/]+/[a-z]+|keys(/[^/]+)?)");
 
     private final boolean isReadOnlyView;
 
@@ -36,7 +36,7 @@ final class ReadOnlyFilter implements Ordered {
     @Nullable
     HttpResponse<?> refuseChanges(HttpRequest<?> request) {
         if (!isReadOnlyView || request.getMethod() == HttpMethod.GET || PageAccess.isDashboardRequest(request)
-                || ALLOWED.matcher(request.getPath()).matches()
+                || ALLOWED_PATHS.matcher(request.getPath()).matches()
                 || RouteAttributes.getRouteMatch(request)
                         .flatMap(route -> route.getAnnotationMetadata().enumValue(AccessFilter.Needs.class, Role.class))
                         .filter(Role.VIEWER::equals).isPresent()) {

@@ -40,7 +40,8 @@ public final class RequestNamespace implements Ordered {
                 : Optional.empty();
         String name = tenant.map(key -> key.account().namespace().value())
                 .orElseGet(() -> request.getParameters().getFirst("namespace").orElse(NamespaceName.DEFAULT.value()));
-        if (name.equals(NamespaceName.DEFAULT.value()) || request.getPath().startsWith(NamespaceController.ROUTE)) {
+        if (name.equals(NamespaceName.DEFAULT.value())
+                || request.getPath().startsWith(NamespaceController.ROUTE_PATH)) {
             return null;
         }
         Optional<Namespace> found = namespaces.all().values().stream().filter(one -> one.name().value().equals(name))

@@ -40,16 +40,16 @@ import org.jspecify.annotations.Nullable;
 @Requires(beans = ClusterMembership.class)
 @ExecuteOn(TaskExecutors.BLOCKING)
 class ServiceController {
-    private final ClusterMembership nodes;
+    private final ClusterMembership membership;
 
-    ServiceController(ClusterMembership nodes) {
-        this.nodes = nodes;
+    ServiceController(ClusterMembership membership) {
+        this.membership = membership;
     }
 
     @Get
     @Needs(Role.VIEWER)
     ServicesAnswer services() {
-        ClusterNode own = nodes.cluster();
+        ClusterNode own = membership.cluster();
         Job.Progress looked = own.repair().lastCompletedPass().orElseGet(own.repair()::progress);
         return new ServicesAnswer(own.conscience().nodeScores().stream()
                 .map(node -> new NodeService(node.node().toString(), node.writeScore(), node.readScore(), node.reason(),
@@ -79,7 +79,7 @@ class ServiceController {
     @Post("/{id}/mark")
     @Needs(Role.OPERATOR)
     ServicesAnswer mark(@PathVariable("id") String name, @Body Wish wish) throws ObjectStoreException {
-        ClusterNode own = nodes.cluster();
+        ClusterNode own = membership.cluster();
         Conscience conscience = own.conscience();
         if (wish.mark() == null) {
             throw badRequest("mark is required: locked, draining, decommissioned or lost");
@@ -109,11 +109,11 @@ class ServiceController {
     @Delete("/{id}/mark")
     @Needs(Role.OPERATOR)
     ServicesAnswer unmark(@PathVariable("id") String name) throws ObjectStoreException {
-        String id = isId(name) ? name : resolveIdPrefix(nodes.cluster().conscience(), name);
-        if (nodes.cluster().conscience().findMark(id).isEmpty()) {
+        String id = isId(name) ? name : resolveIdPrefix(membership.cluster().conscience(), name);
+        if (membership.cluster().conscience().findMark(id).isEmpty()) {
             throw badRequest(id + " is not locked, draining or declared lost; see \"spillway volume list\"");
         }
-        nodes.cluster().setMark(id, Optional.empty());
+        membership.cluster().setMark(id, Optional.empty());
         return services();
     }
 

@@ -34,10 +34,10 @@ import io.spillway.tiering.policy.BackgroundScans.State;
 @Controller("/v1")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class SimulationController {
-    private final CostEstimates bills;
+    private final CostEstimates costEstimates;
 
-    SimulationController(CostEstimates bills) {
-        this.bills = bills;
+    SimulationController(CostEstimates costEstimates) {
+        this.costEstimates = costEstimates;
     }
 
     /** Starts a cost estimate of a policy over the current objects. */
@@ -47,14 +47,14 @@ public class SimulationController {
         if (question.text() == null) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, "give the text of a policy");
         }
-        return toAnswer(bills.begin(RequestNamespace.current(), question.text(), question.request()));
+        return toAnswer(costEstimates.begin(RequestNamespace.current(), question.text(), question.request()));
     }
 
     /** Returns the progress and result of a cost estimate. */
     @Get("/simulations/{simulation}")
     @Needs(Role.VIEWER)
     BillAnswer look(@PathVariable String simulation) {
-        return toAnswer(bills.find(simulation).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
+        return toAnswer(costEstimates.find(simulation).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                 "there is no simulation " + simulation + "; the last 16 since the start are known: begin it again")));
     }
 
@@ -65,11 +65,11 @@ public class SimulationController {
     @Get("/outlook")
     @Needs(Role.VIEWER)
     BillAnswer outlook() throws TierException {
-        CostEstimates.EstimateJob made = bills.outlook();
+        CostEstimates.EstimateJob made = costEstimates.outlook();
         if (!(made.state() instanceof State.Done<Bill>(Bill bill))) {
             return toAnswer(made);
         }
-        DiskFullForecast room = bills.capacityForecast(made, bill);
+        DiskFullForecast room = costEstimates.capacityForecast(made, bill);
         return BillAnswers.of(new Progress(made.id(), "done", null, bill.objects()), bill, made.subject().terms(),
                 new BillAnswer.Room(room.weeklyIngestBytes(), room.fullWithoutMoves().orElse(null),
                         room.fullWithMoves().orElse(null)));
@@ -93,7 +93,7 @@ public class SimulationController {
     @Delete("/simulations/{simulation}")
     @Needs(Role.AUTHOR)
     void forget(@PathVariable String simulation) {
-        bills.cancel(simulation);
+        costEstimates.cancel(simulation);
     }
 
     /**

@@ -27,22 +27,22 @@ final class SiteReportLog<T> {
 
     private final Path file;
     private final Class<T> type;
-    private final ToIntFunction<T> rows;
+    private final ToIntFunction<T> rowCounter;
     private final ReplicatedFile replicatedFile;
 
-    /** @param rows how many a certificate has */
-    SiteReportLog(StateStore stateStore, Path file, Class<T> type, ToIntFunction<T> rows) {
+    /** @param rowCounter how many a certificate has */
+    SiteReportLog(StateStore stateStore, Path file, Class<T> type, ToIntFunction<T> rowCounter) {
         this.file = file;
         this.replicatedFile = new ReplicatedFile(stateStore, "site/" + file.getFileName());
         this.type = type;
-        this.rows = rows;
+        this.rowCounter = rowCounter;
     }
 
     synchronized void add(T certificate) {
         List<T> kept = new ArrayList<>(List.of(certificate));
-        int sum = rows.applyAsInt(certificate);
+        int sum = rowCounter.applyAsInt(certificate);
         for (T earlier : list()) {
-            sum += rows.applyAsInt(earlier);
+            sum += rowCounter.applyAsInt(earlier);
             if (kept.size() == MAX_REPORTS || sum > MAX_TOTAL_ROWS) {
                 break;
             }

@@ -48,11 +48,11 @@ import io.spillway.tiering.targets.admin.TargetAdministration;
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class StatusController {
     private final ClusterView view;
-    private final NodeDescription facts;
+    private final NodeDescription nodeDescription;
     private final TieringEngine engine;
     private final TargetAdministration targets;
-    private final MeteredTransitions moves;
-    private final TierStatistics census;
+    private final MeteredTransitions moveCounters;
+    private final TierStatistics tierStatistics;
     private final BackupScheduler backups;
     private final AccountKeys keys;
     private final Clock clock;
@@ -60,8 +60,9 @@ public class StatusController {
     private final Namespaces namespaces;
     private final ProtectionSurvey protection;
 
-    StatusController(ClusterView view, NodeDescription facts, TieringEngine engine, TargetAdministration targets,
-            MeteredTransitions moves, TierStatistics census, BackupScheduler backups, AccountKeys keys,
+    StatusController(ClusterView view, NodeDescription nodeDescription, TieringEngine engine,
+            TargetAdministration targets,
+            MeteredTransitions moveCounters, TierStatistics tierStatistics, BackupScheduler backups, AccountKeys keys,
             PolicyRegistry policies, Optional<Namespaces> namespaces, ProtectionSurvey protection, Clock clock) {
         this.protection = protection;
         this.namespaces = namespaces.orElse(Namespaces.NONE);
@@ -70,11 +71,11 @@ public class StatusController {
         this.keys = keys;
         this.backups = backups;
         this.view = view;
-        this.facts = facts;
+        this.nodeDescription = nodeDescription;
         this.engine = engine;
         this.targets = targets;
-        this.moves = moves;
-        this.census = census;
+        this.moveCounters = moveCounters;
+        this.tierStatistics = tierStatistics;
     }
 
     /** Returns local and target usage, today's moves, pending work and alarms. */
@@ -82,8 +83,8 @@ public class StatusController {
     @Needs(Role.VIEWER)
     StatusAnswer status() throws ObjectStoreException {
         ClusterStatus status = view.status();
-        Optional<TierStatistics.Count> count = census.latest();
-        Map<String, Moves> today = moves.todayInCluster();
+        Optional<TierStatistics.Count> count = tierStatistics.latest();
+        Map<String, Moves> today = moveCounters.todayInCluster();
         List<AlarmNotice> alarms = new ActiveAlarms(engine, targets, keys, clock).list(status, count);
         long lost = count.map(counted -> counted.lostBytesByNamespace().getOrDefault(RequestNamespace.current(), 0L))
                 .orElse(0L);
@@ -93,8 +94,10 @@ public class StatusController {
         List<AccountUsage> accounts = status.accounts().stream()
                 .filter(usage -> RequestNamespace.contains(usage.account())).toList();
         long all = accounts.stream().mapToLong(AccountUsage::bytes).sum();
-        return new StatusAnswer(facts.version(), status.cluster().toString(), facts.node().toString(),
-                facts.s3().toString(), facts.swift().map(URI::toString).orElse(null), facts.dataDirectory().toString(),
+        return new StatusAnswer(nodeDescription.version(), status.cluster().toString(),
+                nodeDescription.node().toString(),
+                nodeDescription.s3().toString(), nodeDescription.swift().map(URI::toString).orElse(null),
+                nodeDescription.dataDirectory().toString(),
                 RequestNamespace.settings().flatMap(Namespace::storagePolicy).orElse(status.defaultStoragePolicy())
                         .toString(),
                 Math.max(0, all - away - lost),

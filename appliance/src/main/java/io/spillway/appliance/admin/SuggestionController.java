@@ -34,12 +34,12 @@ public class SuggestionController {
     private static final int NAME_LENGTH = 50;
 
     private final Insights insights;
-    private final Recalls buckets;
+    private final Recalls recalls;
     private final PolicyRegistry policies;
 
-    SuggestionController(Insights insights, Recalls buckets, PolicyRegistry policies) {
+    SuggestionController(Insights insights, Recalls recalls, PolicyRegistry policies) {
         this.insights = insights;
-        this.buckets = buckets;
+        this.recalls = recalls;
         this.policies = policies;
     }
 
@@ -51,7 +51,7 @@ public class SuggestionController {
     @Needs(Role.VIEWER)
     SuggestionAnswer suggest(@QueryValue String bucket, @Nullable @QueryValue String target)
             throws ObjectStoreException, TierException {
-        Candidates.ContainerEntry entry = buckets.bucket(RequestNamespace.qualifyBucket(bucket));
+        Candidates.ContainerEntry entry = recalls.bucket(RequestNamespace.qualifyBucket(bucket));
         List<String> targets = policies.destinations(RequestNamespace.current());
         String to = targets.stream().filter(name -> target == null || name.equals(NamespaceName.local(target)))
                 .findFirst()

@@ -34,28 +34,28 @@ import org.slf4j.LoggerFactory;
  * Authenticates tenants, whose bearer token is an S3 key. Only the object browser's routes and those {@link ForOwners}
  * come here: on all others, {@link AccessFilter} treats such a token as a wrong one.
  */
-@ServerFilter({TenantFilter.ROUTES + "/**", "/v1/function*", "/v1/functions/**"})
+@ServerFilter({TenantFilter.ROUTE_PREFIX + "/**", "/v1/function*", "/v1/functions/**"})
 public final class TenantFilter implements Ordered {
-    public static final String ROUTES = "/v1/s3";
-    private static final String SCHEME = "Bearer " + S3Answer.TENANT_TOKEN;
-    private static final String KEY = "spillway.tenant";
+    public static final String ROUTE_PREFIX = "/v1/s3";
+    private static final String AUTHORIZATION_PREFIX = "Bearer " + S3Answer.TENANT_TOKEN;
+    private static final String TENANT_KEY_ATTRIBUTE = "spillway.tenant";
     private static final Logger LOG = LoggerFactory.getLogger(TenantFilter.class);
 
-    private final Authenticator credentials;
+    private final Authenticator authenticator;
     private final Connections connections;
-    private final LocalAdminApi own;
+    private final LocalAdminApi localApi;
     private final RefusalLogThrottle refusals = new RefusalLogThrottle();
 
-    TenantFilter(Authenticator credentials, Connections connections, LocalAdminApi own) {
-        this.own = own;
-        this.credentials = credentials;
+    TenantFilter(Authenticator authenticator, Connections connections, LocalAdminApi localApi) {
+        this.localApi = localApi;
+        this.authenticator = authenticator;
         this.connections = connections;
     }
 
     static boolean isTenantRequest(HttpRequest<?> request) {
-        return request.getHeaders().getAuthorization().orElse("").startsWith(SCHEME)
+        return request.getHeaders().getAuthorization().orElse("").startsWith(AUTHORIZATION_PREFIX)
                 && RouteAttributes.getRouteInfo(request).isPresent()
-                && (request.getPath().startsWith(ROUTES + "/") || isForOwners(request));
+                && (request.getPath().startsWith(ROUTE_PREFIX + "/") || isForOwners(request));
     }
 
     private static boolean isForOwners(HttpRequest<?> request) {
@@ -73,13 +73,13 @@ public final class TenantFilter implements Ordered {
             throw new HttpStatusException(HttpStatus.FORBIDDEN,
                     "the access key belongs to another account; leave the account out");
         }
-        request.setAttribute(AccessFilter.ACCOUNT, account.value());
+        request.setAttribute(AccessFilter.ACCOUNT_ATTRIBUTE, account.value());
         return account;
     }
 
     private @Nullable HttpResponse<?> admitOwner(HttpRequest<?> request, AccessKey key) {
         if (!(key.identity() instanceof Identity.Account) || key.rights().container().isPresent()
-                || key.rights().access() == KeyRights.Access.READ_ONLY || credentials.expires(key)) {
+                || key.rights().access() == KeyRights.Access.READ_ONLY || authenticator.expires(key)) {
             return HttpResponse.status(HttpStatus.FORBIDDEN).body(new ErrorAnswer(
                     "this access key is restricted; use a read-write key of the account itself, without a bucket"
                             + " or an expiry"));
@@ -89,14 +89,14 @@ public final class TenantFilter implements Ordered {
                 return HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE)
                         .body(new ErrorAnswer("the audit log cannot be written fast enough; try again"));
             }
-            request.setAttribute(AccessFilter.CALLER, key.id());
+            request.setAttribute(AccessFilter.CALLER_ATTRIBUTE, key.id());
         }
         return null;
     }
 
     /** The tenant's key; empty for an administrator. */
     public static Optional<AccessKey> tenantKey(HttpRequest<?> request) {
-        Optional<AccessKey> key = request.getAttribute(KEY, AccessKey.class);
+        Optional<AccessKey> key = request.getAttribute(TENANT_KEY_ATTRIBUTE, AccessKey.class);
         if (key.isEmpty()) {
             // Throws if neither filter has admitted the request.
             var _ = AccessFilter.authenticatedKey(request);
@@ -111,13 +111,14 @@ public final class TenantFilter implements Ordered {
         if (!isTenantRequest(request)) {
             return null;
         }
-        String[] parts = request.getHeaders().getAuthorization().orElseThrow().substring(SCHEME.length()).split(":", 2);
+        String[] parts = request.getHeaders().getAuthorization().orElseThrow().substring(AUTHORIZATION_PREFIX.length())
+                .split(":", 2);
         try {
-            Optional<AccessKey> key = credentials.find(parts[0], Optional.empty())
+            Optional<AccessKey> key = authenticator.find(parts[0], Optional.empty())
                     .filter(found -> parts.length == 2 && !parts[1].isBlank()
                             && found.secret().equals(new Secret(parts[1])));
             connections.recordAuthentication(request.getRemoteAddress(), key.isPresent());
-            key.ifPresent(found -> request.setAttribute(KEY, found));
+            key.ifPresent(found -> request.setAttribute(TENANT_KEY_ATTRIBUTE, found));
             if (key.isPresent() && isForOwners(request)) {
                 return admitOwner(request, key.get());
             }
@@ -127,7 +128,7 @@ public final class TenantFilter implements Ordered {
                 LOG.warn(
                         "refused a request without a valid access key: {} {} from {}, answered 401; refused since the"
                                 + " last such line: {}",
-                        request.getMethod(), request.getPath(), own.clientAddress(request), refused);
+                        request.getMethod(), request.getPath(), localApi.clientAddress(request), refused);
             }
             return key.isPresent()
                     ? null

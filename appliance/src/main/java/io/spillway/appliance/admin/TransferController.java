@@ -47,11 +47,11 @@ import org.jspecify.annotations.Nullable;
 public class TransferController {
     private final TransferRequests requests;
     private final LineSpeeds lines;
-    private final TierStatistics census;
+    private final TierStatistics tierStatistics;
 
-    TransferController(LineSpeeds lines, TierStatistics census, TransferRequests requests) {
+    TransferController(LineSpeeds lines, TierStatistics tierStatistics, TransferRequests requests) {
         this.lines = lines;
-        this.census = census;
+        this.tierStatistics = tierStatistics;
         this.requests = requests;
     }
 
@@ -157,7 +157,7 @@ public class TransferController {
         if (!job.request().isExport() || job.state() != JobState.READY || lines.isEmpty()) {
             return Optional.empty();
         }
-        return census.latest().stream()
+        return tierStatistics.latest().stream()
                 .flatMap(count -> count.buckets().getOrDefault(job.request().bucket(), Map.of()).entrySet().stream())
                 .flatMap(tiered -> TargetRecords.members(tiered.getKey()).stream()
                         .flatMap(target -> lines.downloadRate(target).stream())

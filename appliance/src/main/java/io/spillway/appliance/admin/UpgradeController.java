@@ -19,11 +19,11 @@ import io.spillway.membership.ClusterMembership;
 import io.spillway.membership.Upgrade;
 
 /** The format level. Every node answers by itself, since the leader may run a release without these routes. */
-@Controller(UpgradeController.ROUTE)
+@Controller(UpgradeController.ROUTE_PATH)
 @Requires(beans = ClusterMembership.class)
 @ExecuteOn(TaskExecutors.BLOCKING)
 class UpgradeController {
-    static final String ROUTE = "/v1/upgrade";
+    static final String ROUTE_PATH = "/v1/upgrade";
 
     private final Upgrade upgrade;
 

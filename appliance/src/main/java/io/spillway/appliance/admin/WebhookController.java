@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 @Controller("/v1/webhooks")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class WebhookController {
-    private static final String ALL = "*";
+    private static final String WILDCARD = "*";
 
     private final Webhooks webhooks;
 
@@ -54,7 +54,7 @@ public class WebhookController {
     @Needs(Role.OPERATOR)
     WebhookAnswer add(@Body NewWebhook webhook) {
         String name = RequestNamespace.qualify(webhook.name());
-        Optional<AccountName> account = ALL.equals(webhook.account())
+        Optional<AccountName> account = WILDCARD.equals(webhook.account())
                 ? Optional.empty()
                 : Optional.of(RequestNamespace
                         .qualifyAccount(Optional.ofNullable(webhook.account()).orElse(AccountName.DEFAULT.value())));
@@ -87,7 +87,7 @@ public class WebhookController {
 
     private static WebhookAnswer toAnswer(WebhookStatus standing) {
         Webhook webhook = standing.webhook();
-        return new WebhookAnswer(webhook.name(), webhook.account().map(AccountName::value).orElse(ALL),
+        return new WebhookAnswer(webhook.name(), webhook.account().map(AccountName::value).orElse(WILDCARD),
                 webhook.redactedUrl(), "arn:spillway:sqs:::" + NamespaceName.local(webhook.name()),
                 webhook.inside(), webhook.token().isPresent(), standing.delivered(), standing.waitingSeconds(),
                 standing.problem().orElse(null));

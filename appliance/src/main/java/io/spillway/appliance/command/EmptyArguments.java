@@ -17,7 +17,8 @@ import picocli.CommandLine.ParseResult;
  */
 final class EmptyArguments implements IExecutionStrategy {
     /** Commands, groups and verbs that neither delete nor grant. */
-    private static final Set<String> HARMLESS = Set.of("access", "alert", "audit", "check", "convert", "diff",
+    private static final Set<String> NON_DESTRUCTIVE_COMMANDS = Set.of("access", "alert", "audit", "check", "convert",
+            "diff",
             "doctor",
             "explain", "export", "failures", "history", "import", "init", "insights", "jobs", "list", "logs", "lost",
             "mount", "offload",
@@ -26,7 +27,8 @@ final class EmptyArguments implements IExecutionStrategy {
             "stats", "activity",
             "status", "test", "transfers", "usage", "versions");
     /** Here an empty value clears a setting or names the root of a target's bucket, or the command checks it itself. */
-    private static final Set<String> MEANINGFUL = Set.of("backup create", "function deploy", "namespace create",
+    private static final Set<String> COMMANDS_ACCEPTING_EMPTY = Set.of("backup create", "function deploy",
+            "namespace create",
             "backup restore",
             "site replicate", "target add");
 
@@ -34,7 +36,8 @@ final class EmptyArguments implements IExecutionStrategy {
     public int execute(ParseResult parsed) {
         List<CommandLine> commands = parsed.asCommandLineList();
         List<String> words = commands.stream().skip(1).map(CommandLine::getCommandName).toList();
-        if (Collections.disjoint(words, HARMLESS) && !MEANINGFUL.contains(String.join(" ", words))) {
+        if (Collections.disjoint(words, NON_DESTRUCTIVE_COMMANDS)
+                && !COMMANDS_ACCEPTING_EMPTY.contains(String.join(" ", words))) {
             commands.forEach(EmptyArguments::refuse);
         }
         return new CommandLine.RunLast().execute(parsed);

@@ -40,7 +40,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "free-source", description = {
         "Removes offloaded files from their share, after a grace period in a quarantine.",
         "A file goes only if it equals its copy in the target byte for byte, all its attributes are stored, a backup"
-                + " names it, no rule is about to expire it, and a restore was rehearsed with the current recovery key.",
+                + " names it, no rule is about to expire it, and a restore was rehearsed with the current"
+                + " recovery key.",
         "Allow the folder first with \"spillway node folder add --free DIR\". Cancelling the job undoes the move."},
         footer = {"%nExamples:", "  spillway bucket free-source /mnt/share archive --plan",
                 "  spillway bucket free-source /mnt/share archive --wait"})
@@ -71,7 +72,8 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
 
     @Option(names = "--idle", paramLabel = "DURATION", defaultValue = FreeRequests.DEFAULT_IDLE,
             converter = Waiting.DurationConverter.class,
-            description = "Keep files that were read after their copy and within this time (default: ${DEFAULT-VALUE}).")
+            description = "Keep files that were read after their copy and within this time (default:"
+                    + " ${DEFAULT-VALUE}).")
     private Duration idle = Duration.ZERO;
 
     @Option(names = "--exclude", paramLabel = "PATTERN",

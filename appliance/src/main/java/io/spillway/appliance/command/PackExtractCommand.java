@@ -51,8 +51,8 @@ import picocli.CommandLine.Parameters;
                 "  spillway target extract --from archive --type directory --path /mnt/archive \\",
                 "      --to /srv/salvage"})
 final class PackExtractCommand extends ConsoleCommand implements Callable<Integer> {
-    private static final String LABEL = "SALVAGE.txt";
-    private static final String CAUTION = "This is salvage. Deleted objects reappear, renamed ones may have"
+    private static final String NOTICE_FILE_NAME = "SALVAGE.txt";
+    private static final String NOTICE_TEXT = "This is salvage. Deleted objects reappear, renamed ones may have"
             + " their old names,"
             + " and those with server-side encryption are ciphertext.";
 
@@ -128,8 +128,8 @@ final class PackExtractCommand extends ConsoleCommand implements Callable<Intege
         long files = 0;
         long bytes = 0;
         Path partial = folder.resolve("partial");
-        try (Writer label = Files.newBufferedWriter(folder.resolve(LABEL))) {
-            label.write(CAUTION + "\n\nFILE\tVERSION\tOBJECT\n");
+        try (Writer label = Files.newBufferedWriter(folder.resolve(NOTICE_FILE_NAME))) {
+            label.write(NOTICE_TEXT + "\n\nFILE\tVERSION\tOBJECT\n");
             for (PackedVersions.Version version : versions.all()) {
                 PackIdentity is = version.identity();
                 try {
@@ -178,7 +178,7 @@ final class PackExtractCommand extends ConsoleCommand implements Callable<Intege
     private String formatSummary(SalvagedFiles result) {
         StringBuilder text = new StringBuilder("salvaged %s (%s) from %s; %s lists them%n%s%n".formatted(
                 Plural.count(result.files(), "file"), new DataSize(result.bytes()),
-                Plural.count(result.packs(), "pack"), folder.resolve(LABEL), CAUTION));
+                Plural.count(result.packs(), "pack"), folder.resolve(NOTICE_FILE_NAME), NOTICE_TEXT));
         result.problems().forEach(problem -> text.append("not extracted: ").append(problem).append('\n'));
         return text.toString();
     }

@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
  */
 final class RentedSiteCommands {
     /** How long a launch waits for the initial replication. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(15);
+    private static final Duration INITIAL_SYNC_TIMEOUT = Duration.ofMinutes(15);
     private static final long POLL_SECONDS = 2;
 
     private RentedSiteCommands() {}
@@ -256,7 +256,7 @@ final class RentedSiteCommands {
                 }
                 appliance.execute(SiteCalls.replicate(patterns));
             }
-            long end = System.nanoTime() + TIMEOUT.toNanos();
+            long end = System.nanoTime() + INITIAL_SYNC_TIMEOUT.toNanos();
             SiteAnswer now = fetchSiteStatus(appliance);
             while ((now.heard() == null || !now.buckets().stream().allMatch(BucketAnswer::whole))
                     && System.nanoTime() - end < 0) {

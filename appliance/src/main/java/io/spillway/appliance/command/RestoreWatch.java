@@ -21,14 +21,14 @@ final class RestoreWatch implements Restore.Progress, AutoCloseable {
     private final Progress progress;
     private final TransferMeter meter;
     private final Work work;
-    private final PeriodicTask display = PeriodicTask.of("restore-progress", REFRESH_INTERVAL, this::show);
+    private final PeriodicTask displayTask = PeriodicTask.of("restore-progress", REFRESH_INTERVAL, this::show);
     private volatile String step = "reading the target";
 
     RestoreWatch(String target, PrintWriter err) {
         progress = new Progress(err);
         meter = TransferMeters.NODE.of(new TransferId(TransferId.Kind.RESTORE, target, ""));
         work = meter.begin(Work.Point.DOWNLOAD);
-        display.start();
+        displayTask.start();
     }
 
     @Override
@@ -47,7 +47,7 @@ final class RestoreWatch implements Restore.Progress, AutoCloseable {
 
     @Override
     public void close() {
-        display.drain(REFRESH_INTERVAL);
+        displayTask.drain(REFRESH_INTERVAL);
         work.close();
         progress.close();
     }

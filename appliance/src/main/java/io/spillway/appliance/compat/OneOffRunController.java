@@ -37,20 +37,21 @@ import org.jspecify.annotations.Nullable;
 @ExecuteOn(TaskExecutors.BLOCKING)
 class OneOffRunController {
     /** The dot tells an id from the words behind a policy that is called "runs". */
-    private static final String ID = "/{id:[^/]+[.][^/]+}";
+    private static final String RUN_ID_PATH = "/{id:[^/]+[.][^/]+}";
     private static final String DRY = "dry";
 
     private final PolicyRegistry policies;
     private final PolicyPlans plans;
-    private final PolicyScheduler runs;
+    private final PolicyScheduler policyScheduler;
     private final PolicyController runRoutes;
     private final PolicyPlanController planRoutes;
 
-    OneOffRunController(PolicyRegistry policies, PolicyPlans plans, PolicyScheduler runs, PolicyController runRoutes,
+    OneOffRunController(PolicyRegistry policies, PolicyPlans plans, PolicyScheduler policyScheduler,
+            PolicyController runRoutes,
             PolicyPlanController planRoutes) {
         this.policies = policies;
         this.plans = plans;
-        this.runs = runs;
+        this.policyScheduler = policyScheduler;
         this.runRoutes = runRoutes;
         this.planRoutes = planRoutes;
     }
@@ -68,12 +69,12 @@ class OneOffRunController {
         Optional<Instant> at = Parameter.parseInstant(request.at());
         return request.dryRun()
                 ? dryRunAnswer(plans.plan(policy, text, at).id())
-                : OneOffRunAnswer.of(runRoutes.look(policy.name(), runs.registerAndRequestRun(policy, text,
+                : OneOffRunAnswer.of(runRoutes.look(policy.name(), policyScheduler.registerAndRequestRun(policy, text,
                         at).run().number()));
     }
 
     @Deprecated
-    @Get(ID)
+    @Get(RUN_ID_PATH)
     @Needs(Role.VIEWER)
     OneOffRunAnswer findOneOffRun(@PathVariable String id) throws ObjectStoreException {
         return id.endsWith("." + DRY)
@@ -83,7 +84,7 @@ class OneOffRunController {
 
     /** Waits up to a timeout for the run's pending and due moves to finish. */
     @Deprecated
-    @Post(ID + "/settle")
+    @Post(RUN_ID_PATH + "/settle")
     @Needs(Role.AUTHOR)
     OneOffRunAnswer settleOneOffRun(@PathVariable String id, @Body PolicyController.Patience timeout)
             throws ObjectStoreException, InterruptedException {

@@ -24,7 +24,7 @@ final class Settings {
             "store.longest-retention", "store.max-retention",
             "store.kept-changes", "store.max-change-backlog"));
 
-    private final SequencedMap<String, Setting> given = new LinkedHashMap<>();
+    private final SequencedMap<String, Setting> givenSettings = new LinkedHashMap<>();
 
     Settings(Collection<Setting> inOrder) throws ConfigurationException {
         for (Setting written : inOrder) {
@@ -33,12 +33,13 @@ final class Settings {
             if (Keys.ALL.stream().noneMatch(key -> key.matchesName(setting.key()))) {
                 throw new ConfigurationException(describeUnknownKey(setting));
             }
-            given.put(setting.key(), setting);
+            givenSettings.put(setting.key(), setting);
         }
     }
 
     <T> T get(Key<T> key) throws ConfigurationException {
-        Setting setting = given.getOrDefault(key.name(), new Setting(key.name(), key.defaultValue(), "the default"));
+        Setting setting = givenSettings.getOrDefault(key.name(),
+                new Setting(key.name(), key.defaultValue(), "the default"));
         if (setting.values().size() != 1) {
             throw new ConfigurationException(
                     setting.origin() + ": " + key.name() + " takes one value, not a list of "
@@ -48,7 +49,7 @@ final class Settings {
     }
 
     <T> List<T> list(Key<T> key) throws ConfigurationException {
-        Setting setting = given.get(key.name());
+        Setting setting = givenSettings.get(key.name());
         if (setting == null) {
             return List.of();
         }
@@ -62,7 +63,7 @@ final class Settings {
     /** Returns the values of a key family, indexed by the NAME part of each key. */
     <T> SequencedMap<String, T> valuesByKeySuffix(Key<T> key) throws ConfigurationException {
         SequencedMap<String, T> values = new LinkedHashMap<>();
-        for (Map.Entry<String, Setting> entry : given.entrySet()) {
+        for (Map.Entry<String, Setting> entry : givenSettings.entrySet()) {
             if (key.matchesName(entry.getKey())) {
                 Setting setting = entry.getValue();
                 values.put(entry.getKey().substring(key.prefix().length()),
@@ -78,7 +79,8 @@ final class Settings {
     List<ConfigurationAnswer.Setting> all() {
         List<ConfigurationAnswer.Setting> all = new ArrayList<>();
         for (Key<?> key : Keys.ALL) {
-            List<Setting> set = given.values().stream().filter(setting -> key.matchesName(setting.key())).toList();
+            List<Setting> set = givenSettings.values().stream().filter(setting -> key.matchesName(setting.key()))
+                    .toList();
             if (set.isEmpty()) {
                 all.add(new ConfigurationAnswer.Setting(key.name(), key.defaultValue(), "", key.defaultValue(),
                         key.description()));

@@ -55,12 +55,12 @@ final class SsoKeys {
             "Provider groups that get the dashboard role author.");
     private static final Key<String> VIEWERS = list("sso.viewers",
             "Provider groups that get the dashboard role viewer.");
-    private static final Key<Duration> SESSION = singleValueKey("sso.session", ValueType.DURATION, "8h",
+    private static final Key<Duration> SESSION_DURATION = singleValueKey("sso.session", ValueType.DURATION, "8h",
             "How long a dashboard login through a provider lasts. Groups are read only at login.");
 
     static final List<Key<?>> ALL = List.of(ISSUER, CLIENT_ID, CLIENT_SECRET, REDIRECT, AUDIENCES, SCOPES, GROUPS_CLAIM,
             LDAP_URL, START_TLS, BIND_DN, BIND_PASSWORD, USER_BASE, USER_ATTRIBUTE, GROUP_BASE, GROUP_FILTER, CA_FILE,
-            OPERATORS, AUTHORS, VIEWERS, SESSION);
+            OPERATORS, AUTHORS, VIEWERS, SESSION_DURATION);
 
     private SsoKeys() {}
 
@@ -70,7 +70,7 @@ final class SsoKeys {
         groups.put("author", settings.list(AUTHORS));
         groups.put("viewer", settings.list(VIEWERS));
         return new SsoSettings(readOidcSettings(settings), readLdapSettings(settings), settings.get(CA_FILE), groups,
-                settings.get(SESSION));
+                settings.get(SESSION_DURATION));
     }
 
     private static Optional<SsoSettings.Oidc> readOidcSettings(Settings settings) throws ConfigurationException {

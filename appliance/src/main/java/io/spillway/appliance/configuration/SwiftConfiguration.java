@@ -20,14 +20,15 @@ public record SwiftConfiguration(Optional<HostPort> address, Optional<Keystone.S
     private static final Key<String> ROLES = new Key<>("swift.keystone.operator-roles", Key.Shape.LIST,
             ValueType.textMatching("name", ".+", "write a role's name"), "",
             "Keystone roles that give full access to their project's account. If unset: admin and swiftoperator.");
-    private static final Key<Duration> CACHE = new Key<>("swift.keystone.cache", Key.Shape.SINGLE, ValueType.DURATION,
+    private static final Key<Duration> CACHE_DURATION = new Key<>("swift.keystone.cache", Key.Shape.SINGLE,
+            ValueType.DURATION,
             "1m",
             "How long a validated token is cached, and so how long a revoked one can still work.");
-    static final List<Key<?>> KEYS = List.of(ADDRESS, KEYSTONE, ROLES, CACHE);
+    static final List<Key<?>> KEYS = List.of(ADDRESS, KEYSTONE, ROLES, CACHE_DURATION);
 
     static SwiftConfiguration from(Settings settings) throws ConfigurationException {
         List<String> roles = settings.list(ROLES).isEmpty() ? List.of("admin", "swiftoperator") : settings.list(ROLES);
-        Duration cache = settings.get(CACHE);
+        Duration cache = settings.get(CACHE_DURATION);
         return new SwiftConfiguration(settings.get(ADDRESS),
                 settings.get(KEYSTONE).map(url -> new Keystone.Settings(URI.create(url), roles, cache)));
     }

@@ -23,17 +23,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class AdminKeyRows implements AdminKeys.Store {
     private static final String PREFIX = StateKind.ADMIN_KEYS.prefix();
-    private static final String MOVED = "admin-keys-moved";
+    private static final String MIGRATION_MARKER = "admin-keys-moved";
 
     private final AdminKeys.KeyFile file;
-    private final ClusterMembership nodes;
+    private final ClusterMembership membership;
     private final RegistryDirectory directory;
     private final SealedStateStore rows;
 
-    public AdminKeyRows(AdminKeys.KeyFile file, ClusterMembership nodes, SealedStateStore rows) {
+    public AdminKeyRows(AdminKeys.KeyFile file, ClusterMembership membership, SealedStateStore rows) {
         this.file = file;
-        this.nodes = nodes;
-        this.directory = nodes.cluster().registry();
+        this.membership = membership;
+        this.directory = membership.cluster().registry();
         this.rows = rows;
     }
 
@@ -67,7 +67,7 @@ public final class AdminKeyRows implements AdminKeys.Store {
     public synchronized void write(String name, Optional<String> key) throws IOException {
         if (!directory.levels().current().isAtLeast(FormatLevel.V25)) {
             file.write(name, key);
-            nodes.secrets().replicateToMajority();
+            membership.secrets().replicateToMajority();
             return;
         }
         try {
@@ -100,11 +100,11 @@ public final class AdminKeyRows implements AdminKeys.Store {
             for (Map.Entry<String, String> key : file.read().entrySet()) {
                 rows.save(PREFIX + key.getKey(), key.getValue());
             }
-            rows.save(MOVED, "yes");
+            rows.save(MIGRATION_MARKER, "yes");
         }
     }
 
     private boolean isMoved() {
-        return !directory.settingNames(MOVED).isEmpty();
+        return !directory.settingNames(MIGRATION_MARKER).isEmpty();
     }
 }

@@ -38,14 +38,14 @@ public final class AdminKeys {
     public static final String ROOT_TOKEN_NAME = "admin-token";
     private static final int TOKEN_BYTES = 32;
     private static final int MAX_KEYS = 1000;
-    private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._@-]{0,63}");
+    private static final Pattern NAME_PATTERN = Pattern.compile("[a-z0-9][a-z0-9._@-]{0,63}");
 
     private final Store store;
-    private final Secret owner;
+    private final Secret ownerSecret;
     private final SecureRandom random;
     private final Clock clock;
     /** Loading has its own lock, because writers may hold theirs while waiting for a quorum. */
-    private final Object loading = new Object();
+    private final Object loadLock = new Object();
     private volatile Loaded loaded;
 
     private record Loaded(Object stamp, Map<String, Entry> byDigest) {}
@@ -105,10 +105,10 @@ public final class AdminKeys {
         }
     }
 
-    /** @param owner the token of the data directory */
-    public AdminKeys(Store store, Secret owner, SecureRandom random, Clock clock) throws CredentialsException {
+    /** @param ownerSecret the token of the data directory */
+    public AdminKeys(Store store, Secret ownerSecret, SecureRandom random, Clock clock) throws CredentialsException {
         this.store = store;
-        this.owner = owner;
+        this.ownerSecret = ownerSecret;
         this.random = random;
         this.clock = clock;
         try {
@@ -154,7 +154,7 @@ public final class AdminKeys {
 
     /** Needed only after another node has changed the file or the master key. */
     public void reload() {
-        synchronized (loading) {
+        synchronized (loadLock) {
             try {
                 loaded = load();
             } catch (IOException e) {
@@ -167,7 +167,7 @@ public final class AdminKeys {
         Object stamp = store.stamp();
         Map<String, Entry> keys = new HashMap<>();
         store.read().forEach((name, key) -> keys.putAll(parse(name, key)));
-        keys.put(hashToken(owner), new Entry(ROOT_TOKEN_NAME, Role.OPERATOR, Instant.EPOCH));
+        keys.put(hashToken(ownerSecret), new Entry(ROOT_TOKEN_NAME, Role.OPERATOR, Instant.EPOCH));
         return new Loaded(stamp, keys);
     }
 
@@ -200,7 +200,7 @@ public final class AdminKeys {
      * @throws IllegalArgumentException if the name is invalid or already in use
      */
     public synchronized Secret create(String name, Role role) throws IOException {
-        if (!NAME.matcher(name).matches() || name.equals(ROOT_TOKEN_NAME)) {
+        if (!NAME_PATTERN.matcher(name).matches() || name.equals(ROOT_TOKEN_NAME)) {
             throw new IllegalArgumentException(
                     "\"" + name + "\" cannot name an administration key; use up to 64 of a-z 0-9 . _ @ -");
         }

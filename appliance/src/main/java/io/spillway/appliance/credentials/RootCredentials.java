@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class RootCredentials {
     static final String ID_VARIABLE = "SPILLWAY_ROOT_ACCESS_KEY";
     static final String SECRET_VARIABLE = "SPILLWAY_ROOT_SECRET_KEY";
-    private static final String NAME = "credentials";
+    private static final String FILE_NAME = "credentials";
     /** No slash and no comma: the id stands between them in a signature's credential. */
     private static final Pattern LEGAL_ID = Pattern.compile("[A-Za-z0-9_.-]{3,128}");
     private static final Pattern LEGAL_SECRET = Pattern.compile("[!-~]{8,128}");
@@ -43,7 +43,7 @@ public final class RootCredentials {
     public static AccessKey loadOrCreate(Path dataDirectory, Map<String, String> environment,
             Supplier<AccessKey> generator)
             throws CredentialsException {
-        RootCredentials credentials = new RootCredentials(dataDirectory.resolve(NAME));
+        RootCredentials credentials = new RootCredentials(dataDirectory.resolve(FILE_NAME));
         Optional<AccessKey> given = fromEnvironment(environment);
         Optional<AccessKey> kept = credentials.read();
         if (kept.isEmpty()) {

@@ -38,7 +38,7 @@ import io.spillway.gateway.s3.tls.CertificateFiles;
 /** Examines a node's configuration, clock, disks, files and certificates. */
 public final class Doctor {
     /** The store keeps this much of each disk free for itself. */
-    private static final long RESERVE = 256L << 20;
+    private static final long DISK_RESERVE_BYTES = 256L << 20;
     private static final int LOW_SPACE_PERCENT = 10;
     /** Each PUT waits for a sync or two. */
     private static final Duration SLOW_SYNC = Duration.ofMillis(50);
@@ -46,7 +46,7 @@ public final class Doctor {
     /** Open buckets, connections and chunk files of a busy node. */
     private static final long MIN_OPEN_FILE_LIMIT = 4096;
     private static final Duration CERTIFICATE_WARNING_PERIOD = Duration.ofDays(30);
-    private static final List<String> SECRETS = List.of("admin-token", "admin-keys", "credentials", "master.key");
+    private static final List<String> SECRET_FILES = List.of("admin-token", "admin-keys", "credentials", "master.key");
     private static final Set<PosixFilePermission> NON_OWNER_PERMISSIONS = EnumSet.of(PosixFilePermission.GROUP_READ,
             PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE);
     /** One of these programs keeps a Linux machine's clock right. */
@@ -55,17 +55,17 @@ public final class Doctor {
 
     private final Configuration configuration;
     private final Clock clock;
-    private final Path processes;
+    private final Path procFolder;
     private final List<Finding> findings = new ArrayList<>();
 
     public Doctor(Configuration configuration, Clock clock) {
         this(configuration, clock, Path.of("/proc"));
     }
 
-    Doctor(Configuration configuration, Clock clock, Path processes) {
+    Doctor(Configuration configuration, Clock clock, Path procFolder) {
         this.configuration = configuration;
         this.clock = clock;
-        this.processes = processes;
+        this.procFolder = procFolder;
     }
 
     public enum Severity {
@@ -114,7 +114,7 @@ public final class Doctor {
     }
 
     private void checkSecretPermissions(Path data) {
-        List<Path> open = SECRETS.stream().map(data::resolve).filter(Doctor::isOpenToOthers).toList();
+        List<Path> open = SECRET_FILES.stream().map(data::resolve).filter(Doctor::isOpenToOthers).toList();
         if (open.isEmpty()) {
             recordSuccess("files with secrets are private");
         }
@@ -153,7 +153,7 @@ public final class Doctor {
     }
 
     private boolean isAnyRunning(Collection<String> names) {
-        try (Stream<Path> all = Files.list(processes)) {
+        try (Stream<Path> all = Files.list(procFolder)) {
             return all.anyMatch(process -> {
                 try {
                     return names.contains(Files.readString(process.resolve("comm")).strip());
@@ -181,7 +181,7 @@ public final class Doctor {
             FileStore store = Files.getFileStore(folder);
             long free = store.getUsableSpace();
             String freeSpace = new DataSize(free) + " of " + new DataSize(store.getTotalSpace()) + " free";
-            if (free < RESERVE) {
+            if (free < DISK_RESERVE_BYTES) {
                 recordProblem(Severity.FAILURE, name + ": " + freeSpace + ", so nothing new is written",
                         "free some space or enlarge the disk; deletes still work");
             } else if (free * 100 / store.getTotalSpace() < LOW_SPACE_PERCENT) {
@@ -266,7 +266,7 @@ public final class Doctor {
     }
 
     private void checkOpenFiles(long process) {
-        Path of = processes.resolve(Long.toString(process));
+        Path of = procFolder.resolve(Long.toString(process));
         try (Stream<Path> open = Files.list(of.resolve("fd"))) {
             long count = open.count();
             long limit = Files.readAllLines(of.resolve("limits")).stream()

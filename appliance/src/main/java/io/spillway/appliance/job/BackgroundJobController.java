@@ -115,7 +115,8 @@ class BackgroundJobController {
             throw new HttpStatusException(HttpStatus.CONFLICT, e.getMessage());
         }
         // A cancelled unreadable job has no row any more.
-        return (before.id().startsWith(JobView.UNREADABLE) ? before : require(before.id())).toAnswer(activity.list());
+        return (before.id().startsWith(JobView.UNREADABLE_ID_PREFIX) ? before : require(before.id()))
+                .toAnswer(activity.list());
     }
 
     private JobView require(String id) throws ObjectStoreException {
@@ -137,7 +138,7 @@ class BackgroundJobController {
         // Alarms name targets and buckets with their namespace.
         String local = id.replace(":" + namespace.prefix(), ":");
         for (JobSource source : sources) {
-            Optional<JobView> found = id.startsWith(JobView.UNREADABLE)
+            Optional<JobView> found = id.startsWith(JobView.UNREADABLE_ID_PREFIX)
                     ? jobsOf(source).stream().filter(job -> job.id().equals(id)).findFirst()
                     : source.find(namespace, local);
             if (found.isPresent()) {

@@ -18,7 +18,7 @@ import jakarta.inject.Singleton;
 @Singleton
 @Requires(beans = ClusterMembership.class)
 record BucketMoveSource(ClusterMembership nodes) implements JobSource {
-    private static final String PREFIX = "move:";
+    private static final String JOB_ID_PREFIX = "move:";
 
     @Override
     public List<String> kinds() {
@@ -44,11 +44,11 @@ record BucketMoveSource(ClusterMembership nodes) implements JobSource {
     /** A finished move leaves no record, so a bucket without a move is idle. */
     @Override
     public Optional<JobView> find(NamespaceName namespace, String id) throws ObjectStoreException {
-        if (!id.startsWith(PREFIX) || !ContainerName.isLegal(id.substring(PREFIX.length()))) {
+        if (!id.startsWith(JOB_ID_PREFIX) || !ContainerName.isLegal(id.substring(JOB_ID_PREFIX.length()))) {
             return Optional.empty();
         }
         return JobSource.super.find(namespace, id).or(() -> nodes.cluster().registry()
-                .findContainer(namespace.bucket(id.substring(PREFIX.length())))
+                .findContainer(namespace.bucket(id.substring(JOB_ID_PREFIX.length())))
                 .map(bucket -> toJobView(bucket,
                         " is in group " + nodes.cluster().member().groups().groupOf(bucket.ref()),
                         nodes.cluster().member().groups().moves().isCancelled(bucket.ref())
@@ -58,6 +58,6 @@ record BucketMoveSource(ClusterMembership nodes) implements JobSource {
 
     private static JobView toJobView(ContainerEntry bucket, String where, JobState state) {
         String name = NamespaceName.local(bucket.name().value());
-        return new JobView(PREFIX + name, "move", name + where, state);
+        return new JobView(JOB_ID_PREFIX + name, "move", name + where, state);
     }
 }

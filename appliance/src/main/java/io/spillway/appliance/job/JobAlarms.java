@@ -24,7 +24,7 @@ import jakarta.inject.Singleton;
 public final class JobAlarms {
     public static final Duration INTERVAL = Duration.ofSeconds(10);
     /** A change of leader or a restarted node blocks a job for less than this. */
-    private static final Duration GRACE = Duration.ofSeconds(20);
+    private static final Duration BLOCKED_ALARM_DELAY = Duration.ofSeconds(20);
     /** A failed job cannot be resumed, so its alarm ends after a weekend, or when the job is repeated. */
     private static final Duration FAILURE_ALARM_DURATION = Duration.ofDays(3);
     /** These kinds raise alarms that say more. */
@@ -82,7 +82,9 @@ public final class JobAlarms {
             }
             Instant since = lastHealthy.computeIfAbsent(subject,
                     _ -> failed ? Objects.requireNonNullElse(job.begun(), now) : now);
-            if (failed ? now.isBefore(since.plus(FAILURE_ALARM_DURATION)) : now.isAfter(since.plus(GRACE))) {
+            if (failed
+                    ? now.isBefore(since.plus(FAILURE_ALARM_DURATION))
+                    : now.isAfter(since.plus(BLOCKED_ALARM_DELAY))) {
                 alarms.raise(subject, "%s %s: %s. See: spillway job show %s".formatted(title,
                         failed ? "has failed" : "is blocked", job.problem(), job.id()));
             } else {

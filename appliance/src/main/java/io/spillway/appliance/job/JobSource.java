@@ -24,7 +24,7 @@ interface JobSource {
             // The row's name may belong to another namespace.
             return List.of(namespace.isDefault()
                     ? JobView.forUnreadableRows(e, kinds().getFirst())
-                    : new JobView(JobView.UNREADABLE + kinds().getFirst(), kinds().getFirst(),
+                    : new JobView(JobView.UNREADABLE_ID_PREFIX + kinds().getFirst(), kinds().getFirst(),
                             "unreadable row; the default namespace shows it", JobState.FAILED));
         }
     }

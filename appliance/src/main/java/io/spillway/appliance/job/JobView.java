@@ -40,7 +40,7 @@ final class JobView {
     }
 
     /** Begins the ID of a job whose row cannot be decoded. */
-    static final String UNREADABLE = "unreadable:";
+    static final String UNREADABLE_ID_PREFIX = "unreadable:";
 
     private final String id;
     private final String kind;
@@ -49,7 +49,7 @@ final class JobView {
     private final List<String> findings = new ArrayList<>();
     private JobState state;
     private Role role = Role.OPERATOR;
-    private Predicate<TransferId> meters;
+    private Predicate<TransferId> meterFilter;
     private @Nullable Instant startedAt;
     private @Nullable Long completedCount;
     private @Nullable Long total;
@@ -58,15 +58,15 @@ final class JobView {
     private boolean blocked;
     private long failures;
     private @Nullable RateLimit limit;
-    private long rate;
-    private String alternative = "";
+    private long bytesPerSecondLimit;
+    private String adviceForUnsupportedAction = "";
 
     JobView(String id, String kind, String title, JobState state) {
         this.id = id;
         this.kind = kind;
         this.title = title;
         this.state = state;
-        this.meters = meter -> meter.run().equals(id);
+        this.meterFilter = meter -> meter.run().equals(id);
     }
 
     /** A runner's job, with the actions that it accepts. */
@@ -80,7 +80,7 @@ final class JobView {
     }
 
     static JobView forUnreadableRows(UnreadableRowException error, String kind) {
-        return new JobView(UNREADABLE + error.row().replace('/', ':'), kind, "unreadable row " + error.row(),
+        return new JobView(UNREADABLE_ID_PREFIX + error.row().replace('/', ':'), kind, "unreadable row " + error.row(),
                 JobState.FAILED).withProblem(Optional.ofNullable(error.getMessage()));
     }
 
@@ -162,7 +162,7 @@ final class JobView {
     }
 
     JobView withMeterFilter(Predicate<TransferId> own) {
-        meters = own;
+        meterFilter = own;
         return this;
     }
 
@@ -186,14 +186,14 @@ final class JobView {
     }
 
     JobView withRateLimit(long bytesPerSecond, RateLimit change) {
-        rate = bytesPerSecond;
+        bytesPerSecondLimit = bytesPerSecond;
         limit = change;
         return this;
     }
 
     /** Names what to do instead of an action that this kind lacks. */
     JobView withAlternative(String advice) {
-        alternative = "; " + advice;
+        adviceForUnsupportedAction = "; " + advice;
         return this;
     }
 
@@ -222,7 +222,8 @@ final class JobView {
     private HttpStatusException unsupportedActionError(String action) {
         return new HttpStatusException(HttpStatus.CONFLICT,
                 "cannot %s job %s: it is %s, and accepts %s%s".formatted(action, id, lowerCaseName(state),
-                        accepted().isEmpty() ? "no action" : "only " + String.join(", ", accepted()), alternative));
+                        accepted().isEmpty() ? "no action" : "only " + String.join(", ", accepted()),
+                        adviceForUnsupportedAction));
     }
 
     private List<String> accepted() {
@@ -235,8 +236,8 @@ final class JobView {
     BackgroundJobAnswer toAnswer(List<Reading> readings) {
         return new BackgroundJobAnswer(id, kind, title, lowerCaseName(state), startedAt, completedCount, total, unit,
                 problem, failures,
-                findings, accepted(), rate,
-                readings.stream().filter(reading -> meters.test(reading.id())).map(ActivityAnswers::of).toList());
+                findings, accepted(), bytesPerSecondLimit,
+                readings.stream().filter(reading -> meterFilter.test(reading.id())).map(ActivityAnswers::of).toList());
     }
 
     static String lowerCaseName(Enum<?> value) {

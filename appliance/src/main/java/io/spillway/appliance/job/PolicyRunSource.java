@@ -30,11 +30,11 @@ import jakarta.inject.Singleton;
 /** Policy runs. A run counts as running until its policy's moves are over. */
 @Singleton
 final class PolicyRunSource implements JobSource {
-    private static final String PREFIX = "policy:";
+    private static final String JOB_ID_PREFIX = "policy:";
 
     private final PolicyRecords records;
     private final PolicyRegistry policies;
-    private final PolicyScheduler runs;
+    private final PolicyScheduler policyScheduler;
     private final RunProgress runProgress;
     private final TransferActivity activity;
     /** One finished run for each policy, because counting reads all of its buckets. */
@@ -42,11 +42,12 @@ final class PolicyRunSource implements JobSource {
 
     private record Abandoned(PolicyRunRecord run, long moves) {}
 
-    PolicyRunSource(PolicyRecords records, PolicyRegistry policies, PolicyScheduler runs, TieringEngine engine,
+    PolicyRunSource(PolicyRecords records, PolicyRegistry policies, PolicyScheduler policyScheduler,
+            TieringEngine engine,
             TransferActivity activity) {
         this.records = records;
         this.policies = policies;
-        this.runs = runs;
+        this.policyScheduler = policyScheduler;
         this.runProgress = new RunProgress(engine);
         this.activity = activity;
     }
@@ -76,7 +77,7 @@ final class PolicyRunSource implements JobSource {
 
     @Override
     public Optional<JobView> find(NamespaceName namespace, String id) throws ObjectStoreException {
-        Optional<PolicyRunRecord> run = id.startsWith(PREFIX)
+        Optional<PolicyRunRecord> run = id.startsWith(JOB_ID_PREFIX)
                 ? runHistories(namespace).flatMap(List::stream).filter(one -> id(one).equals(id)).findFirst()
                 : Optional.empty();
         return run.isEmpty() ? Optional.empty() : Optional.of(toJobView(run.get(), activity.openBytes().keySet()));
@@ -84,11 +85,11 @@ final class PolicyRunSource implements JobSource {
 
     private Stream<List<PolicyRunRecord>> runHistories(NamespaceName namespace) {
         return Stream.concat(records.list().stream().map(record -> record.policy()), Stream.of(BucketLifecycles.NAME))
-                .distinct().filter(namespace::contains).map(runs::history);
+                .distinct().filter(namespace::contains).map(policyScheduler::history);
     }
 
     private static String id(PolicyRunRecord run) {
-        return PREFIX + NamespaceName.local(run.policy()) + ":" + run.number();
+        return JOB_ID_PREFIX + NamespaceName.local(run.policy()) + ":" + run.number();
     }
 
     /** A run does not plan again what another has planned, so it waits for all moves of its policy. */

@@ -28,13 +28,13 @@ import org.slf4j.LoggerFactory;
 
 /** Records every authorized change request to the admin API, whether or not it succeeded. */
 public final class AuditLog {
-    static final String NAME = "spillway.audit";
-    static final String FILE = "audit.log";
-    private static final Logger LOG = LoggerFactory.getLogger(NAME);
+    static final String LOGGER_NAME = "spillway.audit";
+    static final String FILE_NAME = "audit.log";
+    private static final Logger LOG = LoggerFactory.getLogger(LOGGER_NAME);
     private static final int TAIL_BYTES = AuditReplica.MAX_CHARACTERS;
     private static final AtomicLong LAST_MILLIS = new AtomicLong();
     /** A named value: {@code who=anna} in text, {@code "who":"anna"} in JSON. */
-    private static final Pattern VALUE = Pattern
+    private static final Pattern NAMED_VALUE_PATTERN = Pattern
             .compile("\"?([a-zA-Z][a-zA-Z0-9.]*)\"?[=:](\"(?:[^\"\\\\]|\\\\.)*+\"|(?<==)\\S+|[^\\s,}]+)");
 
     private AuditLog() {}
@@ -63,7 +63,7 @@ public final class AuditLog {
      */
     public static AuditAnswer.Change write(String who, String what, Map<String, String> on, int status, String client) {
         var logger = (ch.qos.logback.classic.Logger) LOG;
-        var event = new LoggingEvent(NAME, logger, Level.INFO, "change", null,
+        var event = new LoggingEvent(LOGGER_NAME, logger, Level.INFO, "change", null,
                 new Object[]{new Change(who, what, on, status, client)});
         // Replicas deduplicate equal lines, so each gets a unique millisecond. Timestamps follow a clock that was set
         // back.
@@ -81,7 +81,7 @@ public final class AuditLog {
      */
     public static List<AuditAnswer.Change> readLatest(Path folder, int limit) throws IOException {
         List<AuditAnswer.Change> changes = new ArrayList<>();
-        for (String file : List.of(FILE, FILE + ".1")) {
+        for (String file : List.of(FILE_NAME, FILE_NAME + ".1")) {
             if (changes.size() < limit && Files.isRegularFile(folder.resolve(file))) {
                 tail(folder.resolve(file)).lines().toList().reversed().stream().map(AuditLog::read)
                         .flatMap(Optional::stream).limit(limit - changes.size()).forEach(changes::add);
@@ -106,7 +106,7 @@ public final class AuditLog {
 
     private static Optional<AuditAnswer.Change> read(String line) {
         Map<String, String> values = new LinkedHashMap<>();
-        Matcher value = VALUE.matcher(line);
+        Matcher value = NAMED_VALUE_PATTERN.matcher(line);
         while (value.find()) {
             String text = value.group(2);
             values.put(value.group(1), text.startsWith("\"")

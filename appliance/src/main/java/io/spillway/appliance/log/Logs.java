@@ -51,8 +51,8 @@ public final class Logs implements AutoCloseable {
         QueuedAppender messages = logs.createQueuedAppender(MESSAGES, "spillway.log", configuration.messages());
         root.detachAndStopAllAppenders();
         root.addAppender(messages);
-        logs.routeLogger("requests", RequestLog.NAME, configuration.requests());
-        logs.routeLogger("audit", AuditLog.NAME, configuration.audit());
+        logs.routeLogger("requests", RequestLog.LOGGER_NAME, configuration.requests());
+        logs.routeLogger("audit", AuditLog.LOGGER_NAME, configuration.audit());
         return logs;
     }
 
@@ -65,7 +65,7 @@ public final class Logs implements AutoCloseable {
 
     @Override
     public void close() {
-        for (String name : new String[]{RequestLog.NAME, AuditLog.NAME}) {
+        for (String name : new String[]{RequestLog.LOGGER_NAME, AuditLog.LOGGER_NAME}) {
             context.getLogger(name).detachAndStopAllAppenders();
         }
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);

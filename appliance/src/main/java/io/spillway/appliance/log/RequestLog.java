@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /** Logs each S3 request. Object keys are omitted, because file names may be confidential. */
 public final class RequestLog implements RequestObserver {
-    static final String NAME = "spillway.requests";
-    private static final Logger LOG = LoggerFactory.getLogger(NAME);
+    static final String LOGGER_NAME = "spillway.requests";
+    private static final Logger LOG = LoggerFactory.getLogger(LOGGER_NAME);
 
     private final Map<String, String> commonFields;
 

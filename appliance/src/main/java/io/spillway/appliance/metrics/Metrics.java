@@ -42,7 +42,7 @@ import io.spillway.gateway.s3.operation.S3Operation;
  */
 public final class Metrics implements RequestObserver, AutoCloseable {
     private static final String PREFIX = "spillway.";
-    private static final String OPERATION = "operation";
+    private static final String OPERATION_LABEL = "operation";
     private static final String NO_OPERATION = "none";
     /** The histogram spans from a small GET to a typical client timeout. */
     private static final Duration[] LATENCY_BUCKETS = List.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 10_000,
@@ -50,7 +50,7 @@ public final class Metrics implements RequestObserver, AutoCloseable {
             .stream().map(Duration::ofMillis).toArray(Duration[]::new);
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final JvmGcMetrics collections = new JvmGcMetrics();
+    private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
     private volatile Supplier<Collection<ActiveFunction>> functions = List::of;
     private final StateMetrics state;
     private final Counter droppedLogRecords;
@@ -74,7 +74,7 @@ public final class Metrics implements RequestObserver, AutoCloseable {
         });
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
-        collections.bindTo(registry);
+        gcMetrics.bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
         new FileDescriptorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
@@ -193,13 +193,14 @@ public final class Metrics implements RequestObserver, AutoCloseable {
 
     @Override
     public void close() {
-        collections.close();
+        gcMetrics.close();
         registry.close();
     }
 
     private OperationMeters registerOperationMeters(String operation) {
         return new OperationMeters(
-                Timer.builder(PREFIX + "s3.request").tag(OPERATION, operation).serviceLevelObjectives(LATENCY_BUCKETS)
+                Timer.builder(PREFIX + "s3.request").tag(OPERATION_LABEL, operation)
+                        .serviceLevelObjectives(LATENCY_BUCKETS)
                         .description("S3 request latency, from the request headers to the end of the response.")
                         .register(registry),
                 registerCounter("s3.received.bytes", "Bytes of request bodies.", operation),
@@ -207,7 +208,7 @@ public final class Metrics implements RequestObserver, AutoCloseable {
     }
 
     private Counter registerCounter(String name, String description, String operation, String... tags) {
-        return Counter.builder(PREFIX + name).description(description).tag(OPERATION, operation).tags(tags)
+        return Counter.builder(PREFIX + name).description(description).tag(OPERATION_LABEL, operation).tags(tags)
                 .register(registry);
     }
 }

@@ -21,14 +21,15 @@ final class ProtectionMetrics {
     /** The most exposed buckets get a label of their own. */
     static final int MAX_LABELS = 100;
     /** No bucket can have this name. */
-    private static final String OTHERS = "_others";
+    private static final String OTHER_BUCKETS_LABEL = "_others";
 
     private ProtectionMetrics() {}
 
     static void refresh(NamespaceMetrics.Gauges gauges, List<ProtectionReport.Row> rows, Instant now) {
         Map<Tags, List<ProtectionAnswer>> labelled = new HashMap<>();
         for (ProtectionReport.Row row : rows) {
-            labelled.computeIfAbsent(Tags.of("bucket", labelled.size() < MAX_LABELS ? row.bucket().value() : OTHERS),
+            labelled.computeIfAbsent(
+                    Tags.of("bucket", labelled.size() < MAX_LABELS ? row.bucket().value() : OTHER_BUCKETS_LABEL),
                     _ -> new ArrayList<>()).add(row.answer());
         }
         Map<Tags, Number> ages = new HashMap<>();

@@ -76,15 +76,15 @@ public final class StateMetrics {
     /** What alarms are about. Anything else is counted as other, so that no label grows with the data. */
     private static final Set<String> ALARM_KINDS = Set.of("target", "object", "volume", "bucket", "policy", "backup",
             "certificate", "directory", "webhook", "site", "transfer", "function");
-    private static final String TARGET = "target";
+    private static final String TARGET_LABEL = "target";
 
     private final MeterRegistry registry;
     private final Sources sources;
     private final Map<String, MultiGauge> gauges = new LinkedHashMap<>();
     /** The latest value of each function counter, shared by all scrapers. */
-    private final Map<String, Double> counts = new ConcurrentHashMap<>();
+    private final Map<String, Double> counterValues = new ConcurrentHashMap<>();
     /** The subjects of the cluster's damage and capacity alarms. */
-    private List<String> damages = List.of();
+    private List<String> clusterAlarmSubjects = List.of();
 
     /**
      * The services that supply metric values.
@@ -171,7 +171,7 @@ public final class StateMetrics {
             setAlarmSeverityGauges(
                     new ActiveAlarms(sources.engine(), sources.targets(), sources.keys(), sources.clock())
                             .list(status, count));
-            damages = status.damages().stream().map(DamageReport::subject).toList();
+            clusterAlarmSubjects = status.damages().stream().map(DamageReport::subject).toList();
             setGauge("buckets.lost",
                     "Buckets known to have lost their metadata on every node, until they are discarded.",
                     untagged(status.damages().stream().filter(damage -> damage.subject().startsWith("salvage of ")
@@ -264,7 +264,7 @@ public final class StateMetrics {
                         Tags.empty(),
                         moves.recalled());
             } else {
-                setMoveCounters(Tags.of(TARGET, target), moves);
+                setMoveCounters(Tags.of(TARGET_LABEL, target), moves);
             }
         });
         Map<Tags, Number> objects = new LinkedHashMap<>();
@@ -273,10 +273,10 @@ public final class StateMetrics {
         Map<Tags, Number> costs = new LinkedHashMap<>();
         Map<Tags, Number> waiting = new LinkedHashMap<>();
         counted.ifPresent(count -> {
-            waiting.put(Tags.of(TARGET, "here"), count.of(MeteredTransitions.RECALLS_KEY).moving());
+            waiting.put(Tags.of(TARGET_LABEL, "here"), count.of(MeteredTransitions.RECALLS_KEY).moving());
             for (TargetAdministration.TargetDescription target : sources.targets().list()) {
                 TierStatistics.TargetTotals in = count.of(target.record().name());
-                Tags tags = Tags.of(TARGET, target.record().name());
+                Tags tags = Tags.of(TARGET_LABEL, target.record().name());
                 waiting.put(tags, in.moving());
                 objects.put(tags, in.objects());
                 bytes.put(tags, in.bytes());
@@ -288,13 +288,14 @@ public final class StateMetrics {
         });
         Map<Tags, Number> checks = new LinkedHashMap<>();
         sources.targets().list().stream().filter(target -> !target.readOnly()).map(target -> target.record().name())
-                .forEach(target -> checks.put(Tags.of(TARGET, target), sources.backups().checkAge(target).toSeconds()));
+                .forEach(target -> checks.put(Tags.of(TARGET_LABEL, target),
+                        sources.backups().checkAge(target).toSeconds()));
         Map<Tags, Number> backups = new LinkedHashMap<>();
         sources.targets().list().stream().map(target -> target.record().name()).forEach(
-                target -> backups.put(Tags.of(TARGET, target), sources.backups().age(target).toSeconds()));
+                target -> backups.put(Tags.of(TARGET_LABEL, target), sources.backups().age(target).toSeconds()));
         Map<Tags, Number> budgets = new LinkedHashMap<>();
         sources.targets().list().forEach(target -> target.budget().forEach(limit -> budgets.put(
-                Tags.of(TARGET, target.record().name(), "limit", limit.limit()), limit.part())));
+                Tags.of(TARGET_LABEL, target.record().name(), "limit", limit.limit()), limit.part())));
         setGauge("target.dead.bytes",
                 "Bytes in a target that were deleted, moved or repacked. They are charged until garbage"
                         + " collection removes them.",
@@ -330,7 +331,7 @@ public final class StateMetrics {
         Map<Tags, Number> ages = new LinkedHashMap<>();
         try {
             for (AuditReport report : sources.engine().auditor().reports()) {
-                Tags tags = Tags.of(TARGET, report.target());
+                Tags tags = Tags.of(TARGET_LABEL, report.target());
                 for (Cause cause : Cause.values()) {
                     unproven.put(tags.and("cause", cause.name().toLowerCase(Locale.ROOT)), report.troubles().stream()
                             .filter(trouble -> trouble.cause() == cause).mapToLong(FaultSummary::objects).sum());
@@ -424,21 +425,21 @@ public final class StateMetrics {
     private void countTargetRequests(String target, OpenTargets.Use use) {
         CloudUsage usage = use.calls();
         setCounter("target.held.seconds", "Total time that requests to a target have waited for its rate limit.",
-                Tags.of(TARGET, target), use.held().toSeconds());
+                Tags.of(TARGET_LABEL, target), use.held().toSeconds());
         for (CloudOperation operation : CloudOperation.values()) {
             CloudUsage.Calls calls = usage.of(operation);
-            Tags tags = Tags.of(TARGET, target, "operation", operation.name().toLowerCase(Locale.ROOT));
+            Tags tags = Tags.of(TARGET_LABEL, target, "operation", operation.name().toLowerCase(Locale.ROOT));
             setCounter("target.calls", "Requests to a target, which its provider may charge for.", tags, calls.made());
             setCounter("target.failed.calls", "Failed requests to a target.", tags, calls.failed());
         }
         setCounter("target.read.bytes", "Bytes read from a target, which its provider may charge for.",
-                Tags.of(TARGET, target), usage.of(CloudOperation.OPEN).bytes());
+                Tags.of(TARGET_LABEL, target), usage.of(CloudOperation.OPEN).bytes());
         setCounter("target.original.bytes",
                 "Bytes of the objects that were moved to a target, before they were compressed.",
-                Tags.of(TARGET, target), use.sent().before());
+                Tags.of(TARGET_LABEL, target), use.sent().before());
         setCounter("target.compressed.bytes",
                 "Stored bytes of the objects that were moved to a target, after any compression.",
-                Tags.of(TARGET, target),
+                Tags.of(TARGET_LABEL, target),
                 use.sent().after());
     }
 
@@ -455,7 +456,8 @@ public final class StateMetrics {
         Map<Tags, Number> kinds = new LinkedHashMap<>();
         ALARM_KINDS.stream().sorted().forEach(kind -> kinds.put(Tags.of("about", kind), 0L));
         kinds.put(Tags.of("about", "other"), 0L);
-        for (String subject : Stream.concat(sources.engine().alarms().stream().map(Alarm::subject), damages.stream())
+        for (String subject : Stream
+                .concat(sources.engine().alarms().stream().map(Alarm::subject), clusterAlarmSubjects.stream())
                 .toList()) {
             String word = subject.replaceFirst("^the ", "").split("s? ", 2)[0];
             kinds.merge(Tags.of("about", ALARM_KINDS.contains(word) ? word : "other"), 1L,
@@ -477,8 +479,8 @@ public final class StateMetrics {
 
     void setCounter(String name, String description, Tags tags, long value) {
         String key = name + tags;
-        if (counts.put(key, (double) value) == null) {
-            FunctionCounter.builder("spillway." + name, counts, all -> all.getOrDefault(key, 0.0))
+        if (counterValues.put(key, (double) value) == null) {
+            FunctionCounter.builder("spillway." + name, counterValues, all -> all.getOrDefault(key, 0.0))
                     .description(description).tags(tags).register(registry);
         }
     }

@@ -18,12 +18,12 @@ import io.spillway.cluster.datadirectory.PrivateFile;
  * identity, so each can move back to a machine of its own later.
  */
 public final class AdoptedVolumes {
-    private static final String NAME = "adopted-volumes";
+    private static final String FILE_NAME = "adopted-volumes";
 
     private AdoptedVolumes() {}
 
     public static Set<VolumeId> read(Path data) throws IOException {
-        Path file = data.resolve(NAME);
+        Path file = data.resolve(FILE_NAME);
         try {
             return Files.exists(file)
                     ? Files.readAllLines(file).stream().map(id -> new VolumeId(UUID.fromString(id)))
@@ -39,7 +39,7 @@ public final class AdoptedVolumes {
         Set<VolumeId> all = new HashSet<>(read(data));
         if (all.addAll(
                 volumes.stream().filter(volume -> !volume.node().equals(self)).map(VolumeIdentity::volume).toList())) {
-            PrivateFile.write(data.resolve(NAME),
+            PrivateFile.write(data.resolve(FILE_NAME),
                     all.stream().map(id -> id + "\n").sorted().collect(Collectors.joining()));
         }
     }

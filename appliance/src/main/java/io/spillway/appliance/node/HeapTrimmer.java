@@ -22,7 +22,7 @@ public final class HeapTrimmer {
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
     /** A node that has not filled its young generation for this long is idle. */
-    private static final Duration IDLE = Duration.ofSeconds(10);
+    private static final Duration IDLE_AFTER = Duration.ofSeconds(10);
     private static final long MIN_SHRINK_BYTES = 16 << 20;
 
     private HeapTrimmer() {}
@@ -46,7 +46,7 @@ public final class HeapTrimmer {
             if (collections != collections()) {
                 collections = collections();
                 collectedAt = System.nanoTime();
-            } else if (System.nanoTime() - collectedAt > IDLE.toNanos()
+            } else if (System.nanoTime() - collectedAt > IDLE_AFTER.toNanos()
                     && old.getUsage().getCommitted() - committed > MIN_SHRINK_BYTES) {
                 shrink();
                 committed = old.getUsage().getCommitted();

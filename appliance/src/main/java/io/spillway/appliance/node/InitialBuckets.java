@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /** Creates each configured bucket once in the life of a cluster, so a bucket that a client deletes stays deleted. */
 final class InitialBuckets {
     private static final Logger LOG = LoggerFactory.getLogger(InitialBuckets.class);
-    private static final RowCodec<String> MARKERS = RowLayout.INITIAL_BUCKET.ofText();
+    private static final RowCodec<String> MARKER_CODEC = RowLayout.INITIAL_BUCKET.ofText();
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private InitialBuckets() {}
@@ -29,9 +29,9 @@ final class InitialBuckets {
     static void create(List<ContainerName> buckets, ObjectStore store, StateStore markers, Clock clock) {
         for (ContainerName bucket : buckets) {
             try {
-                if (!MARKERS.in(markers).contains(bucket.toString())) {
+                if (!MARKER_CODEC.in(markers).contains(bucket.toString())) {
                     createIfAbsent(bucket, store, clock);
-                    MARKERS.in(markers).put(bucket.toString(), "created");
+                    MARKER_CODEC.in(markers).put(bucket.toString(), "created");
                 }
             } catch (ObjectStoreException e) {
                 // A full disk, a quota or a read-only site must not keep the node from serving what it has.
@@ -44,7 +44,8 @@ final class InitialBuckets {
             throws ObjectStoreException {
         AccountPrincipal owner = new AccountPrincipal(AccountName.DEFAULT, "configuration", KeyRights.ALL);
         try {
-            store.createContainer(new RequestContext(owner, MARKERS.prefix() + bucket, clock.instant().plus(TIMEOUT)),
+            store.createContainer(
+                    new RequestContext(owner, MARKER_CODEC.prefix() + bucket, clock.instant().plus(TIMEOUT)),
                     bucket,
                     Optional.empty());
             LOG.info("Created bucket {}", bucket);

@@ -12,7 +12,7 @@ import java.util.List;
  * folder may also be mounted noexec, as a container's tmpfs is.
  */
 public final class NativeLibraries {
-    private static final List<String> PROPERTIES = List.of("org.sqlite.tmpdir", "ZstdTempFolder",
+    private static final List<String> TEMP_FOLDER_PROPERTIES = List.of("org.sqlite.tmpdir", "ZstdTempFolder",
             "io.netty.native.workdir",
             "org.apache.ratis.thirdparty.io.netty.native.workdir");
 
@@ -29,7 +29,7 @@ public final class NativeLibraries {
                 Files.delete(file);
             }
         }
-        for (String property : PROPERTIES) {
+        for (String property : TEMP_FOLDER_PROPERTIES) {
             if (System.getProperty(property) == null) {
                 System.setProperty(property, folder.toString());
             }

@@ -75,7 +75,7 @@ import io.spillway.tiering.targets.RestoreTargets;
  * started, and the next restore begins from scratch.
  */
 public final class NodeRestore {
-    private static final String SCRATCH = "scratch";
+    private static final String SCRATCH_FOLDER = "scratch";
 
     private final Configuration configuration;
     private final Restore.Progress progress;
@@ -248,10 +248,11 @@ public final class NodeRestore {
             files.dropAccessAndWork();
         }
         var rebuilder = new MigratingRebuild(files, identity.cluster(), clock);
-        var restore = new Restore(targets.named(), () -> targets.openers(files.targets()), data.resolve(SCRATCH), clock,
+        var restore = new Restore(targets.named(), () -> targets.openers(files.targets()), data.resolve(SCRATCH_FOLDER),
+                clock,
                 progress);
         try (LostObjectList lost = new LostObjectList(data.resolve(LostObjectList.NAME));
-                var moved = new MovedChunks(volumes, data.resolve(SCRATCH).resolve("chunks.db"))) {
+                var moved = new MovedChunks(volumes, data.resolve(SCRATCH_FOLDER).resolve("chunks.db"))) {
             files.relinkWith(moved);
             RestoreReport report = from.formerOwner().isPresent()
                     ? restore.restoreFormerOwner(identity.cluster(), rebuilder, lost)

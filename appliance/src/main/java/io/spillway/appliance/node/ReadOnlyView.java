@@ -27,7 +27,7 @@ import io.spillway.tier.restore.RestoreReport;
  * @param safeUntil from then on, the owner may have removed objects that the view lists
  */
 public record ReadOnlyView(Instant safeUntil) {
-    private static final String FILE = "read-only";
+    private static final String MARKER_FILE_NAME = "read-only";
     private static final String SAFE_UNTIL = "safe-until=";
 
     /** @param grace for which the owner keeps deleted objects in its targets */
@@ -38,7 +38,7 @@ public record ReadOnlyView(Instant safeUntil) {
     }
 
     public static boolean isAt(Path data) {
-        return Files.exists(data.resolve(FILE));
+        return Files.exists(data.resolve(MARKER_FILE_NAME));
     }
 
     /** Returns the read-only view in the data directory, or empty if the directory is not such a view. */
@@ -48,14 +48,15 @@ public record ReadOnlyView(Instant safeUntil) {
         }
         try {
             return Optional.of(new ReadOnlyView(
-                    Instant.parse(Files.readString(data.resolve(FILE)).replace(SAFE_UNTIL, "").strip())));
+                    Instant.parse(Files.readString(data.resolve(MARKER_FILE_NAME)).replace(SAFE_UNTIL, "").strip())));
         } catch (IOException | DateTimeParseException e) {
-            throw new StartException(data.resolve(FILE) + " is damaged; restore again into an empty data directory", e);
+            throw new StartException(
+                    data.resolve(MARKER_FILE_NAME) + " is damaged; restore again into an empty data directory", e);
         }
     }
 
     void write(Path data) throws IOException {
-        PrivateFile.write(data.resolve(FILE), SAFE_UNTIL + safeUntil + "\n");
+        PrivateFile.write(data.resolve(MARKER_FILE_NAME), SAFE_UNTIL + safeUntil + "\n");
     }
 
     /** Refuses a configuration that reaches for the owner's disks or nodes. */

@@ -39,17 +39,17 @@ public final class ProtectionReport {
     private final TieringEngine engine;
     private final History history;
     private final PolicyRegistry policies;
-    private final Recalls buckets;
+    private final Recalls recalls;
     private final Clock clock;
     private final boolean isReadOnlyView;
 
-    ProtectionReport(TieringEngine engine, PolicyRegistry policies, Recalls buckets, Clock clock,
+    ProtectionReport(TieringEngine engine, PolicyRegistry policies, Recalls recalls, Clock clock,
             Optional<DataDirectory> directory) {
         this.isReadOnlyView = directory.map(DataDirectory::path).filter(ReadOnlyView::isAt).isPresent();
         this.engine = engine;
         this.history = engine.protector().history();
         this.policies = policies;
-        this.buckets = buckets;
+        this.recalls = recalls;
         this.clock = clock;
     }
 
@@ -92,7 +92,7 @@ public final class ProtectionReport {
     /** The bucket of this name, or else the one that was deleted last. */
     public Found find(ContainerName name) throws ObjectStoreException {
         try {
-            return new Found(buckets.bucket(name), false);
+            return new Found(recalls.bucket(name), false);
         } catch (ObjectStoreException.NoSuchContainer e) {
             for (ContainerEntry bucket : findDeletedBuckets(name)) {
                 if (history.totals(bucket.ref()).kept().versions() > 0) {

@@ -22,7 +22,7 @@ public final class ProtectionSurvey {
     private static final int REUSE_FACTOR = 20;
     private static final Duration MAX_REUSE = Duration.ofMinutes(1);
     /** After this timeout, a caller gets the previous survey. */
-    private static final Duration WAIT = Duration.ofSeconds(1);
+    private static final Duration FRESH_SURVEY_TIMEOUT = Duration.ofSeconds(1);
     /** The status is for one screen. */
     private static final int MAX_IN_STATUS = 10;
     private static final List<String> WORST_FIRST = List.of("unknown", "behind", "copying", "trailing", "unprotected",
@@ -57,7 +57,7 @@ public final class ProtectionSurvey {
             if (report.isEmpty()) {
                 return Optional.of(new Result(clock.instant(), List.of()));
             }
-            boolean _ = current().join(WAIT);
+            boolean _ = current().join(FRESH_SURVEY_TIMEOUT);
         } catch (ObjectStoreException _) {
             return Optional.empty();
         } catch (InterruptedException _) {

@@ -20,7 +20,7 @@ import jakarta.inject.Singleton;
 /** Accounts and their quotas. */
 @Singleton
 record AccountResources(ClusterNode cluster, Quotas quotas) implements ResourceKind {
-    private static final Map<String, Use> KEYS = ResourceKind
+    private static final Map<String, Use> ALLOWED_SETTINGS = ResourceKind
             .buildKeyTable(Map.of(Use.OPTIONAL, "max-buckets max-objects max-bytes max-uploads"));
 
     @Override
@@ -30,7 +30,7 @@ record AccountResources(ClusterNode cluster, Quotas quotas) implements ResourceK
 
     @Override
     public Map<String, Use> keys() {
-        return KEYS;
+        return ALLOWED_SETTINGS;
     }
 
     @Override

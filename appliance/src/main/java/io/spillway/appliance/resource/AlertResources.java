@@ -15,7 +15,7 @@ import jakarta.inject.Singleton;
 /** Alert channels: a mail server, or the secret URL of a chat. */
 @Singleton
 record AlertResources(Alerts alerts, ChannelStore channels) implements ResourceKind {
-    private static final Map<String, Use> KEYS = ResourceKind
+    private static final Map<String, Use> ALLOWED_SETTINGS = ResourceKind
             .buildKeyTable(Map.of(Use.OPTIONAL, "server from to user inside", Use.SECRET, "url password"));
 
     @Override
@@ -25,7 +25,7 @@ record AlertResources(Alerts alerts, ChannelStore channels) implements ResourceK
 
     @Override
     public Map<String, Use> keys() {
-        return KEYS;
+        return ALLOWED_SETTINGS;
     }
 
     @Override

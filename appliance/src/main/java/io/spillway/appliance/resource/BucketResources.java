@@ -37,10 +37,11 @@ import jakarta.inject.Singleton;
 @Singleton
 record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, AdminServer.NodeDescription facts,
         Clock clock) implements ResourceKind {
-    private static final Map<String, Use> KEYS = ResourceKind
+    private static final Map<String, Use> ALLOWED_SETTINGS = ResourceKind
             .buildKeyTable(Map.of(Use.FIXED, "account storage-policy", Use.KEPT, "versioning object-lock",
                     Use.OPTIONAL, "max-objects max-bytes inventory-ID " + S3Documents.MINIMUM_SIZE_KEY + " "
-                            + String.join(" ", S3Documents.NAMES.subList(2, S3Documents.NAMES.size()))));
+                            + String.join(" ",
+                                    S3Documents.SETTINGS_IN_ORDER.subList(2, S3Documents.SETTINGS_IN_ORDER.size()))));
 
     @Override
     public ResourceType type() {
@@ -49,7 +50,7 @@ record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, Ad
 
     @Override
     public Map<String, Use> keys() {
-        return KEYS;
+        return ALLOWED_SETTINGS;
     }
 
     @Override
@@ -108,7 +109,9 @@ record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, Ad
 
     @Override
     public Optional<Use> usageOfKey(String key) {
-        return key.startsWith(S3Documents.INVENTORY) ? Optional.of(Use.OPTIONAL) : ResourceKind.super.usageOfKey(key);
+        return key.startsWith(S3Documents.INVENTORY_PREFIX)
+                ? Optional.of(Use.OPTIONAL)
+                : ResourceKind.super.usageOfKey(key);
     }
 
     private static List<String> warnings(Map<String, String> before, Map<String, String> after) {

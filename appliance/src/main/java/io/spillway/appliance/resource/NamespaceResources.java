@@ -19,7 +19,7 @@ import jakarta.inject.Singleton;
 /** Namespaces, except the default one. */
 @Singleton
 record NamespaceResources(ClusterNode cluster, AdminServer.NodeDescription facts) implements ResourceKind {
-    private static final Map<String, Use> KEYS = ResourceKind
+    private static final Map<String, Use> ALLOWED_SETTINGS = ResourceKind
             .buildKeyTable(Map.of(Use.KEPT, "region", Use.OPTIONAL, "domain storage-policy slots"));
 
     @Override
@@ -29,7 +29,7 @@ record NamespaceResources(ClusterNode cluster, AdminServer.NodeDescription facts
 
     @Override
     public Map<String, Use> keys() {
-        return KEYS;
+        return ALLOWED_SETTINGS;
     }
 
     @Override

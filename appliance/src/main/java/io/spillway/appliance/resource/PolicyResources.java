@@ -19,7 +19,8 @@ import jakarta.inject.Singleton;
 /** Policies, as their texts. */
 @Singleton
 record PolicyResources(PolicyRecords records, PolicyRegistry policies, PriceCatalog prices) implements ResourceKind {
-    private static final Map<String, Use> KEYS = ResourceKind.buildKeyTable(Map.of(Use.KEPT, ResourceType.POLICY_TEXT));
+    private static final Map<String, Use> ALLOWED_SETTINGS = ResourceKind
+            .buildKeyTable(Map.of(Use.KEPT, ResourceType.POLICY_TEXT));
 
     @Override
     public ResourceType type() {
@@ -28,7 +29,7 @@ record PolicyResources(PolicyRecords records, PolicyRegistry policies, PriceCata
 
     @Override
     public Map<String, Use> keys() {
-        return KEYS;
+        return ALLOWED_SETTINGS;
     }
 
     @Override

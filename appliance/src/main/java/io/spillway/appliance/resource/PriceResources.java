@@ -12,7 +12,7 @@ import jakarta.inject.Singleton;
 /** Entered prices, named after their targets. */
 @Singleton
 record PriceResources(PriceCatalog prices) implements ResourceKind {
-    private static final Map<String, ResourceKind.Use> KEYS = ResourceKind
+    private static final Map<String, ResourceKind.Use> ALLOWED_SETTINGS = ResourceKind
             .buildKeyTable(
                     Map.of(ResourceKind.Use.KEPT, "currency storage", ResourceKind.Use.OPTIONAL, "download put get"));
 
@@ -23,7 +23,7 @@ record PriceResources(PriceCatalog prices) implements ResourceKind {
 
     @Override
     public Map<String, ResourceKind.Use> keys() {
-        return KEYS;
+        return ALLOWED_SETTINGS;
     }
 
     @Override

@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 /** Merges one description into a resource's current settings, by the same rules for every kind. */
 record Reconciliation(ResourceKind kind, String name, ResourceDescription description, PendingResources pending) {
     private static final String NONE = "none";
-    private static final String MASK = "(secret)";
+    private static final String SECRET_MASK = "(secret)";
     /** A stored secret is never sent to a new address. */
-    private static final List<String> ADDRESSES = List.of("url", "server", "endpoint", "proxy");
+    private static final List<String> ADDRESS_SETTINGS = List.of("url", "server", "endpoint", "proxy");
     /** The services' messages name the options of their commands. */
-    private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--([a-z][a-z-]*)");
+    private static final Pattern OPTION_PATTERN = Pattern.compile("(?<![\\w-])--([a-z][a-z-]*)");
 
     private record Proposal(ResourceChange change, ResourceKind.Write write) {}
 
@@ -113,7 +113,7 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
                 throw new InvalidSetting(key, "its variable is not set, and no value is stored; set the variable");
             }
         }
-        boolean moves = ADDRESSES.stream()
+        boolean moves = ADDRESS_SETTINGS.stream()
                 .anyMatch(key -> !normalizedAddress(before, key).equals(normalizedAddress(wanted, key)));
         for (String key : wanted.keySet()) {
             if (moves && isSecret(kind, key) && !description.secrets().containsKey(key)) {
@@ -155,7 +155,7 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
     }
 
     private @Nullable String maskedValue(Map<String, String> settings, String key) {
-        return settings.containsKey(key) && isSecret(kind, key) ? MASK : settings.get(key);
+        return settings.containsKey(key) && isSecret(kind, key) ? SECRET_MASK : settings.get(key);
     }
 
     private void requireChangeable(List<SettingChange> changes) throws InvalidSetting {
@@ -174,9 +174,9 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
                 | CloudException | IOException e) {
             String message = String.valueOf(e.getMessage());
             for (String secret : description.secrets().values()) {
-                message = message.replace(secret, MASK);
+                message = message.replace(secret, SECRET_MASK);
             }
-            throw new InvalidSetting(settingAtFault(e), OPTION.matcher(message).replaceAll("$1"));
+            throw new InvalidSetting(settingAtFault(e), OPTION_PATTERN.matcher(message).replaceAll("$1"));
         }
     }
 

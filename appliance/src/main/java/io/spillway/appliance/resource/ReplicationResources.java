@@ -16,7 +16,8 @@ import jakarta.inject.Singleton;
 /** The buckets that each paired site gets, under its name. Pairing needs an invitation, so it stays a command. */
 @Singleton
 record ReplicationResources(SitePairs pairs, ClusterNode cluster) implements ResourceKind {
-    private static final Map<String, Use> KEYS = ResourceKind.buildKeyTable(Map.of(Use.OPTIONAL, "buckets strict"));
+    private static final Map<String, Use> ALLOWED_SETTINGS = ResourceKind
+            .buildKeyTable(Map.of(Use.OPTIONAL, "buckets strict"));
 
     @Override
     public ResourceType type() {
@@ -25,7 +26,7 @@ record ReplicationResources(SitePairs pairs, ClusterNode cluster) implements Res
 
     @Override
     public Map<String, Use> keys() {
-        return KEYS;
+        return ALLOWED_SETTINGS;
     }
 
     @Override

@@ -33,25 +33,26 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
     static final String OBJECT_LOCK = "object-lock";
     static final String LIFECYCLE = "lifecycle";
     static final String MINIMUM_SIZE_KEY = "lifecycle-minimum-size";
-    static final String INVENTORY = "inventory-";
+    static final String INVENTORY_PREFIX = "inventory-";
     private static final String POLICY = "policy";
     /** The settings in dependency order. */
-    static final List<String> NAMES = List.of(VERSIONING, OBJECT_LOCK, "encryption", "public-access-block",
+    static final List<String> SETTINGS_IN_ORDER = List.of(VERSIONING, OBJECT_LOCK, "encryption", "public-access-block",
             "ownership-controls", "acl", POLICY, "cors", "website", "logging", "request-payment", "tagging",
             "notification", LIFECYCLE);
     /** The value of a setting that new buckets have and this one lacks. */
-    private static final String DELETED = "deleted";
+    private static final String DELETED_VALUE = "deleted";
     private static final String SMALL_HEADER = "x-amz-transition-default-minimum-object-size";
     private static final String SMALL_DEFAULT = "all_storage_classes_128K";
-    private static final Pattern HYPHEN = Pattern.compile("-(.)");
+    private static final Pattern HYPHEN_PATTERN = Pattern.compile("-(.)");
 
     Map<String, String> read() throws ObjectStoreException, IOException {
         Map<String, String> settings = new TreeMap<>();
         List<String> inventories = new S3Answer("", draft.get("inventory").orElseThrow().text()).texts("Id");
-        for (String key : Stream.concat(NAMES.stream(), inventories.stream().map(id -> INVENTORY + id)).toList()) {
+        for (String key : Stream
+                .concat(SETTINGS_IN_ORDER.stream(), inventories.stream().map(id -> INVENTORY_PREFIX + id)).toList()) {
             Optional<Document> document = draft.get(subresourceQuery(key));
             if (!document.equals(blank.get(subresourceQuery(key)))) {
-                settings.put(key, document.map(found -> toSettingValue(key, found.text())).orElse(DELETED));
+                settings.put(key, document.map(found -> toSettingValue(key, found.text())).orElse(DELETED_VALUE));
                 document.map(found -> found.headers().get(SMALL_HEADER)).filter(size -> !size.equals(SMALL_DEFAULT))
                         .ifPresent(size -> settings.put(MINIMUM_SIZE_KEY, size));
             }
@@ -70,8 +71,9 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
             throw new InvalidSetting(MINIMUM_SIZE_KEY, "it needs a lifecycle; add one, or leave it out");
         }
         List<String> refused = new ArrayList<>();
-        for (String key : Stream.of(NAMES, before.keySet(), wanted.keySet()).flatMap(Collection::stream).distinct()
-                .filter(key -> NAMES.contains(key) || key.startsWith(INVENTORY)).toList()) {
+        for (String key : Stream.of(SETTINGS_IN_ORDER, before.keySet(), wanted.keySet()).flatMap(Collection::stream)
+                .distinct()
+                .filter(key -> SETTINGS_IN_ORDER.contains(key) || key.startsWith(INVENTORY_PREFIX)).toList()) {
             if (!Objects.equals(before.get(key), wanted.get(key))
                     || key.equals(LIFECYCLE)
                             && !Objects.equals(before.get(MINIMUM_SIZE_KEY), wanted.get(MINIMUM_SIZE_KEY))) {
@@ -107,7 +109,7 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
     private void set(String key, Map<String, String> wanted) throws IOException, InvalidSetting {
         String value = wanted.get(key);
         try {
-            if (value == null || value.equals(DELETED)) {
+            if (value == null || value.equals(DELETED_VALUE)) {
                 draft.putOrDeleteSetting(subresourceQuery(key),
                         value == null ? blank.get(subresourceQuery(key)) : Optional.empty());
                 return;
@@ -139,12 +141,12 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
     }
 
     private static String subresourceQuery(String key) {
-        if (key.startsWith(INVENTORY)) {
-            return "inventory&id=" + AdminClient.encode(key.substring(INVENTORY.length()));
+        if (key.startsWith(INVENTORY_PREFIX)) {
+            return "inventory&id=" + AdminClient.encode(key.substring(INVENTORY_PREFIX.length()));
         }
         return key.equals(OBJECT_LOCK)
                 ? key
-                : HYPHEN.matcher(key).replaceAll(letter -> letter.group(1).toUpperCase(Locale.ROOT));
+                : HYPHEN_PATTERN.matcher(key).replaceAll(letter -> letter.group(1).toUpperCase(Locale.ROOT));
     }
 
     private static String toSettingValue(String key, String document) {

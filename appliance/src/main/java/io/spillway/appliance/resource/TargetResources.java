@@ -40,7 +40,7 @@ import jakarta.inject.Singleton;
 @Singleton
 record TargetResources(TargetAdministration targets, TargetProviders providers, TieringEngine engine,
         NodeIdentity identity) implements ResourceKind {
-    private static final Map<String, Use> KEYS = ResourceKind
+    private static final Map<String, Use> ALLOWED_SETTINGS = ResourceKind
             .buildKeyTable(Map.of(Use.FIXED, "type path bucket prefix read-only", Use.KEPT,
                     "endpoint region class proxy encryption compression layout pack-size pack-objects accounts",
                     Use.OPTIONAL, "ca aws-profile aws-chain bandwidth zone calls budget", Use.SECRET, "credentials"));
@@ -52,7 +52,7 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
 
     @Override
     public Map<String, Use> keys() {
-        return KEYS;
+        return ALLOWED_SETTINGS;
     }
 
     @Override
@@ -178,7 +178,8 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
         settings.put(TargetRequest.ACCOUNTS, accounts.isEmpty() ? "none" : String.join(", ", accounts));
         settings.put("credentials", new TreeMap<>(credentials).entrySet().stream()
                 .map(entry -> entry.getKey() + " = " + entry.getValue().reveal()).collect(Collectors.joining("\n")));
-        settings.entrySet().removeIf(setting -> !KEYS.containsKey(setting.getKey()) || setting.getValue().isEmpty());
+        settings.entrySet()
+                .removeIf(setting -> !ALLOWED_SETTINGS.containsKey(setting.getKey()) || setting.getValue().isEmpty());
         return settings;
     }
 }

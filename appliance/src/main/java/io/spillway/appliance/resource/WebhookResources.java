@@ -19,7 +19,7 @@ import jakarta.inject.Singleton;
 /** Webhooks. The path of a URL may be its password. */
 @Singleton
 record WebhookResources(Webhooks webhooks, SealedWebhooks records) implements ResourceKind {
-    private static final Map<String, Use> KEYS = ResourceKind
+    private static final Map<String, Use> ALLOWED_SETTINGS = ResourceKind
             .buildKeyTable(Map.of(Use.FIXED, "account", Use.OPTIONAL, "inside", Use.SECRET, "url token"));
 
     @Override
@@ -29,7 +29,7 @@ record WebhookResources(Webhooks webhooks, SealedWebhooks records) implements Re
 
     @Override
     public Map<String, Use> keys() {
-        return KEYS;
+        return ALLOWED_SETTINGS;
     }
 
     @Override

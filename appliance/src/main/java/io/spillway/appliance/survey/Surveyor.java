@@ -43,7 +43,7 @@ public final class Surveyor {
     private final SurveyPricing pricing;
     private final Optional<Policy> policy;
     private final String bucket;
-    private final ElapsedFact measure;
+    private final ElapsedFact elapsedFact;
     private final List<String> excludes;
 
     public Surveyor(SurveyRequest request, PriceBooks books, Instant asOf) throws Refused, TierException {
@@ -51,14 +51,14 @@ public final class Surveyor {
         this.asOf = asOf;
         pricing = new SurveyPricing(request, books, asOf);
         policy = request.policy() == null ? Optional.empty() : Optional.of(parse(request.policy(), pricing));
-        measure = Objects.equals(request.ignoreAccessTimes(), true) ? ElapsedFact.AGE : ElapsedFact.IDLE;
+        elapsedFact = Objects.equals(request.ignoreAccessTimes(), true) ? ElapsedFact.AGE : ElapsedFact.IDLE;
         excludes = Optional.ofNullable(request.exclude()).orElse(List.of()).stream().filter(Objects::nonNull).toList();
         bucket = Optional.ofNullable(request.bucket())
                 .or(() -> policy.map(given -> given.applies().containers().getFirst().toString())).orElse("archive");
         if (request.bucket() != null && !bucket.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")) {
             throw new Refused("\"" + bucket + "\" is not a bucket name; use 3 to 63 of a-z 0-9 . -");
         }
-        if (policy.isPresent() && measure == ElapsedFact.AGE) {
+        if (policy.isPresent() && elapsedFact == ElapsedFact.AGE) {
             throw new Refused("a policy decides itself whether to ignore access times; write object.age in its rules");
         }
         if (request.bucket() != null
@@ -86,7 +86,7 @@ public final class Surveyor {
         try {
             Share share = Share.of(folder, excludes, ownFolders);
             var survey = new ShareSurvey(share, policy.map(given -> new DueFiles(List.of(new PolicyVersion(given, 1)),
-                    given.applies().account(), bucket, "", asOf)), measure, asOf);
+                    given.applies().account(), bucket, "", asOf)), elapsedFact, asOf);
             survey.run(progress);
             return toAnswer(FileNames.text(share.root()), survey);
         } catch (IOException e) {
@@ -102,7 +102,7 @@ public final class Surveyor {
         Function<List<FileSum>, List<Group>> groups = sums -> sums.stream()
                 .map(sum -> new Group(sum.name(), sum.files(), sum.bytes(), sum.dueBytes(suggested))).toList();
         List<String> notes = new ArrayList<>(survey.notes());
-        if (measure == ElapsedFact.AGE) {
+        if (elapsedFact == ElapsedFact.AGE) {
             notes.add("Access times were ignored: idle time counts from each file's last change.");
         }
         if (policy.filter(given -> given.rules().stream().anyMatch(rule -> rule.pressure() != null)).isPresent()) {
@@ -113,7 +113,7 @@ public final class Surveyor {
                 groups.apply(survey.byIdleTime()), groups.apply(survey.byTopFolder()), groups.apply(survey.byOwner()),
                 groups.apply(survey.byType()), groups.apply(survey.coldFolders(suggested)),
                 IntStream.range(0, survey.scenarioCount()).mapToObj(index -> toScenario(survey, index)).toList(),
-                suggested, survey.findAccessTimeProblem().filter(_ -> measure == ElapsedFact.IDLE)
+                suggested, survey.findAccessTimeProblem().filter(_ -> elapsedFact == ElapsedFact.IDLE)
                         .map(problem -> "Access times cannot be trusted: " + problem).orElse(null),
                 survey.snapshotFolderCount(), survey.unreadableCount(), survey.errors(), notes);
     }
@@ -123,7 +123,7 @@ public final class Surveyor {
         long files = due.stream().mapToLong(FileSum::files).sum();
         long bytes = survey.total().dueBytes(index);
         String name = policy.map(given -> "policy " + given.name())
-                .orElse((measure == ElapsedFact.IDLE ? "idle " : "unchanged ") + THRESHOLD_NAMES.get(index));
+                .orElse((elapsedFact == ElapsedFact.IDLE ? "idle " : "unchanged ") + THRESHOLD_NAMES.get(index));
         return new Scenario(name, Objects.requireNonNullElseGet(request.policy(), () -> suggestPolicy(index)),
                 files, bytes, survey.freedBytes(index),
                 pricing.uploadSeconds(files, bytes), pricing.quote(due, survey.freedBytes(index)));
@@ -140,7 +140,7 @@ public final class Surveyor {
                     when: %s > days(%d)
                     then: { tier: %s }
                 """.formatted(name.substring(0, Math.min(name.length(), MAX_POLICY_NAME_LENGTH)),
-                Facts.quoted(bucket), measure.written(), ShareSurvey.THRESHOLD_DAYS.get(index),
+                Facts.quoted(bucket), elapsedFact.written(), ShareSurvey.THRESHOLD_DAYS.get(index),
                 Facts.quoted(Objects.requireNonNullElse(request.target(), "cold")));
     }
 }

@@ -38,9 +38,9 @@ import software.amazon.awssdk.services.s3.presigner.S3Presigner;
  * a cluster.
  */
 final class ClusterTraining {
-    private static final Pattern TOKEN = Pattern.compile("\"token\" ?: ?\"([^\"]+)\"");
+    private static final Pattern TOKEN_PATTERN = Pattern.compile("\"token\" ?: ?\"([^\"]+)\"");
     /** Mostly small, because a profile counts calls and not bytes. */
-    private static final int[] SIZES = {4 << 10, 20 << 10, 4 << 10, 70 << 10, 4 << 10, 1 << 20};
+    private static final int[] OBJECT_SIZES = {4 << 10, 20 << 10, 4 << 10, 70 << 10, 4 << 10, 1 << 20};
     private static final int CLIENTS_PER_NODE = 2;
 
     private ClusterTraining() {}
@@ -79,7 +79,7 @@ final class ClusterTraining {
         StringWriter output = new StringWriter();
         SpillwayCommand.run(new PrintWriter(output, true), new PrintWriter(output, true), "cluster", "invite", "--json",
                 "--data", first.toString());
-        Matcher token = TOKEN.matcher(output.toString());
+        Matcher token = TOKEN_PATTERN.matcher(output.toString());
         if (!token.find()) {
             throw new IOException("cluster invite printed no token: " + output);
         }
@@ -112,7 +112,7 @@ final class ClusterTraining {
             HttpURLConnection put = (HttpURLConnection) urls.put.openConnection(Proxy.NO_PROXY);
             put.setRequestMethod("PUT");
             put.setDoOutput(true);
-            put.getOutputStream().write(new byte[SIZES[i % SIZES.length]]);
+            put.getOutputStream().write(new byte[OBJECT_SIZES[i % OBJECT_SIZES.length]]);
             // A node that has just joined may not have heard from the others yet.
             if (put.getResponseCode() == HttpURLConnection.HTTP_UNAVAILABLE) {
                 put.disconnect();

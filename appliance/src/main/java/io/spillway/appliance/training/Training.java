@@ -22,8 +22,8 @@ import io.spillway.cluster.api.file.FileTrees;
  * class in a cache makes every start from it a little longer, and a command needs few of the appliance's.
  */
 public final class Training {
-    private static final Pattern READY = Pattern.compile("ready s3=(\\S+) admin=\\S+ data=.*");
-    private static final Pattern PAGES = Pattern.compile("pages (\\S+).*");
+    private static final Pattern READY_PATTERN = Pattern.compile("ready s3=(\\S+) admin=\\S+ data=.*");
+    private static final Pattern PAGES_PATTERN = Pattern.compile("pages (\\S+).*");
     private static final String BUCKET = "training";
     private static final String NO_CACHE = "there is no AOT cache, and starts take longer: ";
     /** How long a cluster is loaded. Packages and benchmarks set it; other builds skip that part. */
@@ -79,8 +79,8 @@ public final class Training {
     private static void run(Path work, Path commands) throws Exception {
         Path data = work.resolve("data");
         BufferedReader output = serve(data);
-        URI s3 = readAnnouncedAddress(output, READY);
-        URI login = readAnnouncedAddress(output, PAGES);
+        URI s3 = readAnnouncedAddress(output, READY_PATTERN);
+        URI login = readAnnouncedAddress(output, PAGES_PATTERN);
         TrainingClient.run(s3, data.resolve("credentials"), BUCKET);
         Process asking = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC", "-XX:AOTCacheOutput=" + commands, "-Xlog:disable", "-Xlog:all=error:stderr",

@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /** Puts, lists, reads and deletes objects of several sizes, and looks at the pages. */
 final class TrainingClient {
-    private static final int[] SIZES = {0, 4 << 10, 300 << 10, 3 << 20};
+    private static final int[] OBJECT_SIZES = {0, 4 << 10, 300 << 10, 3 << 20};
     /** This many rounds make the JVM treat the request path as hot. */
     private static final int ROUNDS = 25;
 
@@ -72,7 +72,7 @@ final class TrainingClient {
     }
 
     private static void runRequestRound(S3Client client, String bucket, int number, Random random) {
-        byte[] bytes = new byte[SIZES[number % SIZES.length]];
+        byte[] bytes = new byte[OBJECT_SIZES[number % OBJECT_SIZES.length]];
         random.nextBytes(bytes);
         String key = number + (number % 5 == 4 ? ".md" : ".bin");
         client.putObject(request -> request.bucket(bucket).key(key), RequestBody.fromBytes(bytes));

@@ -13,7 +13,8 @@ import io.spillway.line.meter.TransferId;
 /** The meters of transfers as the API shows them. */
 public final class ActivityAnswers {
     /** The remaining bytes of these kinds are estimates, and may be nonzero after they finish. */
-    private static final Set<TransferId.Kind> ESTIMATED = Set.of(TransferId.Kind.BACKUP, TransferId.Kind.RESTORE,
+    private static final Set<TransferId.Kind> KINDS_WITH_ESTIMATED_SIZE = Set.of(TransferId.Kind.BACKUP,
+            TransferId.Kind.RESTORE,
             TransferId.Kind.SITE);
 
     private ActivityAnswers() {}
@@ -21,7 +22,7 @@ public final class ActivityAnswers {
     public static ActivityAnswer of(Reading now) {
         long rate = (long) (now.running() || now.seconds() == 0 ? now.rate() : now.bytes() / now.seconds());
         Optional<Long> left = now.left()
-                .filter(bytes -> now.running() || bytes > 0 && !ESTIMATED.contains(now.id().kind()));
+                .filter(bytes -> now.running() || bytes > 0 && !KINDS_WITH_ESTIMATED_SIZE.contains(now.id().kind()));
         double waited = now.waits().values().stream().mapToDouble(Double::doubleValue).sum();
         Map<String, Double> shares = new TreeMap<>();
         now.waits().forEach(

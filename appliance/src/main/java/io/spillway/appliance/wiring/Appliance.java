@@ -77,12 +77,12 @@ public final class Appliance implements AutoCloseable {
             EvacuationJobs.class, RollbackJobs.class, Webhooks.class, Alerts.class,
             TransferRequests.class, TransferActivity.class,
             SiteHistory.class, Statistics.class, Invoker.class);
-    private static final List<Class<?>> PORTS = List.of(S3Gateway.class, SwiftFactory.SwiftPort.class,
+    private static final List<Class<?>> LISTENER_BEANS = List.of(S3Gateway.class, SwiftFactory.SwiftPort.class,
             AdminServer.ConnectionRules.class,
             AdminServer.class);
 
     private final ShutdownStack shutdown;
-    private final RunFile endpoints;
+    private final RunFile runFile;
     private final Router router;
     private final Optional<URI> swiftUri;
     private final Path data;
@@ -97,7 +97,7 @@ public final class Appliance implements AutoCloseable {
         if (view.isEmpty()) {
             context.getBean(Bootstrap.class).createBuckets(context.getBean(ClusterNode.class));
         }
-        PORTS.forEach(context::getBean);
+        LISTENER_BEANS.forEach(context::getBean);
         this.router = context.getBean(Router.class);
         context.getBean(Bootstrap.class).finish(context.getBean(ClusterMembership.class));
         // Data moves only once nothing can fail the start.
@@ -125,7 +125,7 @@ public final class Appliance implements AutoCloseable {
                 ? Optional.empty()
                 : Optional.of(context.getBean(AdminServer.class)
                         .loginLink(context.getBean(NodeFactory.RootAccess.class).adminToken()));
-        this.endpoints = context.getBean(RunFile.class);
+        this.runFile = context.getBean(RunFile.class);
         this.swiftUri = context.getBean(SwiftFactory.SwiftPort.class).login();
     }
 
@@ -171,7 +171,7 @@ public final class Appliance implements AutoCloseable {
     }
 
     public URI s3() {
-        return endpoints.s3();
+        return runFile.s3();
     }
 
     /** Where Swift clients log in; empty while Swift is off. */
@@ -180,7 +180,7 @@ public final class Appliance implements AutoCloseable {
     }
 
     public URI admin() {
-        return endpoints.admin();
+        return runFile.admin();
     }
 
     /** Returns a one-time login link to the dashboard, if the admin port listens on loopback only. */

@@ -28,8 +28,8 @@ import jakarta.inject.Singleton;
 /** Schedules the delivery of server access logs and inventory reports. */
 @Factory
 final class BucketReportFactory {
-    private static final Duration DRAIN = Duration.ofSeconds(5);
-    private static final String RESULTS = "/reports/results";
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
+    private static final String RESULTS_PATH = "/reports/results";
 
     @Singleton
     AccessLogs accessLogs(Configuration configuration, ClusterNode cluster, Metrics metrics, Clock clock,
@@ -37,7 +37,7 @@ final class BucketReportFactory {
         DirectoryEngine directory = cluster.directory();
         BucketCatalog buckets = new LocalCatalog(directory);
         var alarms = new DeliveryAlarms(buckets, book::raise, book::clear);
-        membership.routes().registerText(RESULTS, results -> {
+        membership.routes().registerText(RESULTS_PATH, results -> {
             alarms.applyResults(results);
             return "";
         });
@@ -48,7 +48,7 @@ final class BucketReportFactory {
         List<PeriodicTask> tasks = List.of(
                 PeriodicTask.of("access-logs", Duration.ofSeconds(1), logs::deliverDue).start(),
                 PeriodicTask.of("report-alarms", Duration.ofSeconds(5),
-                        () -> alarms.broadcastResults(results -> membership.routes().collect(RESULTS, results)))
+                        () -> alarms.broadcastResults(results -> membership.routes().collect(RESULTS_PATH, results)))
                         .start(),
                 PeriodicTask.diskBound("inventory", Duration.ofMinutes(10), () -> {
                     if (directory.isLeader()) {
@@ -56,7 +56,7 @@ final class BucketReportFactory {
                     }
                 }).start());
         shutdown.<AutoCloseable>add("bucket reports", () -> {
-            PeriodicTask.drain(tasks, DRAIN);
+            PeriodicTask.drain(tasks, DRAIN_TIMEOUT);
             logs.deliverAll();
         });
         return logs;

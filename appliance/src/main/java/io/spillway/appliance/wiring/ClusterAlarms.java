@@ -27,14 +27,14 @@ import io.spillway.tiering.status.TierStatistics;
 /** Connects alerts to the alarms and the membership of this node. */
 final class ClusterAlarms implements Alerts.Source {
     /** Counting objects scans the metadata, and only the alarms about lost objects and outages need it. */
-    private static final Duration RECOUNT = Duration.ofHours(1);
+    private static final Duration RECOUNT_INTERVAL = Duration.ofHours(1);
 
     private final ClusterMembership membership;
     private final NodeIdentity identity;
     private final Supplier<URI> adminUri;
     private final Supplier<ClusterView> view;
     private final ActiveAlarms active;
-    private final TierStatistics census;
+    private final TierStatistics tierStatistics;
     private final Clock clock;
     private Optional<TierStatistics.Count> tierCount = Optional.empty();
     private boolean outage;
@@ -42,13 +42,13 @@ final class ClusterAlarms implements Alerts.Source {
     ClusterAlarms(ClusterMembership membership, NodeIdentity identity, Supplier<URI> adminUri,
             Supplier<ClusterView> view,
             ActiveAlarms active,
-            TierStatistics census, Clock clock) {
+            TierStatistics tierStatistics, Clock clock) {
         this.membership = membership;
         this.identity = identity;
         this.adminUri = adminUri;
         this.view = view;
         this.active = active;
-        this.census = census;
+        this.tierStatistics = tierStatistics;
         this.clock = clock;
     }
 
@@ -57,8 +57,8 @@ final class ClusterAlarms implements Alerts.Source {
         if (!membership.cluster().directory().isLeader()) {
             return Optional.empty();
         }
-        if (outage || tierCount.filter(last -> last.at().plus(RECOUNT).isAfter(clock.instant())).isEmpty()) {
-            tierCount = census.latest();
+        if (outage || tierCount.filter(last -> last.at().plus(RECOUNT_INTERVAL).isAfter(clock.instant())).isEmpty()) {
+            tierCount = tierStatistics.latest();
         }
         List<AlarmNotice> notices = active.list(view.get().status(), tierCount);
         outage = notices.stream().anyMatch(notice -> ActiveAlarms.target(notice.alarm()).isPresent());
@@ -73,7 +73,7 @@ final class ClusterAlarms implements Alerts.Source {
         List<String> reachable = nodes.stream().filter(node -> node.answers() || node.node().equals(self))
                 .map(node -> node.node().toString()).sorted().toList();
         GroupMap map = membership.cluster().directory().groups().map();
-        if (!map.exists() || map.tolerableNodeFailures(map.group(GroupMap.ROOT), reachable::contains) >= 0
+        if (!map.exists() || map.tolerableNodeFailures(map.group(GroupMap.ROOT_GROUP), reachable::contains) >= 0
                 || reachable.indexOf(self.toString()) != 0) {
             return Optional.empty();
         }

@@ -24,7 +24,7 @@ import jakarta.inject.Singleton;
 /** Assembles the registry and the runtime of functions. */
 @Factory
 final class FunctionFactory {
-    private static final String RUNS = "/function-runs";
+    private static final String RUNS_PATH = "/function-runs";
 
     private final Clock clock;
 
@@ -47,8 +47,8 @@ final class FunctionFactory {
     @Singleton
     RunHistory history(FunctionCatalog catalog, ClusterMembership membership) {
         var history = new RunHistory(catalog, membership.self().toString(),
-                query -> membership.routes().collect(RUNS, query), clock);
-        membership.routes().registerText(RUNS, history::report);
+                query -> membership.routes().collect(RUNS_PATH, query), clock);
+        membership.routes().registerText(RUNS_PATH, history::report);
         return history;
     }
 

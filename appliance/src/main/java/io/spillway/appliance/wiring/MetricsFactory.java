@@ -44,7 +44,7 @@ import jakarta.inject.Singleton;
 /** Assembles the Prometheus metrics and the history. */
 @Factory
 final class MetricsFactory {
-    private static final String TRAFFIC = "/traffic";
+    private static final String TRAFFIC_PATH = "/traffic";
 
     private final Configuration configuration;
     private final ClusterNode cluster;
@@ -88,7 +88,7 @@ final class MetricsFactory {
     Traffic traffic(ClusterMembership membership, TransferRequests transfers, MeteredTransitions moves) {
         var traffic = new Traffic(() -> transfers.jobs().imported().bytes(),
                 () -> moves.sinceStart().values().stream().mapToLong(MeteredTransitions.Moves::bytes).sum());
-        membership.routes().registerText(TRAFFIC, _ -> traffic.collect());
+        membership.routes().registerText(TRAFFIC_PATH, _ -> traffic.collect());
         return traffic;
     }
 
@@ -102,7 +102,7 @@ final class MetricsFactory {
             PriceCatalog prices,
             SitePairs pairs) {
         return shutdown.add("statistics", new Statistics(directory.stateStore(), ledger, directory::isLeader,
-                () -> membership.routes().collect(TRAFFIC, ""), view, census, prices,
+                () -> membership.routes().collect(TRAFFIC_PATH, ""), view, census, prices,
                 pairs.of(NamespaceName.DEFAULT)::lag, configuration.rpo(), clock));
     }
 

@@ -14,26 +14,26 @@ import org.slf4j.LoggerFactory;
 final class ShutdownStack implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShutdownStack.class);
 
-    private final Deque<Part> started = new ConcurrentLinkedDeque<>();
+    private final Deque<Part> startedParts = new ConcurrentLinkedDeque<>();
 
     private record Part(String name, AutoCloseable stop) {}
 
     /** Registers a running service, and returns it. */
     <T extends AutoCloseable> T add(String name, T part) {
-        started.push(new Part(name, part));
+        startedParts.push(new Part(name, part));
         return part;
     }
 
     /** Returns the names in the order of stopping. */
     List<String> names() {
-        return started.stream().map(Part::name).toList();
+        return startedParts.stream().map(Part::name).toList();
     }
 
     /** Stops all parts: one that fails to stop does not keep the others from stopping. */
     @Override
     public void close() {
-        while (!started.isEmpty()) {
-            Part part = started.pop();
+        while (!startedParts.isEmpty()) {
+            Part part = startedParts.pop();
             try {
                 part.stop().close();
             } catch (InterruptedException _) {

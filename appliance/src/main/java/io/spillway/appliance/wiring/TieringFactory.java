@@ -48,7 +48,7 @@ import jakarta.inject.Singleton;
 @Factory
 final class TieringFactory {
     /** Copies of container files on their way to a target; what a crash leaves there is overwritten. */
-    private static final String SCRATCH = "scratch";
+    private static final String SCRATCH_FOLDER = "scratch";
     private static final String MOVED_TODAY = "moved-today";
 
     private final Configuration configuration;
@@ -97,7 +97,7 @@ final class TieringFactory {
                 targets, policies, copies,
                 new TieringPorts.Node(identity.cluster(),
                         new LeaderTerm(directory, identity.node(), membership.peers()),
-                        configuration.node().data().resolve(SCRATCH)),
+                        configuration.node().data().resolve(SCRATCH_FOLDER)),
                 directoryPorts(directory.led(), directory.led().transitions()));
         var engine = shutdown.add("tiering engine", new TieringEngine(ports, configuration.tier().engine(),
                 new TieringTools(clock, random, Failpoints.NONE)));

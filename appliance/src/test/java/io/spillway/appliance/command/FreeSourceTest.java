@@ -112,8 +112,10 @@ class FreeSourceTest {
                 Map.entry("a/read", "recently_read"),
                 Map.entry("a/open", "in_use"), Map.entry("a/linked", "hard_link"), Map.entry("a/expires", "expiring"));
         assertThat(job.quarantined().files()).isEqualTo(7);
-        assertThat(share.resolve("a/" + NOTE)).content().contains("- gone\t(modified 2015-01-01T00:00:00Z)\n", "- -odd%0A%25name\t",
-                "spillway bucket put-back " + bucket + " " + share + " a/\n").doesNotContain("touched");
+        assertThat(share.resolve("a/" + NOTE)).content()
+                .contains("- gone\t(modified 2015-01-01T00:00:00Z)\n", "- -odd%0A%25name\t",
+                        "spillway bucket put-back " + bucket + " " + share + " a/\n")
+                .doesNotContain("touched");
 
         byte[] changed = flipByteKeepingTime(quarantined(job, "a/written-later"));
         Files.move(share.resolve("renamed"), share.resolve("elsewhere"));
@@ -258,13 +260,18 @@ class FreeSourceTest {
         offload();
         free(ExitCode.DONE, "--grace", "0s");
         Map<String, String> key = CredentialsFile.read(appliance.data().resolve("credentials"));
-        try (S3Client s3 = S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1).forcePathStyle(true)
-                .credentialsProvider(() -> AwsBasicCredentials.create(key.get("aws_access_key_id"), key.get("aws_secret_access_key"))).build()) {
+        try (S3Client s3 = S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1)
+                .forcePathStyle(true)
+                .credentialsProvider(() -> AwsBasicCredentials.create(key.get("aws_access_key_id"),
+                        key.get("aws_secret_access_key")))
+                .build()) {
             s3.deleteObject(delete -> delete.bucket(bucket).key("a/deleted"));
             CommandRun incomplete = run("bucket", "put-back", bucket, share, "a", "--wait");
 
-            Files.setLastModifiedTime(Files.writeString(share.resolve("b/reused"), "another file"), FileTime.from(OLD.toInstant().plusSeconds(60)));
-            s3.putBucketVersioning(put -> put.bucket(bucket).versioningConfiguration(state -> state.status("Suspended")));
+            Files.setLastModifiedTime(Files.writeString(share.resolve("b/reused"), "another file"),
+                    FileTime.from(OLD.toInstant().plusSeconds(60)));
+            s3.putBucketVersioning(
+                    put -> put.bucket(bucket).versioningConfiguration(state -> state.status("Suspended")));
             CommandRun refused = run("bucket", "offload", share, bucket, "--yes", "--wait");
             assertThat(List.of(incomplete.code(), refused.code())).containsExactly(ExitCode.PARTLY, ExitCode.FAILED);
             assertThat(incomplete.out()).contains("a/deleted").doesNotContain("b/reused");
@@ -272,9 +279,11 @@ class FreeSourceTest {
 
             s3.putBucketVersioning(put -> put.bucket(bucket).versioningConfiguration(state -> state.status("Enabled")));
             offload();
-            assertThat(succeed("bucket", "put-back", bucket, share, "b/reused", "--wait")).containsIgnoringWhitespaces("older version", OLD.toString());
+            assertThat(succeed("bucket", "put-back", bucket, share, "b/reused", "--wait"))
+                    .containsIgnoringWhitespaces("older version", OLD.toString());
             assertThat(share.resolve("b/" + NOTE)).exists();
-            assertThat(s3.getObjectAsBytes(get -> get.bucket(bucket).key("b/reused").versionId("null")).asByteArray()).isEqualTo(DisasterScenario.content("b/reused"));
+            assertThat(s3.getObjectAsBytes(get -> get.bucket(bucket).key("b/reused").versionId("null")).asByteArray())
+                    .isEqualTo(DisasterScenario.content("b/reused"));
         }
     }
 

@@ -59,8 +59,12 @@ public record Finding(Kind kind, String name, String detail) {
         SNAPSHOT_FOLDER(false, "snapshot folders: left out; --include-snapshots copies them"),
         NO_LONGER_DUE(false, "files of the plan that were read, changed or removed before their turn: not copied"),
         NOT_IN_TARGET(true, "in the bucket, but in no target"),
-        NOT_IN_BUCKET(true, "freed, but not in the bucket under this name: look among its deleted objects, or see the note if the folder was renamed"),
-        SUPERSEDED(false, "freed, and then replaced in the bucket by a later file: download the older version in the dashboard or over S3"),
+        NOT_IN_BUCKET(true,
+                "freed, but not in the bucket under this name: look among its deleted objects, or see the note if the"
+                        + " folder was renamed"),
+        SUPERSEDED(false,
+                "freed, and then replaced in the bucket by a later file: download the older version in the"
+                        + " dashboard or over S3"),
         NOTE_UNREAD(false, "notes that could not be read: files that they list may still be missing");
 
         private final boolean problem;

@@ -205,7 +205,7 @@ public final class ClusterMembership implements AutoCloseable {
             }
             // A removed node may still ask whether it is a member.
             if (call.caller().filter(certificates()::isRevoked).isPresent()
-                    && !call.path().equals(DirectoryService.MEMBER)) {
+                    && !call.path().equals(DirectoryService.MEMBER_PATH)) {
                 throw new RefusedCall(RefusedCall.FORBIDDEN, "this node was removed from the cluster; shut it down");
             }
             call.caller().ifPresent(invitations::confirm);

@@ -68,7 +68,7 @@ record GroupPeers(ClusterMembership membership) implements Peers {
 
             @Override
             public <T> Optional<T> atRoot(Call<S, T> call) throws IOException {
-                return callLeader(() -> GroupMap.ROOT, node -> call.on(client(node, CALL_TIMEOUT)));
+                return callLeader(() -> GroupMap.ROOT_GROUP, node -> call.on(client(node, CALL_TIMEOUT)));
             }
 
             @Override

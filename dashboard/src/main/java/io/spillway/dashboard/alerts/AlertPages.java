@@ -30,7 +30,7 @@ import io.spillway.dashboard.Visit;
 /** Active alarms, the channels that receive them, and recent deliveries. */
 @Controller("/alerts")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class AlertPages {
     @Get

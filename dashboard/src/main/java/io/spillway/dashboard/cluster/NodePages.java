@@ -40,7 +40,7 @@ import io.spillway.dashboard.Words;
 /** Serves the page for the health and maintenance of nodes and volumes. */
 @Controller("/nodes")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class NodePages {
 

@@ -25,7 +25,7 @@ import io.spillway.dashboard.Visit;
 /** Rebuilds and discards buckets whose metadata is lost on every node. */
 @Controller("/nodes/salvage")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class SalvagePages {
 

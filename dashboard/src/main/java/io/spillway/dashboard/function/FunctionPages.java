@@ -36,7 +36,7 @@ import io.spillway.dashboard.Visit;
 /** Lists, deploys, tests and rolls back functions, and shows their runs. */
 @Controller("/functions")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class FunctionPages {
     private static final int SHOWN_RUNS = 25;

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** The dead letters and batches on a function's page. */
 @Controller("/functions/{account}/{name}")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class FunctionWorkPages {
     /** @param events null for a viewer */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Shows what is stored, by age, idle time, size, type and prefix. */
 @Controller("/insights")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 public class InsightsPage {
 
     @Get

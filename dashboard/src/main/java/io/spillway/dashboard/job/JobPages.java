@@ -24,7 +24,7 @@ import io.spillway.dashboard.Visit;
 /** Lists, pauses, resumes and cancels jobs. */
 @Controller("/jobs")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class JobPages {
     @Get

@@ -40,7 +40,7 @@ import static io.spillway.admin.AdminClient.encode;
 /** Lists, creates and deletes buckets. */
 @Controller("/objects")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class BucketPages {
     /**

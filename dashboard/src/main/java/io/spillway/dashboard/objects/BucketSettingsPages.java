@@ -41,10 +41,11 @@ import static io.spillway.admin.AdminClient.encode;
 /** Shows and changes the configuration of a bucket. */
 @Controller("/objects/{bucket}")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class BucketSettingsPages {
-    private static final List<String> EDITABLE = List.of("versioning", "object-lock", "encryption", "lifecycle",
+    private static final List<String> EDITABLE_SETTINGS = List.of("versioning", "object-lock", "encryption",
+            "lifecycle",
             "publicAccessBlock", "policy", "cors");
     private static final List<String> READ_ONLY = List.of("website", "logging", "inventory");
     private static final S3Answer NONE = new S3Answer("", "");
@@ -84,7 +85,7 @@ public class BucketSettingsPages {
                         failedReports(visit, bucket));
         Map<String, Setting> settings = new HashMap<>();
         if (visit.mayUseS3()) {
-            for (String kind : Stream.concat(EDITABLE.stream(), READ_ONLY.stream()).toList()) {
+            for (String kind : Stream.concat(EDITABLE_SETTINGS.stream(), READ_ONLY.stream()).toList()) {
                 settings.put(kind, loadSetting(visit, bucket, kind));
             }
         }
@@ -128,7 +129,7 @@ public class BucketSettingsPages {
     @ForTenants
     HttpResponse<String> save(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String kind,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
-        if (!EDITABLE.contains(kind)) {
+        if (!EDITABLE_SETTINGS.contains(kind)) {
             throw new RefusedException("The dashboard cannot change this setting; use an S3 client.", 404);
         }
         Visit visit = PageAccess.currentVisit(request);

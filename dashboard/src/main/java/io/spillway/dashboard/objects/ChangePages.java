@@ -29,7 +29,7 @@ import static io.spillway.admin.AdminClient.encode;
 /** Deletes, restores and recalls objects. */
 @Controller("/objects/{bucket}")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class ChangePages {
     /** Deletes an object, or permanently deletes a version or a delete marker. */

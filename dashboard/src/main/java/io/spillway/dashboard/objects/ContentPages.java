@@ -37,7 +37,7 @@ import static io.spillway.admin.S3Answer.element;
 /** Downloads, previews, shares and uploads. The browser transfers the content by presigned URLs. */
 @Controller("/objects/{bucket}")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class ContentPages {
     private static final int URL_SECONDS = 300;

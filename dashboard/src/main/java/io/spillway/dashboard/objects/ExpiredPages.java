@@ -30,7 +30,7 @@ import io.spillway.dashboard.Visit;
 /** Lists and restores the objects that rules have expired in a bucket. */
 @Controller("/objects")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class ExpiredPages {
     /** Lists the expired objects that can still be restored. */

@@ -41,7 +41,7 @@ import static io.spillway.admin.AdminClient.encode;
 /** Browses, searches and exports the keys of a bucket. */
 @Controller("/objects/{bucket}")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class FolderPages {
     static final int PAGE_SIZE = 100;

@@ -51,7 +51,7 @@ import io.spillway.dashboard.Words;
 /** Serves the pages that explain an object's location, history and permissions. */
 @Controller("/objects")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class ObjectPages {
 

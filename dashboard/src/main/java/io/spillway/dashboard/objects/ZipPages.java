@@ -33,7 +33,7 @@ import io.spillway.dashboard.Visit;
  */
 @Controller("/objects/{bucket}/zip")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class ZipPages {
     /** A selection is kept for only one round trip, so more than this many means that they were abandoned. */

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /** Serves the four steps of an offload. Offloads and put-backs continue on the page of their transfer. */
 @Controller("/offload")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class OffloadPages {
 

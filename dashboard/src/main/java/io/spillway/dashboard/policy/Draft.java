@@ -71,7 +71,7 @@ public record Draft(Optional<PolicyAnswer> policy, String text, String note, Lis
                     String name = bar.label().matches("[\\w ./()-]{1,60}")
                             ? chart.dimension() + " " + bar.label().strip()
                             : "by " + chart.dimension();
-                    RuleTemplate rule = new RuleTemplate(name, "", bar.condition(), RuleTemplate.TIER);
+                    RuleTemplate rule = new RuleTemplate(name, "", bar.condition(), RuleTemplate.TIER_ACTION);
                     return ofRule(visit, rule.withTarget(target), Objects.requireNonNullElse(bar.bucket(), ""), into);
                 }
             }

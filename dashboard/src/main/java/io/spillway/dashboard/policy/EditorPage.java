@@ -56,7 +56,7 @@ import io.spillway.policy.lifecycle.LifecycleConversion;
 /** Serves the policy editor, which validates the text as the user types and plans it when typing pauses. */
 @Controller("/editor")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class EditorPage {
 

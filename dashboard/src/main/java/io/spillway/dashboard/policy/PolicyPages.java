@@ -35,7 +35,7 @@ import io.spillway.dashboard.objects.SelectionRecall;
 /** Serves the pages of active policies, their schedules and their runs. */
 @Controller("/policies")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class PolicyPages {
 

@@ -17,23 +17,25 @@ import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
  */
 public record RuleTemplate(String name, String description, String condition, String action) {
 
-    static final String TIER = "{ tier: TARGET }";
+    static final String TIER_ACTION = "{ tier: TARGET }";
     private static final String POOL_FULL_CONDITION = "pool.used > 0.80";
-    private static final String HOLD = "{ hold: {} }";
-    private static final String EXPIRE = "{ expire: {} }";
+    private static final String HOLD_ACTION = "{ hold: {} }";
+    private static final String EXPIRE_ACTION = "{ expire: {} }";
 
-    private static final String PROTECT = "{ target: TARGET, every: 60s, history: 7d }";
+    private static final String PROTECT_SETTINGS = "{ target: TARGET, every: 60s, history: 7d }";
     public static final List<RuleTemplate> ALL = List.of(
-            new RuleTemplate("tier old objects", "Moves objects older than 30 days.", "object.age > days(30)", TIER),
-            new RuleTemplate("tier idle objects", "Moves objects unread for 90 days.", "object.idle > days(90)", TIER),
+            new RuleTemplate("tier old objects", "Moves objects older than 30 days.", "object.age > days(30)",
+                    TIER_ACTION),
+            new RuleTemplate("tier idle objects", "Moves objects unread for 90 days.", "object.idle > days(90)",
+                    TIER_ACTION),
             new RuleTemplate("tier large objects", "Moves objects over 64 MiB after a week.",
-                    "object.size > 64*MiB && object.age > days(7)", TIER),
+                    "object.size > 64*MiB && object.age > days(7)", TIER_ACTION),
             new RuleTemplate("copy now, release later",
                     "Copies every object to the target, and keeps the local copy for 30 days.", "object.size > 0",
                     "{ tier: TARGET, keep: { local: 30d } }"),
             new RuleTemplate("tier finished projects",
                     "Moves a top-level folder as a whole once none of it was read or written for 90 days.",
-                    "folder(1).idle > days(90)", TIER),
+                    "folder(1).idle > days(90)", TIER_ACTION),
             new RuleTemplate("recall hot objects", "Brings back objects that were read three times within a week.",
                     "object.reads(days(7)) >= 3", "{ recall: {} }"),
             new RuleTemplate("retain records",
@@ -41,23 +43,23 @@ public record RuleTemplate(String name, String description, String condition, St
                     "object.key.startsWith(\"records/\")",
                     "{ retain: { mode: governance, until: endOfYear(object.mtime) + years(10) } }"),
             new RuleTemplate("expire old logs", "Deletes objects under logs/ after a year.",
-                    "object.key.startsWith(\"logs/\") && object.age > days(365)", EXPIRE),
+                    "object.key.startsWith(\"logs/\") && object.age > days(365)", EXPIRE_ACTION),
             new RuleTemplate("keep five versions", "Deletes all but the five latest versions of each object.",
-                    "object.versions > 5", EXPIRE),
+                    "object.versions > 5", EXPIRE_ACTION),
             new RuleTemplate("keep disks under 80%",
                     "Moves the coldest objects of all buckets when the disks fill up, beside the buckets'"
                             + " own policies.",
-                    POOL_FULL_CONDITION, TIER),
+                    POOL_FULL_CONDITION, TIER_ACTION),
             new RuleTemplate("protect",
                     "Copies every write to the target within a minute, and keeps 7 days of history.",
-                    "", PROTECT));
+                    "", PROTECT_SETTINGS));
 
     boolean freesSpace() {
         return condition.equals(POOL_FULL_CONDITION);
     }
 
     public boolean deletes() {
-        return action.equals(EXPIRE);
+        return action.equals(EXPIRE_ACTION);
     }
 
     /**
@@ -70,7 +72,7 @@ public record RuleTemplate(String name, String description, String condition, St
                 : new RuleTemplate(name, description, condition,
                         target.or(() -> Optional.of("your-target").filter(_ -> freesSpace()))
                                 .map(to -> action.replace("TARGET", quoteYamlScalar(to)))
-                                .orElse(condition.isEmpty() ? "{ history: 7d }" : HOLD));
+                                .orElse(condition.isEmpty() ? "{ history: 7d }" : HOLD_ACTION));
     }
 
     RuleTemplate onlyIn(String bucket) {

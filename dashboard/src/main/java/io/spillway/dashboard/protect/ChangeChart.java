@@ -20,7 +20,7 @@ import io.spillway.dashboard.Words;
 public record ChangeChart(String range, Instant from, Duration step, List<ProtectionAnswer.Activity> rows) {
     public static final int BARS = 60;
     public static final List<String> RANGES = List.of("hour", "day", "week");
-    private static final List<Duration> STEPS = List.of(Duration.ofMinutes(1), Duration.ofMinutes(24),
+    private static final List<Duration> BAR_DURATIONS = List.of(Duration.ofMinutes(1), Duration.ofMinutes(24),
             Duration.ofMinutes(168));
     /** The table under the chart is for one screen. */
     private static final int MAX_ROWS = 10;
@@ -34,7 +34,7 @@ public record ChangeChart(String range, Instant from, Duration step, List<Protec
             throw new RefusedException("there is no range \"" + range + "\"; choose hour, day or week",
                     HttpStatus.BAD_REQUEST.getCode());
         }
-        Duration step = STEPS.get(RANGES.indexOf(range));
+        Duration step = BAR_DURATIONS.get(RANGES.indexOf(range));
         Instant from = Instant.ofEpochSecond((now.getEpochSecond() / step.toSeconds() - BARS + 1) * step.toSeconds());
         return new ChangeChart(range, from, step, bucket.history() == null
                 ? List.of()

@@ -15,18 +15,19 @@ import io.spillway.admin.AdminClient;
  * @param home the bucket's protection page
  */
 public record PastFolder(String home, Instant asOf, String prefix) {
-    private static final DateTimeFormatter EXACT = DateTimeFormatter.ofPattern("d MMMM yyyy, HH:mm:ss", Locale.ENGLISH);
-    private static final DateTimeFormatter FIELD = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS",
+    private static final DateTimeFormatter EXACT_TIME_FORMAT = DateTimeFormatter.ofPattern("d MMMM yyyy, HH:mm:ss",
+            Locale.ENGLISH);
+    private static final DateTimeFormatter FORM_FIELD_FORMAT = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS",
             Locale.ROOT);
 
     /** Formats a time to the second, the precision at which a rollback's time is chosen. */
     public static String formatExactTime(Instant at) {
-        return EXACT.format(at.atZone(ZoneId.systemDefault()));
+        return EXACT_TIME_FORMAT.format(at.atZone(ZoneId.systemDefault()));
     }
 
     /** The value of a time field. */
     public static String formatForInputField(Instant at) {
-        return FIELD.format(at.atZone(ZoneId.systemDefault()));
+        return FORM_FIELD_FORMAT.format(at.atZone(ZoneId.systemDefault()));
     }
 
     public String open(String folder) {

@@ -44,7 +44,7 @@ import io.spillway.policy.TimeText;
  */
 @Controller("/protection")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class ProtectionPages {
     /** The page of a bucket in the visit's namespace. */

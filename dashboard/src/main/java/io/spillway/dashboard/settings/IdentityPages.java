@@ -40,7 +40,7 @@ import io.spillway.dashboard.Visit;
 /** IAM users with their keys and policies, and single sign-on. */
 @Controller("/settings")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class IdentityPages {
     @Get("/identities")

@@ -30,7 +30,7 @@ import io.spillway.policy.TimeText;
 /** Shows what comes from a key, and revokes it. */
 @Controller("/settings/keys/{id}")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class LeakedKeyPages {
     @Get("/trace")

@@ -21,7 +21,7 @@ import io.spillway.dashboard.Visit;
 /** The read cache's part of the targets page. It loads separately, since it waits for all nodes. */
 @Controller("/cache")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class CachePages {
     @Get

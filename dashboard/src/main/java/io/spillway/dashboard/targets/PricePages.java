@@ -25,7 +25,7 @@ import io.spillway.dashboard.Visit;
 /** The dialog in which operators enter the prices of targets. */
 @Controller("/prices")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class PricePages {
     @Get

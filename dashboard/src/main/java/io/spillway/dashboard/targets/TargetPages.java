@@ -40,7 +40,7 @@ import io.spillway.dashboard.Words;
 /** Serves the page that lists, probes and maintains targets. */
 @Controller("/targets")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class TargetPages {
     /** A probe of a healthy target ends almost at once; one that hangs takes half a minute. */

@@ -40,7 +40,7 @@ import io.spillway.dashboard.Visit;
 /** Adds targets, replaces their credentials and confirms the recovery key. No response contains credentials. */
 @Controller("/targets")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class TargetSetupPages {
 

@@ -39,11 +39,11 @@ import io.spillway.dashboard.Visit;
 /** Imports and exports: the list, the forms that plan one, and the plan, progress and report of each. */
 @Controller("/transfers")
 @ExecuteOn(TaskExecutors.BLOCKING)
-@Produces(Visit.HTML)
+@Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class TransferPages {
     /** A page lists this many findings of each kind. */
-    public static final int SHOWN = 100;
+    public static final int MAX_FINDINGS_SHOWN = 100;
     private static final int BAD_REQUEST = 400;
 
     @Get
@@ -154,7 +154,8 @@ public class TransferPages {
         }
 
         public List<FindingAnswer> of(FindingCount count) {
-            return findings.stream().filter(finding -> finding.kind().equals(count.kind())).limit(SHOWN).toList();
+            return findings.stream().filter(finding -> finding.kind().equals(count.kind())).limit(MAX_FINDINGS_SHOWN)
+                    .toList();
         }
     }
 }

@@ -530,7 +530,7 @@ public final class DivergentWrites {
      * @param wasWriting false if an interrupted call may have done it already, which also drops the follower
      */
     void setAsideUnacknowledged(ContainerRef container, boolean wasWriting) throws ObjectStoreException {
-        var unsent = directory.changeLog().read(Section.SITE, container, 1);
+        var unsent = directory.changeLog().read(Section.SITE_FOLLOWER, container, 1);
         if (unsent instanceof ChangeLog.Feed.Changes(var first) && !first.isEmpty()) {
             Standing _ = directory.stream().rollBackTo(container, first.getFirst().position() - 1);
             count(container);

@@ -321,7 +321,7 @@ final class SettingsExchange {
         return site.accounts().stream().flatMap(account -> directory.containersOf(account).stream())
                 .anyMatch(bucket -> {
                     try {
-                        return directory.stream().isFollowed(bucket.ref(), Section.SITE);
+                        return directory.stream().isFollowed(bucket.ref(), Section.SITE_FOLLOWER);
                     } catch (ObjectStoreException _) {
                         return true;
                     }

@@ -36,7 +36,7 @@ import io.spillway.replication.status.VerificationReport.OfBucket;
 /** Sends a container's changes to the secondary: object data first, then the change batch that refers to it. */
 public final class ChangeSender {
     /** The name under which the peer site follows the change logs. */
-    public static final String FOLLOWER = Section.SITE;
+    public static final String FOLLOWER = Section.SITE_FOLLOWER;
     /** No key of more than one character sorts before this one. */
     private static final String LOWEST_KEY = "\u0001";
     /** An object that is overwritten during this many transfers is marked late. */

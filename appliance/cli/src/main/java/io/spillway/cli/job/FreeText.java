@@ -58,7 +58,8 @@ public final class FreeText {
             text.append("Deleted ").append(count(job.deleted())).append(" from the share.\n");
         } else if (job.graceEnd() != null) {
             text.append(Paragraph.of("",
-                    "Moved %s to the quarantine. The space is freed after %s, when the job checks them again and deletes them. To undo the move:"
+                    ("Moved %s to the quarantine. The space is freed after %s, when the job checks them again and"
+                            + " deletes them. To undo the move:")
                             .formatted(count(job.quarantined()), job.graceEnd().truncatedTo(ChronoUnit.SECONDS))))
                     .append("  spillway job cancel ").append(job.id()).append('\n');
         }

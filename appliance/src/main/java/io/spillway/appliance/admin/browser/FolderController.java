@@ -55,10 +55,10 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNullElse;
 
 /** Lists, searches, downloads and deletes by prefix. */
-@Controller(TenantFilter.ROUTES)
+@Controller(TenantFilter.ROUTE_PREFIX)
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class FolderController {
-    private static final int PAGE = 100;
+    private static final int PAGE_SIZE = 100;
     /** A batch of the longest keys stays below the gateway's limit on a document. */
     private static final int DELETE_BATCH = 250;
 
@@ -70,7 +70,7 @@ public class FolderController {
     private final Clock clock;
     private final Connections connections;
     /** A download mostly waits for its client, and takes up to 10 MB meanwhile. */
-    private final ScanSlots downloads = new ScanSlots("download", 16);
+    private final ScanSlots downloadSlots = new ScanSlots("download", 16);
     private final S3Relay relay;
     private final ObjectHistory history;
     /** A scan occupies a core. */
@@ -122,7 +122,7 @@ public class FolderController {
             objects.add(new FolderAnswer.FolderEntry(row.key().value(), row.version(), row.latest(),
                     row.stat().map(ObjectStat::size).orElse(null), row.modified(),
                     row.stat().map(ObjectStat::storageClass).orElse(""), row.stat().map(ObjectStat::etag).orElse(null),
-                    tenant || versions || limit > PAGE
+                    tenant || versions || limit > PAGE_SIZE
                             ? null
                             : history.locate(index, row.key()).map(BucketController::toAnswer).orElse(null)));
         }
@@ -189,13 +189,13 @@ public class FolderController {
         AccessKey signer = TenantFilter.tenantKey(caller).orElseGet(
                 () -> relay.keyOf(owner, Action.READ_OBJECT, new Resource.PrefixResource(owner, bucket, prefix)));
         Optional<AccountName> tenant = TenantFilter.tenantKey(caller).map(AccessKey::account);
-        downloads.acquire(tenant);
+        downloadSlots.acquire(tenant);
         ZipDownload zip;
         try {
             zip = new ZipDownload(prefix, selectedKeys(caller, bucket.value(), prefix, wanted).iterator(),
-                    key -> relay.open(caller, signer, bucket + "/" + key), () -> downloads.release(tenant));
+                    key -> relay.open(caller, signer, bucket + "/" + key), () -> downloadSlots.release(tenant));
         } catch (ObjectStoreException | IOException | RuntimeException e) {
-            downloads.release(tenant);
+            downloadSlots.release(tenant);
             throw e;
         }
         // The connection holds on to the download, so it is not reused.

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNullElse;
 
 /** S3 requests and presigned URLs. A tenant signs with its own key, an operator with a key of the bucket's account. */
-@Controller(TenantFilter.ROUTES)
+@Controller(TenantFilter.ROUTE_PREFIX)
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class S3Controller {
     private static final Set<String> HEADERS = Set.of("content-type", "if-match", "x-amz-copy-source",
@@ -49,13 +49,13 @@ public class S3Controller {
 
     private final S3Relay relay;
     private final ObjectHistory history;
-    private final NodeDescription facts;
+    private final NodeDescription nodeDescription;
     private final Clock clock;
 
-    S3Controller(S3Relay relay, ObjectHistory history, NodeDescription facts, Clock clock) {
+    S3Controller(S3Relay relay, ObjectHistory history, NodeDescription nodeDescription, Clock clock) {
         this.relay = relay;
         this.history = history;
-        this.facts = facts;
+        this.nodeDescription = nodeDescription;
         this.clock = clock;
     }
 
@@ -74,9 +74,10 @@ public class S3Controller {
     @Get("/endpoint")
     @Needs(Role.VIEWER)
     S3Answer.S3Endpoint endpoint(HttpRequest<?> caller, @Nullable @QueryValue String host) {
-        return new S3Answer.S3Endpoint(facts.s3At(host).toString(),
+        return new S3Answer.S3Endpoint(nodeDescription.s3At(host).toString(),
                 TenantFilter.tenantKey(caller).map(key -> key.rights().prefix()).orElse(""),
-                facts.configuration().store().storagePolicies().namesIn(RequestNamespace.settings()).stream().toList(),
+                nodeDescription.configuration().store().storagePolicies().namesIn(RequestNamespace.settings()).stream()
+                        .toList(),
                 TenantFilter.tenantKey(caller).map(key -> key.account().value()).orElse(""));
     }
 

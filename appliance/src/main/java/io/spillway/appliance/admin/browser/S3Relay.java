@@ -52,16 +52,16 @@ final class S3Relay implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final AccessKeyRegister keys;
-    private final NodeDescription facts;
+    private final NodeDescription nodeDescription;
     private final LocalAdminApi api;
     private final Clock clock;
     /** Leaves most connections of the admin port to administrators. */
     private final Semaphore tenantRequests = new Semaphore(32);
     private @Nullable HttpClient http;
 
-    S3Relay(AccessKeyRegister keys, NodeDescription facts, LocalAdminApi api, Clock clock) {
+    S3Relay(AccessKeyRegister keys, NodeDescription nodeDescription, LocalAdminApi api, Clock clock) {
         this.keys = keys;
-        this.facts = facts;
+        this.nodeDescription = nodeDescription;
         this.api = api;
         this.clock = clock;
     }
@@ -87,8 +87,9 @@ final class S3Relay implements AutoCloseable {
     }
 
     URI presign(@Nullable String host, AccessKey key, Request request, Duration valid) {
-        return new UrlPresigner(facts.s3At(host),
-                RequestNamespace.settings().map(Namespace::region).orElse(facts.configuration().s3().region()))
+        return new UrlPresigner(nodeDescription.s3At(host),
+                RequestNamespace.settings().map(Namespace::region)
+                        .orElse(nodeDescription.configuration().s3().region()))
                 .sign(key, stripNamespacePrefix(request),
                         clock.instant(), valid);
     }
@@ -140,7 +141,8 @@ final class S3Relay implements AutoCloseable {
             return answer;
         } catch (IOException | UnreachableException e) {
             throw new HttpStatusException(HttpStatus.BAD_GATEWAY,
-                    "the S3 port " + facts.s3() + " does not answer (" + e + "); check the result before retrying");
+                    "the S3 port " + nodeDescription.s3() + " does not answer (" + e
+                            + "); check the result before retrying");
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new HttpStatusException(HttpStatus.SERVICE_UNAVAILABLE, "this node is stopping; try again later");
@@ -197,7 +199,7 @@ final class S3Relay implements AutoCloseable {
 
     private synchronized HttpClient http() throws UnreachableException {
         if (http == null) {
-            http = AdminClient.http(facts.configuration().s3().tls().map(Tls::certificate));
+            http = AdminClient.http(nodeDescription.configuration().s3().tls().map(Tls::certificate));
         }
         return http;
     }

@@ -10,7 +10,7 @@ import io.spillway.cluster.api.name.AccountName;
 
 /** Limits concurrent scans or ZIP downloads: two for administrators, and some for tenants of different accounts. */
 final class ScanSlots {
-    private static final int SLOTS = 2;
+    private static final int MAX_CONCURRENT_SCANS = 2;
 
     private final List<Optional<AccountName>> runningScans = new ArrayList<>();
     private final String kind;
@@ -28,7 +28,7 @@ final class ScanSlots {
                     "another " + kind + " of this account is running; try again shortly");
         }
         if (runningScans.stream().filter(other -> other.isPresent() == tenant.isPresent())
-                .count() >= (tenant.isPresent() ? tenants : SLOTS)) {
+                .count() >= (tenant.isPresent() ? tenants : MAX_CONCURRENT_SCANS)) {
             throw new HttpStatusException(HttpStatus.TOO_MANY_REQUESTS,
                     "this " + kind + " must wait for others; try again shortly");
         }

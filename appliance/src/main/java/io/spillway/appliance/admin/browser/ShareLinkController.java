@@ -50,7 +50,7 @@ import io.spillway.tiering.status.ObjectHistory;
 import org.jspecify.annotations.Nullable;
 
 /** Share links. An operator manages those of a namespace, and a tenant those that its key has signed. */
-@Controller(TenantFilter.ROUTES + "/endpoint/links")
+@Controller(TenantFilter.ROUTE_PREFIX + "/endpoint/links")
 @Requires(beans = ClusterMembership.class)
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class ShareLinkController {

@@ -25,8 +25,8 @@ import io.spillway.line.BulkInput;
  * leaves a cut entry, which even tools that ignore the directory report.
  */
 final class ZipDownload extends BulkInput {
-    private final ByteArrayOutputStream made = new ByteArrayOutputStream();
-    private final ZipOutputStream zip = new ZipOutputStream(made);
+    private final ByteArrayOutputStream writtenBytes = new ByteArrayOutputStream();
+    private final ZipOutputStream zip = new ZipOutputStream(writtenBytes);
     private final byte[] block = new byte[64 << 10];
     private final AtomicBoolean closed = new AtomicBoolean();
     private final String prefix;
@@ -53,8 +53,8 @@ final class ZipDownload extends BulkInput {
         try {
             while (ready.available() == 0 && !finished) {
                 advance();
-                ready = new ByteArrayInputStream(made.toByteArray());
-                made.reset();
+                ready = new ByteArrayInputStream(writtenBytes.toByteArray());
+                writtenBytes.reset();
             }
             return ready.read(into, offset, length);
         } catch (IOException | HttpStatusException e) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ServerFilter("/v1/**")
 final class FieldFilter implements Ordered {
-    private static final String WARNING = "spillway.warning";
+    private static final String WARNING_ATTRIBUTE = "spillway.warning";
     /** Keeps the header short. */
     private static final int MAX_NAMED = 10;
 
@@ -39,7 +39,7 @@ final class FieldFilter implements Ordered {
             List<String> ignored = new RouteFields(route).check(request.getParameters(),
                     body == null ? new byte[0] : body);
             if (!ignored.isEmpty()) {
-                request.setAttribute(WARNING, String.join(", ", ignored.stream().limit(MAX_NAMED).toList()));
+                request.setAttribute(WARNING_ATTRIBUTE, String.join(", ", ignored.stream().limit(MAX_NAMED).toList()));
             }
             return null;
         } catch (BadRequestException e) {
@@ -49,7 +49,7 @@ final class FieldFilter implements Ordered {
 
     @ResponseFilter
     void warn(HttpRequest<?> request, MutableHttpResponse<?> response) {
-        request.getAttribute(WARNING, String.class)
+        request.getAttribute(WARNING_ATTRIBUTE, String.class)
                 .ifPresent(names -> response.header("Warning", "299 - \"ignored unknown fields: " + names + "\""));
     }
 

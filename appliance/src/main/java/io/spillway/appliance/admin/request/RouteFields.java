@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class RouteFields {
     private final RouteRules rules;
     private final Map<String, Argument<?>> queryFieldTypes = new TreeMap<>(Map.of("namespace", Argument.STRING));
-    private final Map<String, Argument<?>> body = new TreeMap<>();
+    private final Map<String, Argument<?>> bodyFieldTypes = new TreeMap<>();
     /** The type of a body that is no record. Its controller checks the names. */
     private @Nullable Argument<?> freeBody;
 
@@ -35,7 +35,7 @@ final class RouteFields {
                         argument);
             } else if (argument.isAnnotationPresent(Body.class) && argument.getType().isRecord()) {
                 for (RecordComponent field : argument.getType().getRecordComponents()) {
-                    body.put(field.getName(), Argument.of(field.getGenericType()));
+                    bodyFieldTypes.put(field.getName(), Argument.of(field.getGenericType()));
                 }
             } else if (argument.isAnnotationPresent(Body.class)) {
                 freeBody = argument;
@@ -49,7 +49,7 @@ final class RouteFields {
         for (String name : parameters.names()) {
             Argument<?> type = queryFieldTypes.get(name);
             if (type == null) {
-                ignored.add(checkUnknownField(name, queryFieldTypes.keySet(), body.keySet(), "body"));
+                ignored.add(checkUnknownField(name, queryFieldTypes.keySet(), bodyFieldTypes.keySet(), "body"));
             } else {
                 checkParameter(name, parameters.getAll(name), type);
             }
@@ -81,9 +81,9 @@ final class RouteFields {
     private void checkBody(Map<?, ?> fields, List<String> ignored) throws BadRequestException {
         for (Map.Entry<?, ?> field : fields.entrySet()) {
             String name = String.valueOf(field.getKey());
-            Argument<?> type = body.get(name);
+            Argument<?> type = bodyFieldTypes.get(name);
             if (type == null) {
-                ignored.add(checkUnknownField(name, body.keySet(), queryFieldTypes.keySet(), "query"));
+                ignored.add(checkUnknownField(name, bodyFieldTypes.keySet(), queryFieldTypes.keySet(), "query"));
             } else if (field.getValue() != null) {
                 requireNotEmpty(name, field.getValue(), fields.keySet());
                 FieldTypes.check(name, field.getValue(), type);

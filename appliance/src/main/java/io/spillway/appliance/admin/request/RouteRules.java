@@ -11,7 +11,8 @@ import java.util.Set;
  */
 record RouteRules(String method, String path) {
     /** POST routes that neither delete nor grant. Plans are among them: another request carries them out. */
-    private static final Set<String> HARMLESS = Set.of("alert-channels", "alert-channels/*/tests", "backups",
+    private static final Set<String> NON_DESTRUCTIVE_ROUTES = Set.of("alert-channels", "alert-channels/*/tests",
+            "backups",
             "cluster/moves",
             "cluster/rebalance", "evacuations", "exports", "function-parts", "functions/*/batches",
             "functions/*/batches/*/cancel",
@@ -60,7 +61,7 @@ record RouteRules(String method, String path) {
 
     /** Whether unknown and empty fields are refused. */
     boolean isStrict() {
-        return !reads() && !(method.equals("POST") && HARMLESS.contains(path));
+        return !reads() && !(method.equals("POST") && NON_DESTRUCTIVE_ROUTES.contains(path));
     }
 
     /** Whether this body means every object, because no field narrows it. */

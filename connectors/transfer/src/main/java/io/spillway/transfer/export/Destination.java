@@ -80,8 +80,8 @@ final class Destination {
     }
 
     /**
-     * The name is deterministic, so that a resumed job removes what a crash left. Put-backs of a folder and of a file in it
-     * may run together, and must not publish each other's unfinished files.
+     * The name is deterministic, so that a resumed job removes what a crash left. Put-backs of a folder and of a file
+     * in it may run together, and must not publish each other's unfinished files.
      */
     String temporaryName(Path path) {
         String owner = putBack.isPresent() ? "/" + source : "";

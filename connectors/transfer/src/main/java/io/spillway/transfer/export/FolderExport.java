@@ -90,7 +90,7 @@ public final class FolderExport implements Transfer {
             if (empty) {
                 throw new TransferException.Refused(request.source() + " is neither a file nor a folder in the bucket;"
                         + " give the path from the root of the share, as it was spelled at the offload,"
- + " or look among the bucket's deleted objects");
+                        + " or look among the bucket's deleted objects");
             }
             return List.of(new Notice("Only missing files are put back; nothing is replaced. Those in the quarantine"
                     + " need neither a download nor free space.", false));

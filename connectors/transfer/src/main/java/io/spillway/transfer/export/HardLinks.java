@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Joins the names of one imported file. Its index is a private folder of the destination with one more link to each such
- * file, so it takes no memory and survives a crash. Files are joined only if their bytes and attributes are equal.
+ * Joins the names of one imported file. Its index is a private folder of the destination with one more link to each
+ * such file, so it takes no memory and survives a crash. Files are joined only if their bytes and attributes are equal.
  */
 final class HardLinks {
     private static final Pattern ENTRY = Pattern.compile("spillway-[-.0-9a-f]+");

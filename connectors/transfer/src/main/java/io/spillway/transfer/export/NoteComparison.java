@@ -71,7 +71,8 @@ record NoteComparison(Bucket bucket, Quarantine quarantine, Excludes excludes, T
         Optional<ObjectStat> object = key.isPresent() ? bucket.current(key.get()) : Optional.empty();
         if (object.isEmpty()) {
             report(Kind.NOT_IN_BUCKET, name, "modified " + file.modified());
-        } else if (FileMetadata.time(object.get().attributes().metadata(), "mtime").filter(file::wasModifiedAt).isEmpty()) {
+        } else if (FileMetadata.time(object.get().attributes().metadata(), "mtime").filter(file::wasModifiedAt)
+                .isEmpty()) {
             report(Kind.SUPERSEDED, name, "modified " + file.modified());
         }
     }

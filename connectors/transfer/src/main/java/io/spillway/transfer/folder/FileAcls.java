@@ -106,7 +106,9 @@ public final class FileAcls {
         }
     }
 
-    /** Builds a security descriptor that inherits nothing, and admits only the owner of the given one (MS-DTYP 2.4.6). */
+    /**
+     * Builds a security descriptor that inherits nothing, and admits only the owner of the given one (MS-DTYP 2.4.6).
+     */
     public static String toSmbOwnerOnly(String descriptor) throws IOException {
         ByteBuffer given = decode(descriptor).order(ByteOrder.LITTLE_ENDIAN);
         int start = given.limit() < SMB_HEADER_BYTES ? 0 : given.getInt(4);

@@ -45,7 +45,8 @@ public record FileAttributes(Map<String, String> fields, Map<String, String> xat
     /**
      * Names an attribute of a file that an export of its object would not restore. Size and contents are not compared.
      *
-     * @return empty if the object holds the file's mode, owner, modification time, ACLs, extended attributes and hard links
+     * @return empty if the object holds the file's mode, owner, modification time, ACLs, extended attributes and hard
+     *     links
      */
     public static Optional<String> findUnkept(Path file, FileStatus status, ObjectStat object) throws IOException {
         FileAttributes attributes = read(file, status, object.ref().key());

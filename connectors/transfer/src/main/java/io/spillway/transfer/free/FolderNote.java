@@ -46,7 +46,7 @@ record FolderNote(Descriptor folder, int owner) {
         var text = new StringBuilder("\nMoved on %s. This command puts back the whole folder:\n%s\n"
                 .formatted(LocalDate.ofInstant(now, ZoneOffset.UTC), command));
         files.forEach(file -> text.append(ITEM).append(escape(file.fileName())).append(MODIFIED)
-.append(file.status().modified().truncatedTo(ChronoUnit.SECONDS)).append(")\n"));
+                .append(file.status().modified().truncatedTo(ChronoUnit.SECONDS)).append(")\n"));
         folder.requireInPlace();
         if (!folder.has(ShareNames.NOTE)) {
             Files.createFile(folder.child(ShareNames.NOTE));
@@ -93,9 +93,11 @@ record FolderNote(Descriptor folder, int owner) {
             for (String line = lines.readLine(); line != null && missing.size() < limit; line = lines.readLine()) {
                 int end = line.indexOf(MODIFIED);
                 if (line.startsWith(ITEM) && end > 0 && line.endsWith(")")) {
-                    var file = new FreedFile(URLDecoder.decode(line.substring(ITEM.length(), end).replace("+", "%2B"), UTF_8),
+                    var file = new FreedFile(
+                            URLDecoder.decode(line.substring(ITEM.length(), end).replace("+", "%2B"), UTF_8),
                             Instant.parse(line.substring(end + MODIFIED.length(), line.length() - 1)));
-                    if (!folder.has(file.name()) || !file.wasModifiedAt(FileStatus.of(folder.child(file.name())).modified())) {
+                    if (!folder.has(file.name())
+                            || !file.wasModifiedAt(FileStatus.of(folder.child(file.name())).modified())) {
                         missing.add(file);
                     }
                 }

@@ -228,7 +228,7 @@ final class FreeRun {
         if (!share.isLocal()) {
             notices.add("On " + share.fileSystem() + ", open files cannot be seen. A file that is written during the"
                     + " grace period returns to its folder. The server's snapshots hold the space until they expire."
- + " Files get their owners back only if the server lets the service set them.");
+                    + " Files get their owners back only if the server lets the service set them.");
         }
         if (jobs.store.versioning(owner, request.bucket()) != Versioning.ENABLED) {
             notices.add((request.listOnly()

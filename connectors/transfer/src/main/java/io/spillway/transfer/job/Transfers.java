@@ -52,9 +52,11 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
             throws TransferException, ObjectStoreException {
         TransferRequest request = job.request();
         Bucket bucket = new Bucket(store, reads, request, tiering.losses());
-        if (!request.isExport() && bucket.exists() && bucket.versioning() == Versioning.SUSPENDED && freeJobs.dependsOn(request.bucket())) {
-            throw new TransferException.Refused("bucket " + request.bucket().localName() + " has the only copies of freed"
-                    + " files, which new files of the same names would replace; turn its versioning on again");
+        if (!request.isExport() && bucket.exists() && bucket.versioning() == Versioning.SUSPENDED
+                && freeJobs.dependsOn(request.bucket())) {
+            throw new TransferException.Refused(
+                    "bucket " + request.bucket().localName() + " has the only copies of freed"
+                            + " files, which new files of the same names would replace; turn its versioning on again");
         }
         BucketWriter writer = new BucketWriter(store, imports, request, job.id(), job.begun(), space, throttle,
                 threads);

@@ -12,27 +12,27 @@ import java.util.function.Supplier;
 public final class RegistryCache<V> {
     private static final long NEVER = -1;
 
-    private final Proposer directory;
+    private final Proposer proposer;
     private final Supplier<Map<String, V>> loader;
     private final ConcurrentNavigableMap<String, V> cached = new ConcurrentSkipListMap<>();
     private volatile long loadedChangeCount = NEVER;
 
-    public RegistryCache(Proposer directory, Supplier<Map<String, V>> loader) {
-        this.directory = directory;
+    public RegistryCache(Proposer proposer, Supplier<Map<String, V>> loader) {
+        this.proposer = proposer;
         this.loader = loader;
         reload();
     }
 
     /** Returns the current entries by name. */
     public ConcurrentNavigableMap<String, V> entries() {
-        if (directory.registryChanges() != loadedChangeCount) {
+        if (proposer.registryChanges() != loadedChangeCount) {
             reload();
         }
         return cached;
     }
 
     private synchronized void reload() {
-        long changes = directory.registryChanges();
+        long changes = proposer.registryChanges();
         if (changes != loadedChangeCount) {
             Map<String, V> now = loader.get();
             cached.keySet().retainAll(now.keySet());

@@ -59,7 +59,7 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
     /** The reason reported when an inline object cannot be replicated. */
     public static final String DAMAGED_REASON = "its bytes are damaged at the other site";
     /** The peer site's follower name, which is also the pseudo policy name of versions that it deleted. */
-    public static final String SITE = "site";
+    public static final String SITE_FOLLOWER = "site";
 
     public Section {
         epochs = List.copyOf(epochs);

@@ -21,13 +21,13 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
  * @param end when the restored copy expires; empty while the restore is running
  */
 record ArchiveRestore(Subject subject, Instant begun, int days, int requestedDays, Speed speed, Optional<Instant> end) {
-    private static final String ABSENT = "-";
+    private static final String ABSENT_FIELD = "-";
     static final RowCodec<ArchiveRestore> ROWS = RowLayout.ARCHIVE_RESTORE.ofFields(
             (id, row) -> new ArchiveRestore(Subject.parse(id), row.time("begun"), row.integer("days"),
                     row.integer("asked"), Speed.valueOf(row.text("speed")), decodeOptionalField(row.text("end"))
                             .map(Instant::parse)),
             restore -> List.of(restore.begun, restore.days, restore.requestedDays, restore.speed.name(),
-                    restore.end.map(Instant::toString).orElse(ABSENT)));
+                    restore.end.map(Instant::toString).orElse(ABSENT_FIELD)));
 
     /** Identifies one generation of a remote object. */
     record Subject(String target, String fingerprint, String key, Optional<String> version, Optional<String> etag) {
@@ -42,8 +42,8 @@ record ArchiveRestore(Subject subject, Instant begun, int days, int requestedDay
         /** Encodes the fields as space-separated words. */
         String name() {
             return String.join(" ", encodeField(target), fingerprint, encodeField(key),
-                    version.map(ArchiveRestore::encodeField).orElse(ABSENT), etag.map(ArchiveRestore::encodeField)
-                            .orElse(ABSENT));
+                    version.map(ArchiveRestore::encodeField).orElse(ABSENT_FIELD), etag.map(ArchiveRestore::encodeField)
+                            .orElse(ABSENT_FIELD));
         }
 
         static Subject parse(String name) {
@@ -67,7 +67,7 @@ record ArchiveRestore(Subject subject, Instant begun, int days, int requestedDay
     }
 
     private static Optional<String> decodeOptionalField(String word) {
-        return word.equals(ABSENT) ? Optional.empty() : Optional.of(decodeField(word));
+        return word.equals(ABSENT_FIELD) ? Optional.empty() : Optional.of(decodeField(word));
     }
 
     /** Escapes dashes too, because a lone dash marks an absent value. */

@@ -32,20 +32,20 @@ final class AuditState {
     static final RowCodec<List<Line>> ROWS = RowLayout.AUDIT.of(
             (id, text) -> LINES.decode(id, text.replaceAll("[\\r\\n](?![^\\t\\r\\n]*\\t[^\\t\\r\\n]*\\t)", " ")),
             LINES::encode);
-    private static final String BEGAN = "began";
-    private static final String ENDED = "ended";
+    private static final String BEGAN_KEY = "began";
+    private static final String ENDED_KEY = "ended";
     private static final String CURSOR_KEY = "reached";
     private static final String LISTING_ONLY_KEY = "look";
     private static final String LISTING_ENDED_KEY = "looked";
     /** When the current listing began; absent if it skipped a bucket. */
-    private static final String LISTING = "listing";
+    private static final String LISTING_BEGAN_KEY = "listing";
     /** When the last complete listing began. */
-    private static final String COMPARED = "compared";
+    private static final String LAST_COMPLETE_LISTING_KEY = "compared";
     /** Prefixes a figure's value at the start of the last listing-only pass. */
     private static final String BASELINE_PREFIX = "before ";
     private static final String SUSPECT_PREFIX = "doubtful ";
     private static final String EXAMPLE_PREFIX = "example ";
-    private static final String UNDELETE = "undelete";
+    private static final String UNDELETE_KEY = "undelete";
 
     /** The figures that each listing counts from zero. */
     private static final Set<Figure> LISTING_FIGURES = EnumSet.of(Figure.OBJECTS, Figure.BYTES, Figure.UNOWNED,
@@ -95,10 +95,10 @@ final class AuditState {
 
     /** Begins a new audit. Suspect containers stay suspect until they are verified. */
     synchronized void begin(Instant now) {
-        values.keySet().removeIf(name -> !name.startsWith(SUSPECT_PREFIX) && !name.equals(ENDED)
-                && !name.equals(COMPARED));
+        values.keySet().removeIf(name -> !name.startsWith(SUSPECT_PREFIX) && !name.equals(ENDED_KEY)
+                && !name.equals(LAST_COMPLETE_LISTING_KEY));
         values.put(CURSOR_KEY, "");
-        values.put(LISTING, now.toString());
+        values.put(LISTING_BEGAN_KEY, now.toString());
         renewBudget(now);
     }
 
@@ -106,7 +106,7 @@ final class AuditState {
     synchronized void beginListingOnly(Instant now) {
         LISTING_FIGURES.forEach(this::resetFigure);
         values.put(CURSOR_KEY, "");
-        values.put(LISTING, now.toString());
+        values.put(LISTING_BEGAN_KEY, now.toString());
         values.put(LISTING_ONLY_KEY, "");
         Stream.of(Figure.REQUESTS, Figure.BYTES_READ)
                 .forEach(figure -> values.put(BASELINE_PREFIX + name(figure), Long.toString(count(figure))));
@@ -114,7 +114,7 @@ final class AuditState {
 
     /** Returns when the listing under way began; empty if it has had to leave out a bucket. */
     synchronized Optional<Instant> listingBegan() {
-        return Optional.ofNullable(values.get(LISTING)).map(Instant::parse);
+        return Optional.ofNullable(values.get(LISTING_BEGAN_KEY)).map(Instant::parse);
     }
 
     /** Returns the requests or bytes that the last listing-only pass used; 0 if an audit followed it. */
@@ -129,7 +129,7 @@ final class AuditState {
 
     /** Gives an audit that is not over a new budget. */
     synchronized void renewBudget(Instant now) {
-        values.put(BEGAN, now.toString());
+        values.put(BEGAN_KEY, now.toString());
         values.remove(name(Figure.REQUESTS));
         values.remove(name(Figure.BYTES_READ));
         waitReason = Optional.empty();
@@ -147,8 +147,9 @@ final class AuditState {
     synchronized void end(Instant now) {
         requested = false;
         values.remove(CURSOR_KEY);
-        Optional.ofNullable(values.remove(LISTING)).ifPresent(began -> values.put(COMPARED, began));
-        values.put(isListingOnly() ? LISTING_ENDED_KEY : ENDED, now.toString());
+        Optional.ofNullable(values.remove(LISTING_BEGAN_KEY))
+                .ifPresent(began -> values.put(LAST_COMPLETE_LISTING_KEY, began));
+        values.put(isListingOnly() ? LISTING_ENDED_KEY : ENDED_KEY, now.toString());
         waitReason = Optional.empty();
     }
 
@@ -166,23 +167,23 @@ final class AuditState {
 
     /** Returns when the last full listing of the target ended. */
     synchronized Optional<Instant> lastListedAt() {
-        return Stream.of(ENDED, LISTING_ENDED_KEY).flatMap(name -> Stream.ofNullable(values.get(name)))
+        return Stream.of(ENDED_KEY, LISTING_ENDED_KEY).flatMap(name -> Stream.ofNullable(values.get(name)))
                 .map(Instant::parse)
                 .max(Comparator.naturalOrder());
     }
 
     /** A bucket cannot be read, so this listing says nothing of its objects. */
     synchronized void markListingIncomplete() {
-        values.remove(LISTING);
+        values.remove(LISTING_BEGAN_KEY);
     }
 
     /** Returns when the last complete comparison of the metadata with a listing began. */
     synchronized Optional<Instant> lastComparedAt() {
-        return Optional.ofNullable(values.get(COMPARED)).map(Instant::parse);
+        return Optional.ofNullable(values.get(LAST_COMPLETE_LISTING_KEY)).map(Instant::parse);
     }
 
     synchronized Optional<Instant> began() {
-        return Optional.ofNullable(values.get(BEGAN)).map(Instant::parse);
+        return Optional.ofNullable(values.get(BEGAN_KEY)).map(Instant::parse);
     }
 
     /** Returns the key after which the audit resumes; empty at the start. */
@@ -235,14 +236,14 @@ final class AuditState {
 
     /** Keeps the advice for missing packs, so that their alarm has it between audits and after a restart. */
     synchronized void noteRemedy(List<FaultSummary> found) {
-        values.remove(UNDELETE);
-        found.forEach(trouble -> trouble.remedy().ifPresent(remedy -> values.put(UNDELETE, remedy)));
+        values.remove(UNDELETE_KEY);
+        found.forEach(trouble -> trouble.remedy().ifPresent(remedy -> values.put(UNDELETE_KEY, remedy)));
     }
 
     synchronized void setFaults(List<FaultSummary> now) {
         faults = now.stream()
                 .map(trouble -> trouble.cause() == Cause.MISSING
-                        ? trouble.withRemedy(Optional.ofNullable(values.get(UNDELETE)))
+                        ? trouble.withRemedy(Optional.ofNullable(values.get(UNDELETE_KEY)))
                         : trouble)
                 .toList();
     }
@@ -256,7 +257,7 @@ final class AuditState {
             Optional.ofNullable(values.get(EXAMPLE_PREFIX + name(figure))).ifPresent(key -> examples.put(figure, key));
         });
         return new AuditReport(target, isFinished() && !asked, began(),
-                Optional.ofNullable(values.get(ENDED)).map(Instant::parse),
+                Optional.ofNullable(values.get(ENDED_KEY)).map(Instant::parse),
                 waitReason, figures, examples, faults);
     }
 }

@@ -52,7 +52,7 @@ public final class Auditor {
     private final ReadFindings reads;
     private volatile Map<String, String> reportedMarkers = Map.of();
     /** Targets whose last audit met a fault. */
-    private final Set<String> stopped = new HashSet<>();
+    private final Set<String> targetsWithFailedAudit = new HashSet<>();
     /** Targets whose stored findings have raised their alarms. */
     private final Set<String> reportedTargets = ConcurrentHashMap.newKeySet();
 
@@ -398,14 +398,14 @@ public final class Auditor {
     }
 
     private void clearFailure(Target target) {
-        stopped.remove(target.name());
+        targetsWithFailedAudit.remove(target.name());
         alarms.reportBlocked(target.name(), Optional.empty());
     }
 
     /** Records a failure. Single timeouts are normal, so only the second failure in a row raises an alarm. */
     private String recordFailure(Target target, Exception fault) {
         String why = String.valueOf(fault.getMessage());
-        if (!stopped.add(target.name())) {
+        if (!targetsWithFailedAudit.add(target.name())) {
             alarms.reportBlocked(target.name(), Optional.of(why));
         }
         return why;

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * marker for each target and bucket tells the leader where to look, because only the leader writes an audit's state.
  */
 record ReadFindings(AuditPorts ports) {
-    private static final RowCodec<String> MARKERS = RowLayout.CORRUPT_READ.ofText();
+    private static final RowCodec<String> MARKER_CODEC = RowLayout.CORRUPT_READ.ofText();
     private static final Logger LOG = LoggerFactory.getLogger(ReadFindings.class);
 
     void store(ContainerRef bucket, VersionId version, RemoteCopy copy) {
@@ -66,7 +66,7 @@ record ReadFindings(AuditPorts ports) {
 
     /** Returns the markers of all targets. The result changes with each new finding. */
     Map<String, String> markers() {
-        return MARKERS.in(ports.stateStore()).all();
+        return MARKER_CODEC.in(ports.stateStore()).all();
     }
 
     List<ContainerRef> markedBuckets(String target) {
@@ -78,6 +78,6 @@ record ReadFindings(AuditPorts ports) {
     }
 
     private TypedTable<String> markersOf(String target) {
-        return MARKERS.under(target + "/").in(ports.stateStore());
+        return MARKER_CODEC.under(target + "/").in(ports.stateStore());
     }
 }

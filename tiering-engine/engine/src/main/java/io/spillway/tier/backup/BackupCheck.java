@@ -53,7 +53,7 @@ public final class BackupCheck implements AutoCloseable {
     private static final RowCodec<Map.Entry<String, Verdict>> VERDICTS = RowLayout.BACKUP_VERDICT.ofFields(
             (_, row) -> Map.entry(row.text("fingerprint"), fromFields(row)),
             stored -> toFields(stored.getKey(), stored.getValue()));
-    private static final RowCodec<Instant> DOUBTS = RowLayout.PACKS_DOUBTED.ofTime();
+    private static final RowCodec<Instant> SUSPECT_PACKS_CODEC = RowLayout.PACKS_DOUBTED.ofTime();
     public static final Duration CHECK_INTERVAL = Duration.ofHours(1);
     /** The delay before the first retry of a failed check. The circuit breaker extends it during an outage. */
     private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(10);
@@ -63,8 +63,8 @@ public final class BackupCheck implements AutoCloseable {
     /** The backup of half a million objects. A larger file is trusted to have the checksum that its provider keeps. */
     private static final long MAX_DOWNLOAD = 256 << 20;
     private static final String ALL_FOLDERS = "*";
-    private static final String NAMESPACE = "namespace";
-    private static final String KEYS = "keys";
+    private static final String NAMESPACE_FOLDER = "namespace";
+    private static final String KEYS_FOLDER = "keys";
     private static final Logger LOG = LoggerFactory.getLogger(BackupCheck.class);
 
     private final BackupMaker maker;
@@ -117,7 +117,8 @@ public final class BackupCheck implements AutoCloseable {
 
         public Optional<String> faultOf(ContainerRef bucket) {
             return Optional.of(fault)
-                    .filter(_ -> Stream.of(bucket.value(), NAMESPACE, KEYS, ALL_FOLDERS).anyMatch(damaged::contains));
+                    .filter(_ -> Stream.of(bucket.value(), NAMESPACE_FOLDER, KEYS_FOLDER, ALL_FOLDERS)
+                            .anyMatch(damaged::contains));
         }
 
         private boolean isDamaged(String folder) {
@@ -175,18 +176,18 @@ public final class BackupCheck implements AutoCloseable {
      * Marks a target's packs as unconfirmed until they are listed, because something else has deleted objects there.
      */
     public void markPacksSuspect(String target) throws ObjectStoreException {
-        DOUBTS.in(stateStore).put(suspectPacksKey(target), clock.instant());
+        SUSPECT_PACKS_CODEC.in(stateStore).put(suspectPacksKey(target), clock.instant());
     }
 
     public Optional<Instant> packsSuspectSince(String target) {
-        return DOUBTS.in(stateStore).find(suspectPacksKey(target));
+        return SUSPECT_PACKS_CODEC.in(stateStore).find(suspectPacksKey(target));
     }
 
     /** Clears the mark if the listing began after it was set. A mark in the future came from a wrong clock. */
     public void notePacksListed(String target, Instant begun) throws ObjectStoreException {
         if (packsSuspectSince(target).filter(since -> !since.isAfter(begun) || since.isAfter(clock.instant()))
                 .isPresent()) {
-            DOUBTS.in(stateStore).delete(suspectPacksKey(target));
+            SUSPECT_PACKS_CODEC.in(stateStore).delete(suspectPacksKey(target));
         }
     }
 
@@ -231,7 +232,7 @@ public final class BackupCheck implements AutoCloseable {
 
     /** Checks in this thread, and compares the checksums of the files that a restore of one bucket reads. */
     public void verifyBucket(Target target, ContainerRef bucket) throws ObjectStoreException, CloudException {
-        Predicate<String> needed = Set.of(bucket.value(), NAMESPACE, KEYS)::contains;
+        Predicate<String> needed = Set.of(bucket.value(), NAMESPACE_FOLDER, KEYS_FOLDER)::contains;
         checker(target).check(target, needed.or(verdict(target)::isDamaged), () -> markPacksSuspect(target.name()));
     }
 
@@ -320,15 +321,15 @@ public final class BackupCheck implements AutoCloseable {
                 skipped.add(bucket.value());
             });
             if (damaged.stream()
-                    .anyMatch(folder -> !folder.equals(NAMESPACE) && !before.isDamaged(folder))) {
+                    .anyMatch(folder -> !folder.equals(NAMESPACE_FOLDER) && !before.isDamaged(folder))) {
                 onNewLoss.run();
             }
             String fault = "backups or keys are missing or damaged in target " + target.name();
             if (!damaged.isEmpty()) {
                 saveVerdict(target, before.followedBy(begun, damaged, fault + ", and are being replaced", skipped));
             }
-            if (deep.test(KEYS) || !keys.equals(Optional.of(listKeys(target)))) {
-                damaged.add(KEYS);
+            if (deep.test(KEYS_FOLDER) || !keys.equals(Optional.of(listKeys(target)))) {
+                damaged.add(KEYS_FOLDER);
             }
             String cause = "";
             for (String folder : List.copyOf(damaged)) {
@@ -354,11 +355,11 @@ public final class BackupCheck implements AutoCloseable {
 
         private void repair(Target target, String folder) throws CloudException, IOException, ObjectStoreException {
             switch (folder) {
-                case KEYS -> {
+                case KEYS_FOLDER -> {
                     target.keys().syncAllKeys();
                     keys = Optional.of(listKeys(target));
                 }
-                case NAMESPACE -> {
+                case NAMESPACE_FOLDER -> {
                     var _ = maker.backUpNamespace(target);
                 }
                 default -> {
@@ -377,7 +378,7 @@ public final class BackupCheck implements AutoCloseable {
     }
 
     private List<Listing.Item> listKeys(Target target) throws CloudException {
-        return target.store().listAll(cluster + "/" + KEYS + "/", CloudRemover.MAX_DELETES);
+        return target.store().listAll(cluster + "/" + KEYS_FOLDER + "/", CloudRemover.MAX_DELETES);
     }
 
     private Set<String> findDamage(Target target, Predicate<String> deep, Consumer<ContainerRef> skipped)
@@ -407,8 +408,8 @@ public final class BackupCheck implements AutoCloseable {
                 }
             }
         }
-        if (any && !hasNamespace(target, deep.test(NAMESPACE))) {
-            damaged.add(NAMESPACE);
+        if (any && !hasNamespace(target, deep.test(NAMESPACE_FOLDER))) {
+            damaged.add(NAMESPACE_FOLDER);
         }
         return damaged;
     }

@@ -14,7 +14,7 @@ import io.spillway.cluster.api.name.ClusterId;
  */
 public final class BackupKeys {
     /** Begins with the cluster's id, since users may name objects as they like. */
-    private static final Pattern CONTAINER = Pattern.compile("([0-9a-f-]{36}/backups/([0-9a-f]{64})/)[^/]+");
+    private static final Pattern CONTAINER_PATTERN = Pattern.compile("([0-9a-f-]{36}/backups/([0-9a-f]{64})/)[^/]+");
 
     private BackupKeys() {}
 
@@ -38,13 +38,13 @@ public final class BackupKeys {
 
     /** Returns the container whose backup has this key; empty for any other key. */
     public static Optional<ContainerRef> container(CloudKey key) {
-        Matcher matcher = CONTAINER.matcher(key.value());
+        Matcher matcher = CONTAINER_PATTERN.matcher(key.value());
         return matcher.matches() ? Optional.of(new ContainerRef(matcher.group(2))) : Optional.empty();
     }
 
     /** Returns the key's folder if it names a backup of this container. */
     public static Optional<String> folderOf(CloudKey key, ContainerRef container) {
-        Matcher matcher = CONTAINER.matcher(key.value());
+        Matcher matcher = CONTAINER_PATTERN.matcher(key.value());
         return matcher.matches() && matcher.group(2).equals(container.value()) && BackupName.of(key).isPresent()
                 ? Optional.of(matcher.group(1))
                 : Optional.empty();

@@ -24,7 +24,7 @@ final class BackupLocks {
     /** The folders whose backups are under way; one for each thread at most. */
     private final Set<String> lockedFolders = new HashSet<>();
     /** The scratch files in use; one for each busy folder at most. */
-    private final Set<Path> files = new HashSet<>();
+    private final Set<Path> scratchFilesInUse = new HashSet<>();
     private long filesCreated;
 
     BackupLocks(Path directory, String target) {
@@ -71,7 +71,7 @@ final class BackupLocks {
             }
         }
         Path file = directory.resolve(prefix + "@" + ++filesCreated + ".sqlite");
-        files.add(file);
+        scratchFilesInUse.add(file);
         return file;
     }
 
@@ -100,8 +100,8 @@ final class BackupLocks {
         boolean awaitScratchSpace() throws IOException {
             deleteFile();
             synchronized (BackupLocks.this) {
-                Set<Path> others = Set.copyOf(files);
-                await(() -> Collections.disjoint(files, others));
+                Set<Path> others = Set.copyOf(scratchFilesInUse);
+                await(() -> Collections.disjoint(scratchFilesInUse, others));
                 return !others.isEmpty();
             }
         }
@@ -113,7 +113,7 @@ final class BackupLocks {
                 }
             } finally {
                 synchronized (BackupLocks.this) {
-                    file.ifPresent(files::remove);
+                    file.ifPresent(scratchFilesInUse::remove);
                     BackupLocks.this.notifyAll();
                 }
             }

@@ -25,7 +25,7 @@ public record BackupName(long sequence, long term, long millis,
     /** A name has room for 18 digits of the term. */
     static final long MAX_TERM = 999_999_999_999_999_999L;
     private static final String ID = "([0-8][0-9]{18})-([0-9]{1,18})-([0-9]{1,18})";
-    private static final Pattern NAME = Pattern.compile(ID + "\\.(?:sqlite|after-" + ID + ")");
+    private static final Pattern NAME_PATTERN = Pattern.compile(ID + "\\.(?:sqlite|after-" + ID + ")");
     private static final Comparator<BackupName> ORDER = Comparator.comparingLong(BackupName::term)
             .thenComparingLong(BackupName::sequence).thenComparingLong(BackupName::millis);
 
@@ -35,7 +35,7 @@ public record BackupName(long sequence, long term, long millis,
 
     /** Parses a backup's name from its key, or returns empty for any other key. */
     public static Optional<BackupName> of(CloudKey key) {
-        Matcher name = NAME.matcher(key.value().substring(key.value().lastIndexOf('/') + 1));
+        Matcher name = NAME_PATTERN.matcher(key.value().substring(key.value().lastIndexOf('/') + 1));
         if (!name.matches()) {
             return Optional.empty();
         }

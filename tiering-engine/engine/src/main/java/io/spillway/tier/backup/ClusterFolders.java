@@ -17,14 +17,14 @@ import io.spillway.cluster.api.name.ClusterId;
 
 /** Every cluster that has owned a target keeps its packs, keys and backups there under its own ID. */
 public final class ClusterFolders {
-    private static final Pattern FOLDER = Pattern.compile("([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/.+");
+    private static final Pattern FOLDER_PATTERN = Pattern.compile("([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/.+");
     /** Only the first key of a folder is needed; the rest of a page passes over foreign objects. */
     private static final int PAGE_SIZE = 100;
 
     private ClusterFolders() {}
 
     public static Optional<ClusterId> of(CloudKey key) {
-        Matcher matcher = FOLDER.matcher(key.value());
+        Matcher matcher = FOLDER_PATTERN.matcher(key.value());
         return matcher.matches() ? Optional.of(new ClusterId(UUID.fromString(matcher.group(1)))) : Optional.empty();
     }
 

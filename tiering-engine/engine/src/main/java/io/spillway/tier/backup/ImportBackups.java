@@ -30,7 +30,7 @@ public final class ImportBackups {
     private final Candidates candidates;
     private final AlarmBook alarms;
     private final InstantSource clock;
-    private final TypedTable<Instant> owed;
+    private final TypedTable<Instant> owedBackups;
     /** The targets whose backup of the namespace shows a finished import as running, which a restore would resume. */
     private final Set<String> outdatedNamespaces = ConcurrentHashMap.newKeySet();
     @GuardedBy("this")
@@ -44,14 +44,14 @@ public final class ImportBackups {
         this.candidates = candidates;
         this.alarms = alarms;
         this.clock = clock;
-        this.owed = RowLayout.IMPORT_BACKUP.ofTime().in(state);
+        this.owedBackups = RowLayout.IMPORT_BACKUP.ofTime().in(state);
     }
 
     /** Records that the target needs a backup of the bucket. If this returns, {@link #endCommit} must follow. */
     public synchronized void beginCommit(ContainerRef bucket, Target target) throws ObjectStoreException {
         for (Target member : target.members()) {
-            if (!owed.contains(bucket + "/" + member.name())) {
-                owed.put(bucket + "/" + member.name(), clock.instant());
+            if (!owedBackups.contains(bucket + "/" + member.name())) {
+                owedBackups.put(bucket + "/" + member.name(), clock.instant());
             }
         }
         commitsBegun++;
@@ -63,7 +63,7 @@ public final class ImportBackups {
 
     /** Makes the backups that a bucket owes. The message of an {@link IOException} names the target. */
     public void backUp(ContainerRef bucket) throws ObjectStoreException, IOException {
-        for (String row : owed.ids()) {
+        for (String row : owedBackups.ids()) {
             if (row.startsWith(bucket + "/")) {
                 settle(row);
             }
@@ -80,7 +80,7 @@ public final class ImportBackups {
                 // No object depends on this backup, and the scheduled one makes up for it.
             }
         }
-        for (String row : owed.ids()) {
+        for (String row : owedBackups.ids()) {
             try {
                 settle(row);
             } catch (IOException _) {
@@ -109,10 +109,10 @@ public final class ImportBackups {
         synchronized (this) {
             // The backup may lack a pack whose commit overlapped it.
             if (commitsBegun == covered) {
-                owed.delete(row);
+                owedBackups.delete(row);
             }
         }
-        if (owed.ids().stream().noneMatch(other -> !other.equals(row) && other.endsWith("/" + target))) {
+        if (owedBackups.ids().stream().noneMatch(other -> !other.equals(row) && other.endsWith("/" + target))) {
             alarms.clear(alarm);
         }
     }

@@ -21,7 +21,7 @@ final class RemoteBackups {
     private final BackupMaker maker;
     private final Targets targets;
     private final Peers peers;
-    private final Peers.Service<BackupCalls> others;
+    private final Peers.Service<BackupCalls> otherNodes;
     /** The namespace backups, by target name. */
     private final Map<String, NamespaceBackup> namespaces = new ConcurrentHashMap<>();
 
@@ -34,14 +34,14 @@ final class RemoteBackups {
         this.maker = maker;
         this.targets = targets;
         this.peers = peers;
-        this.others = peers.register(BackupCalls.class, this::backUpForPeer);
+        this.otherNodes = peers.register(BackupCalls.class, this::backUpForPeer);
     }
 
     /** Asks the bucket's leader for a backup; returns empty if this node is that leader. */
     Optional<Backup> backUpBucketAtLeader(ContainerRef bucket, Target target) throws ObjectStoreException,
             CloudException {
         try {
-            return others.atLeader(bucket, node -> node.backUp(Optional.of(bucket), target.name()));
+            return otherNodes.atLeader(bucket, node -> node.backUp(Optional.of(bucket), target.name()));
         } catch (IOException e) {
             // A failing target ends a full backup; a failing group costs only its buckets.
             target.ownership().verify();
@@ -51,7 +51,7 @@ final class RemoteBackups {
 
     /** Asks the root's leader for a namespace backup; returns empty if this node is that leader. */
     Optional<Backup> backUpNamespaceAtLeader(Target target) throws IOException {
-        return others.atRoot(node -> node.backUp(Optional.empty(), target.name()));
+        return otherNodes.atRoot(node -> node.backUp(Optional.empty(), target.name()));
     }
 
     private Backup backUpForPeer(Optional<ContainerRef> bucket, String name) throws IOException {

@@ -31,7 +31,7 @@ public record StoredBackups(List<Entry> all) {
     /** The most objects that a restore of one bucket reads. */
     static final int MAX_CHAIN_LENGTH = 16;
     /** This matches the default grace period of unreferenced remote objects. */
-    private static final int DAYS = 7;
+    private static final int RETENTION_DAYS = 7;
     /** With the daily backups, these rules keep at most 40 chains, so that a file's backups fit one listing page. */
     private static final List<Thinning> THINNING = List.of(new Thinning(Duration.ofMinutes(10), 6),
             new Thinning(Duration.ofHours(1), 24));
@@ -78,7 +78,7 @@ public record StoredBackups(List<Entry> all) {
 
     /** How long deleted inline objects may stay in a chain's base, and then again in the replaced chain. */
     public static Duration retention(Duration eraseWithin) {
-        return Duration.ofDays(Math.clamp(eraseWithin.toDays() / 3, DAYS, MAX_BASE_AGE.toDays()));
+        return Duration.ofDays(Math.clamp(eraseWithin.toDays() / 3, RETENTION_DAYS, MAX_BASE_AGE.toDays()));
     }
 
     Optional<Entry> newest() {
@@ -130,8 +130,8 @@ public record StoredBackups(List<Entry> all) {
 
     /**
      * The older backups, except the last of each ten minutes for an hour, of each hour for a day, and of each of the
-     * last {@value #DAYS} days with one. The end of the previous chain stays too, and what any that stays builds on.
-     * Ages count from the newest backup, so a quiet bucket needs no requests.
+     * last {@value #RETENTION_DAYS} days with one. The end of the previous chain stays too, and what any that stays
+     * builds on. Ages count from the newest backup, so a quiet bucket needs no requests.
      *
      * @param horizon a backup that was replaced before this goes even in a quiet bucket: it has the bytes of deleted
      *     inline objects
@@ -153,7 +153,7 @@ public record StoredBackups(List<Entry> all) {
         List<ExactRef> replaced = new ArrayList<>();
         for (Entry entry : all) {
             if (entry.name.compareTo(newest) >= 0
-                    || recent.test(entry.name) && days.size() < DAYS && days.add(entry.name.day())
+                    || recent.test(entry.name) && days.size() < RETENTION_DAYS && days.add(entry.name.day())
                     || needed.contains(entry.name)) {
                 needed.add(entry.name);
                 entry.name.parent().ifPresent(needed::add);

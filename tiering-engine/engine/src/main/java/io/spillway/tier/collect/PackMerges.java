@@ -53,7 +53,7 @@ public final class PackMerges {
     private final TargetCircuitBreaker breaker;
     private final InstantSource clock;
     /** The ID of the last pack processed in each protected bucket. */
-    private final Map<ContainerRef, Long> cursors = new HashMap<>();
+    private final Map<ContainerRef, Long> lastPackByBucket = new HashMap<>();
 
     public PackMerges(ProtectedBuckets buckets, RemoteObjects objects, MovePipeline moves, BackupMaker backups,
             TargetCircuitBreaker breaker, InstantSource clock) {
@@ -67,7 +67,8 @@ public final class PackMerges {
 
     public synchronized void mergeSmallPacks() throws ObjectStoreException {
         List<ProtectedBuckets.Bucket> all = buckets.ledByThisNode(_ -> true);
-        cursors.keySet().retainAll(all.stream().map(bucket -> bucket.entry().ref()).collect(Collectors.toSet()));
+        lastPackByBucket.keySet()
+                .retainAll(all.stream().map(bucket -> bucket.entry().ref()).collect(Collectors.toSet()));
         for (ProtectedBuckets.Bucket bucket : all) {
             Target target = bucket.target();
             try {
@@ -88,7 +89,8 @@ public final class PackMerges {
             IOException {
         ContainerRef container = bucket.entry().ref();
         Target target = bucket.target();
-        List<Held> page = objects.page(container, cursors.getOrDefault(container, 0L), RemoteObjects.PAGE_SIZE);
+        List<Held> page = objects.page(container, lastPackByBucket.getOrDefault(container, 0L),
+                RemoteObjects.PAGE_SIZE);
         List<Held> small = page.stream().filter(pack -> isSmall(target, pack)).toList();
         List<Held> group = selectMergeGroup(target, small);
         if (group.size() >= MIN_PACKS_PER_MERGE || (group.size() > 1 && group.size() < small.size())) {
@@ -101,18 +103,18 @@ public final class PackMerges {
             target.ownership().verify();
             moves.merge(target, bucket.entry(), versionsByPack(container, group),
                     target.store().identity().isFolder() ? Long.MAX_VALUE : MAX_DOWNLOAD_BYTES);
-            cursors.put(container, group.getLast().id());
+            lastPackByBucket.put(container, group.getLast().id());
             if (bucket.protection().lock()) {
                 // The locks of the old packs run out, so the newest backup must not need them.
                 Instant _ = backups.renewBackup(container, target);
             }
         } else if (group.size() < small.size()) {
-            cursors.put(container, group.getLast().id());
+            lastPackByBucket.put(container, group.getLast().id());
         } else if (!page.isEmpty()) {
             // A few small packs among a page of large ones cost too little to wait for more.
             boolean waits = !small.isEmpty()
                     && (page.size() < RemoteObjects.PAGE_SIZE || !small.getFirst().equals(page.getFirst()));
-            cursors.put(container, waits ? small.getFirst().id() - 1 : page.getLast().id());
+            lastPackByBucket.put(container, waits ? small.getFirst().id() - 1 : page.getLast().id());
         }
     }
 

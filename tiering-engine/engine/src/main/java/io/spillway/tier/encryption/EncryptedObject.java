@@ -28,7 +28,7 @@ final class EncryptedObject {
     static final int HEADER_BYTES = 76;
 
     private static final long MAGIC = 0x5350_494c_4352_5950L; // SPILCRYP
-    private static final int FORMAT = 2;
+    private static final int FORMAT_VERSION = 2;
     /** The largest pack has this many sections. */
     private static final int MAX_SECTIONS = (2 << 20) + 1;
 
@@ -36,7 +36,7 @@ final class EncryptedObject {
     private final SecretKey key;
     private final Cipher cipher;
     /** The associated data: the object's name, then the section and the block number. */
-    private final ByteBuffer associated;
+    private final ByteBuffer associatedData;
 
     EncryptedObject(CloudKey name, SecretKey key) {
         try {
@@ -47,12 +47,12 @@ final class EncryptedObject {
         this.name = name;
         this.key = key;
         byte[] text = name.value().getBytes(StandardCharsets.UTF_8);
-        this.associated = ByteBuffer.allocate(text.length + Long.BYTES + Integer.BYTES).put(text);
+        this.associatedData = ByteBuffer.allocate(text.length + Long.BYTES + Integer.BYTES).put(text);
     }
 
     record Header(int sections, DataKey key) {
         byte[] encode() {
-            ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).putInt(FORMAT).putInt(sections)
+            ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).putInt(FORMAT_VERSION).putInt(sections)
                     .put(HexFormat.of().parseHex(key.id())).put(Base64.getUrlDecoder().decode(key.wrapped()));
             return header.putInt(crc(header.array())).array();
         }
@@ -61,7 +61,7 @@ final class EncryptedObject {
         static Optional<Header> decode(byte[] bytes) {
             try {
                 ByteBuffer header = ByteBuffer.wrap(bytes);
-                if (header.getLong() != MAGIC || header.getInt() != FORMAT) {
+                if (header.getLong() != MAGIC || header.getInt() != FORMAT_VERSION) {
                     return Optional.empty();
                 }
                 int sections = header.getInt();
@@ -166,7 +166,7 @@ final class EncryptedObject {
     private void initCipher(int mode, Block block) throws GeneralSecurityException {
         cipher.init(mode, key, new GCMParameterSpec(8 * Sections.TAG_BYTES,
                 ByteBuffer.allocate(12).putInt(0).putLong(block.offset()).array()));
-        cipher.updateAAD(associated.putLong(associated.position(), block.section())
-                .putInt(associated.position() + Long.BYTES, block.number()).array());
+        cipher.updateAAD(associatedData.putLong(associatedData.position(), block.section())
+                .putInt(associatedData.position() + Long.BYTES, block.number()).array());
     }
 }

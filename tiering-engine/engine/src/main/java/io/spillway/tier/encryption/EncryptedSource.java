@@ -25,7 +25,7 @@ public final class EncryptedSource implements CloudSource {
     /** The table has four bytes for the length of a section. */
     private static final int MAX_SECTION_BYTES = 1 << 30;
 
-    private final CloudSource clear;
+    private final CloudSource plaintext;
     private final CloudKey name;
     private final SecretKey key;
     private final byte[] headerAndTable;
@@ -33,16 +33,17 @@ public final class EncryptedSource implements CloudSource {
     /** The checksum is computed during the upload, because a separate encryption pass would cost as much again. */
     private final StretchedCrc32c crc32c;
 
-    private EncryptedSource(CloudKey name, CloudSource clear, int[] lengths, EncryptionKey account, DataKey wrapped)
+    private EncryptedSource(CloudKey name, CloudSource plaintext, int[] lengths, EncryptionKey account, DataKey wrapped)
             throws CloudException {
         this.name = name;
-        this.clear = clear;
+        this.plaintext = plaintext;
         this.key = ObjectKeys.unwrap(account, wrapped, name);
         this.headerAndTable = new EncryptedObject(name, key).encodeHeaderAndTable(wrapped, lengths);
         this.sections = EncryptedObject.sections(lengths);
         this.crc32c = new StretchedCrc32c(sections.end());
-        if (sections.length() != clear.length()) {
-            throw new IllegalArgumentException(name + " has " + clear.length() + " bytes, not " + sections.length());
+        if (sections.length() != plaintext.length()) {
+            throw new IllegalArgumentException(
+                    name + " has " + plaintext.length() + " bytes, not " + sections.length());
         }
     }
 
@@ -126,13 +127,14 @@ public final class EncryptedSource implements CloudSource {
         Encrypting(long offset) throws IOException {
             super(headerAndTable, sections, offset);
             reading = crc32c.readingFrom(offset);
-            in = clear.open(offset < headerAndTable.length ? 0 : sections.blockAtStoredOffset(offset).clearOffset());
+            in = plaintext
+                    .open(offset < headerAndTable.length ? 0 : sections.blockAtStoredOffset(offset).clearOffset());
         }
 
         @Override
         void produceBlock(Block block, byte[] into, int at) throws IOException {
             if (in.readNBytes(plain, 0, block.length()) < block.length()) {
-                throw new EOFException("the source ended before its length of " + clear.length() + " bytes");
+                throw new EOFException("the source ended before its length of " + plaintext.length() + " bytes");
             }
             object.encrypt(block, plain, 0, into, at);
         }

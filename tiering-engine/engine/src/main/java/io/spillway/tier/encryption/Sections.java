@@ -14,8 +14,8 @@ final class Sections {
     static final int TAG_BYTES = 16;
 
     /** The section boundaries in the plaintext and in the stored object. */
-    private final long[] clear;
-    private final long[] stored;
+    private final long[] plaintextBoundaries;
+    private final long[] storedBoundaries;
 
     /**
      * Lays out consecutive sections.
@@ -24,12 +24,13 @@ final class Sections {
      * @param lengths the plaintext lengths
      */
     Sections(long begin, int... lengths) {
-        clear = new long[lengths.length + 1];
-        stored = new long[lengths.length + 1];
-        stored[0] = begin;
+        plaintextBoundaries = new long[lengths.length + 1];
+        storedBoundaries = new long[lengths.length + 1];
+        storedBoundaries[0] = begin;
         for (int i = 0; i < lengths.length; i++) {
-            clear[i + 1] = clear[i] + lengths[i];
-            stored[i + 1] = stored[i] + lengths[i] + (long) TAG_BYTES * Math.ceilDiv(lengths[i], BLOCK_BYTES);
+            plaintextBoundaries[i + 1] = plaintextBoundaries[i] + lengths[i];
+            storedBoundaries[i + 1] = storedBoundaries[i] + lengths[i]
+                    + (long) TAG_BYTES * Math.ceilDiv(lengths[i], BLOCK_BYTES);
         }
     }
 
@@ -57,15 +58,15 @@ final class Sections {
 
     /** Returns the total plaintext length. */
     long length() {
-        return clear[clear.length - 1];
+        return plaintextBoundaries[plaintextBoundaries.length - 1];
     }
 
     long storedOffsetOf(int section) {
-        return stored[section];
+        return storedBoundaries[section];
     }
 
     long end() {
-        return stored[stored.length - 1];
+        return storedBoundaries[storedBoundaries.length - 1];
     }
 
     byte[] newPlaintextBuffer() {
@@ -77,13 +78,13 @@ final class Sections {
     }
 
     Block blockAtPlaintextOffset(long offset) {
-        int section = sectionIndexOf(clear, offset);
-        return block(section, (int) ((offset - clear[section]) / BLOCK_BYTES));
+        int section = sectionIndexOf(plaintextBoundaries, offset);
+        return block(section, (int) ((offset - plaintextBoundaries[section]) / BLOCK_BYTES));
     }
 
     Block blockAtStoredOffset(long offset) {
-        int section = sectionIndexOf(stored, offset);
-        return block(section, (int) ((offset - stored[section]) / (BLOCK_BYTES + TAG_BYTES)));
+        int section = sectionIndexOf(storedBoundaries, offset);
+        return block(section, (int) ((offset - storedBoundaries[section]) / (BLOCK_BYTES + TAG_BYTES)));
     }
 
     /** Returns the stored range that covers a plaintext range. */
@@ -93,8 +94,9 @@ final class Sections {
     }
 
     private Block block(int section, int number) {
-        long offset = clear[section] + (long) number * BLOCK_BYTES;
-        return new Block(stored[section], number, offset, (int) Math.min(BLOCK_BYTES, clear[section + 1] - offset));
+        long offset = plaintextBoundaries[section] + (long) number * BLOCK_BYTES;
+        return new Block(storedBoundaries[section], number, offset,
+                (int) Math.min(BLOCK_BYTES, plaintextBoundaries[section + 1] - offset));
     }
 
     private static int sectionIndexOf(long[] begins, long offset) {

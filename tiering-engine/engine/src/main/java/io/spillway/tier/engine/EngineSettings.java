@@ -49,7 +49,7 @@ public record EngineSettings(int parallelMoves, long rateUnderClientLoad, boolea
         return new Conditions.Upkeep(move.releaseGrace(), Expiry.UNDELETE_PERIOD, collect.grace(),
                 move.packs().compactionDelay(),
                 backupEvery, TargetWatch.CHECK_INTERVAL,
-                audit.every(), audit.requests(), audit.bytes(), inlineBytes, Optional.of(Timeline.HEARTBEAT),
+                audit.every(), audit.requests(), audit.bytes(), inlineBytes, Optional.of(Timeline.HEARTBEAT_INTERVAL),
                 BackupCheck.CHECK_INTERVAL);
     }
 }

@@ -56,9 +56,9 @@ final class GroupEngines {
     private final RecallJobs jobs;
     private final PlanNotices notices;
     private final TransitionScheduler transitions;
-    private final Runnable wake;
+    private final Runnable wakeEngine;
     private final Peers peers;
-    private final Peers.Service<EngineCalls> others;
+    private final Peers.Service<EngineCalls> otherNodes;
     private Set<Integer> ledGroups;
 
     enum Signal {
@@ -82,7 +82,7 @@ final class GroupEngines {
 
     GroupEngines(TieringPorts ports, AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal journal,
             BackupMaker backups, PressureRelief relief, TargetWatch watch, ArchiveRestores restores, RecallJobs jobs,
-            PlanNotices notices, TransitionScheduler transitions, Runnable wake) {
+            PlanNotices notices, TransitionScheduler transitions, Runnable wakeEngine) {
         this.ports = ports;
         this.alarms = alarms;
         this.breaker = breaker;
@@ -94,14 +94,14 @@ final class GroupEngines {
         this.jobs = jobs;
         this.notices = notices;
         this.transitions = transitions;
-        this.wake = wake;
+        this.wakeEngine = wakeEngine;
         this.peers = ports.node().leadership().peers();
         this.ledGroups = peers.ledGroups().keySet();
-        this.others = peers.register(EngineCalls.class, new Local());
+        this.otherNodes = peers.register(EngineCalls.class, new Local());
     }
 
     void signal(Signal signal) {
-        List<Boolean> _ = others.atOthers(node -> node.signal(signal));
+        List<Boolean> _ = otherNodes.atOthers(node -> node.signal(signal));
     }
 
     /** Follows changes of leadership and of recall jobs, and tells other leaders of new plans. For one thread. */
@@ -113,7 +113,7 @@ final class GroupEngines {
         }
         if (!ledGroups.containsAll(now)) {
             watch.requestCheck();
-            wake.run();
+            wakeEngine.run();
         }
         ledGroups = now;
         if (!peers.leadsAll()) {
@@ -124,7 +124,7 @@ final class GroupEngines {
                 .values()) {
             boolean urgent = buckets.stream().anyMatch(bucket -> plans.getOrDefault(bucket, false));
             try {
-                Optional<Boolean> _ = others.atLeader(buckets.getFirst(), node -> node.planned(buckets, urgent));
+                Optional<Boolean> _ = otherNodes.atLeader(buckets.getFirst(), node -> node.planned(buckets, urgent));
             } catch (IOException e) {
                 LOG.debug("Could not notify a leader of new moves; its next scan finds them", e);
             }
@@ -135,7 +135,8 @@ final class GroupEngines {
     boolean settle(String policy, Instant instant, Duration limit) throws ObjectStoreException, InterruptedException {
         Map<ContainerRef, Integer> homes = groupsOf(policy);
         var elsewhere = CompletableFuture.supplyAsync(
-                () -> others.atOthers(limit.plus(SETTLE_TIMEOUT_MARGIN), node -> node.settle(policy, instant, limit)),
+                () -> otherNodes.atOthers(limit.plus(SETTLE_TIMEOUT_MARGIN),
+                        node -> node.settle(policy, instant, limit)),
                 Thread::startVirtualThread);
         List<Optional<List<Integer>>> answers = new ArrayList<>(List.of(settleLed(policy, instant, limit)));
         answers.addAll(elsewhere.join());
@@ -174,7 +175,7 @@ final class GroupEngines {
 
     void releaseEarly(ContainerRef bucket, String prefix) throws ObjectStoreException, InterruptedException {
         try {
-            if (others.atLeader(bucket, node -> node.releaseEarly(bucket, prefix)).isEmpty()) {
+            if (otherNodes.atLeader(bucket, node -> node.releaseEarly(bucket, prefix)).isEmpty()) {
                 transitions.releaseEarly(bucket, prefix);
             }
         } catch (IOException e) {
@@ -183,7 +184,7 @@ final class GroupEngines {
     }
 
     long undeletedBytesOnOtherNodes() {
-        return others.atOthers(EngineCalls::undeleted).stream().mapToLong(Long::longValue).sum();
+        return otherNodes.atOthers(EngineCalls::undeleted).stream().mapToLong(Long::longValue).sum();
     }
 
     /** Returns the active alarms, one per subject. The root's leader includes those of the other leaders. */
@@ -191,7 +192,7 @@ final class GroupEngines {
         Map<String, Alarm> all = new LinkedHashMap<>();
         alarms.activeAlarms().forEach(alarm -> all.put(alarm.subject(), alarm));
         if (ports.node().leadership().isLeader()) {
-            others.atOthers(EngineCalls::alarms)
+            otherNodes.atOthers(EngineCalls::alarms)
                     .forEach(node -> node.forEach(alarm -> all.putIfAbsent(alarm.subject(), alarm)));
         }
         return List.copyOf(all.values());
@@ -214,7 +215,7 @@ final class GroupEngines {
                     watch.requestCheck();
                 }
             }
-            wake.run();
+            wakeEngine.run();
             return true;
         }
 

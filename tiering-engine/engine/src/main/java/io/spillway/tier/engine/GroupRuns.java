@@ -44,9 +44,9 @@ final class GroupRuns {
     private final Peers peers;
     private final RunningCopies copies;
     private final LongSupplier releasedElsewhere;
-    private final Runnable wake;
+    private final Runnable wakeEngine;
     private final BooleanSupplier closed;
-    private final Peers.Service<RunCalls> others;
+    private final Peers.Service<RunCalls> otherNodes;
 
     interface RunCalls {
         RunReport scan(Scan scan) throws IOException;
@@ -65,7 +65,7 @@ final class GroupRuns {
     }
 
     GroupRuns(TieringPorts ports, AlarmBook alarms, IntentJournal journal, PressureRelief relief, Spending spending,
-            ExpiryBrakeAlarms brakes, LongSupplier releasedElsewhere, Runnable wake,
+            ExpiryBrakeAlarms brakes, LongSupplier releasedElsewhere, Runnable wakeEngine,
             BooleanSupplier closed) {
         this.ports = ports;
         this.alarms = alarms;
@@ -77,10 +77,10 @@ final class GroupRuns {
         this.copies = new RunningCopies(journal,
                 bucket -> ports.policies().governingPolicy(bucket.account().value(), bucket.name().value())
                         .flatMap(version -> version.policy().protect().target()).isPresent());
-        this.wake = wake;
+        this.wakeEngine = wakeEngine;
         this.closed = closed;
         this.peers = ports.node().leadership().peers();
-        this.others = peers.register(RunCalls.class, scan -> peers.runForPeer(() -> serve(scan)));
+        this.otherNodes = peers.register(RunCalls.class, scan -> peers.runForPeer(() -> serve(scan)));
     }
 
     RunReport run(RunRequest request, RunControl course) throws ObjectStoreException {
@@ -115,7 +115,7 @@ final class GroupRuns {
     private RunReport scan(RunRequest request, ContainerEntry bucket, RunReport before, RunControl course)
             throws ObjectStoreException {
         try {
-            Optional<RunReport> report = others.atLeader(bucket.ref(),
+            Optional<RunReport> report = otherNodes.atLeader(bucket.ref(),
                     node -> node.scan(new Scan(request.policy().policy().name(),
                             request.policy().number(), request.instant(), request.reach(), bucket, before,
                             peers.rootTerm())));
@@ -161,7 +161,7 @@ final class GroupRuns {
         String goal = PressureRelief.shortfallAlarmSubject(request.policy().policy().name());
         pressed.describeShortfall(report).ifPresentOrElse(why -> alarms.raise(goal, why),
                 () -> alarms.clear(goal));
-        wake.run();
+        wakeEngine.run();
         return report;
     }
 }

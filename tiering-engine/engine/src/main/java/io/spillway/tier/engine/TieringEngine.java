@@ -123,7 +123,7 @@ public final class TieringEngine implements AutoCloseable {
     private final Auditor auditor;
     private final RecallRequests requests;
     private final RecallJobs jobs;
-    private final MoveThrottle clients;
+    private final MoveThrottle moveThrottle;
     private final RetentionKeeper retention;
     private final HistoryLocks locks;
     private final PackMerges merges;
@@ -135,7 +135,7 @@ public final class TieringEngine implements AutoCloseable {
     private final GroupRuns runs;
     private final Protector protector;
     private final DirectUploads directUploads;
-    private final Semaphore wake = new Semaphore(0);
+    private final Semaphore wakeSignal = new Semaphore(0);
     private final AtomicReference<Optional<Epoch>> epoch = new AtomicReference<>(Optional.empty());
     private volatile boolean closed;
     private List<PeriodicTask> tasks = List.of();
@@ -151,11 +151,11 @@ public final class TieringEngine implements AutoCloseable {
         Peers peers = node.leadership().peers();
         alarms = new AlarmBook(clock);
         breaker = new TargetCircuitBreaker(clock, alarms, node.leadership()::nodeLabel);
-        clients = MoveThrottle.unlessDisksFull(ports.store().inUse(), settings.rateUnderClientLoad(),
+        moveThrottle = MoveThrottle.unlessDisksFull(ports.store().inUse(), settings.rateUnderClientLoad(),
                 settings.adaptive(),
                 ports.store().pool().use(), System::nanoTime);
         var notices = new PlanNotices(peers);
-        journal = new IntentJournal(directory.transitions(), failpoints, tools.random(), clock, clients, notices);
+        journal = new IntentJournal(directory.transitions(), failpoints, tools.random(), clock, moveThrottle, notices);
         Path scratch = node.scratch().resolve("moves");
 
         var versions = new VersionStore(node.cluster(), directory.candidates(), directory.metachunks(),
@@ -163,9 +163,10 @@ public final class TieringEngine implements AutoCloseable {
         var gate = new PolicyGate(ports.policies(), directory.candidates(), ports.targets(), peers,
                 ports.store().pool(), clock);
         restores = new ArchiveRestores(ports.targets(), alarms, clock, directory.stateStore());
-        var reader = new SourceReader(versions, ports.targets(), breaker, restores, clients);
+        var reader = new SourceReader(versions, ports.targets(), breaker, restores, moveThrottle);
         var moves = new MovePipeline(new Admission(ports.targets(), breaker, settings.move().packs(), scratch), reader,
-                new Uploader(new Attempts(node.cluster(), node.leadership(), clock, tools.random()), journal, clients,
+                new Uploader(new Attempts(node.cluster(), node.leadership(), clock, tools.random()), journal,
+                        moveThrottle,
                         settings.move(), failpoints, directory.time()),
                 new Committer(journal, gate, settings.move(), directory.time()),
                 new RecallWriter(reader, journal, directory.levels(), node.leadership()::epoch, alarms, failpoints),
@@ -184,7 +185,7 @@ public final class TieringEngine implements AutoCloseable {
                 readability, former, versions, restores);
         jobs = new RecallJobs(
                 new RecallWalk(directory.candidates(), directory.transitions(), ports.policies(), readability),
-                new RequestedRecalls(requests, directory.transitions(), journal, gate, clock, wake::release),
+                new RequestedRecalls(requests, directory.transitions(), journal, gate, clock, wakeSignal::release),
                 moves.admission()::packLimits, name -> breaker.describeOutage(ports.targets(), name),
                 directory.levels(),
                 new JobRunner.Host(directory.stateStore(), node.leadership()::isLeader, clock), tools.random());
@@ -244,11 +245,11 @@ public final class TieringEngine implements AutoCloseable {
         transitions = new TransitionScheduler(ports.ledDirectory().transitions(), ports.directory().time(),
                 ports.node().leadership(), journal, moves, jobs,
                 new ReleaseWorkers(ports.targets(), releaser, relief, backups, breaker,
-                        wake::release),
-                new PendingRestores(restores, restores::hasArchiveClass, clock), gate, evacuator, clients, breaker,
-                settings.parallelMoves(), tools.movers(), wake::release);
+                        wakeSignal::release),
+                new PendingRestores(restores, restores::hasArchiveClass, clock), gate, evacuator, moveThrottle, breaker,
+                settings.parallelMoves(), tools.movers(), wakeSignal::release);
         engines = new GroupEngines(ports, alarms, breaker, journal, backups, relief, watch, restores, jobs, notices,
-                transitions, wake::release);
+                transitions, wakeSignal::release);
         directUploads = new DirectUploads(moves, new ImportBackups(backups, ports.targets(), directory.candidates(),
                 directory.stateStore(), alarms, tools.clock()), ports.targets());
         protector = new Protector(new ProtectionPorts(directory.history(), directory.queue(), directory.candidates(),
@@ -257,11 +258,11 @@ public final class TieringEngine implements AutoCloseable {
                 ports.store().chunks(), ports.store().pool(), ports.targets(), ports.policies(),
                 ports.node().leadership(),
                 journal,
-                backups, locks, breaker, alarms, tools.clock(), wake::release,
+                backups, locks, breaker, alarms, tools.clock(), wakeSignal::release,
                 readability),
                 transitions::start);
         runs = new GroupRuns(ports, alarms, journal, relief, spending, brakes, engines::undeletedBytesOnOtherNodes,
-                wake::release, () -> closed);
+                wakeSignal::release, () -> closed);
     }
 
     /** Begins to work in the background, recovery first. */
@@ -349,7 +350,7 @@ public final class TieringEngine implements AutoCloseable {
             throws ObjectStoreException {
         var answer = requests.recall(container, key,
                 new Cause.ByRequest(requestId, tools.clock().instant()), speed);
-        wake.release();
+        wakeSignal.release();
         return answer;
     }
 
@@ -422,13 +423,13 @@ public final class TieringEngine implements AutoCloseable {
 
     /** Returns the throttle that gives clients priority over moves. Client requests must be reported to it. */
     public MoveThrottle moveThrottle() {
-        return clients;
+        return moveThrottle;
     }
 
     /** Makes the engine check for work immediately. */
     public void wake() {
         engines.signal(GroupEngines.Signal.WAKE);
-        wake.release();
+        wakeSignal.release();
     }
 
     void startGarbageCollection() throws ObjectStoreException {
@@ -537,7 +538,7 @@ public final class TieringEngine implements AutoCloseable {
         engines.signal(GroupEngines.Signal.TARGETS_CHANGED);
         breaker.usedTargets().stream().filter(used -> TargetRecords.members(used).contains(target))
                 .forEach(breaker::retry);
-        wake.release();
+        wakeSignal.release();
     }
 
     public ExpiryBrakeAlarms brakes() {
@@ -642,7 +643,7 @@ public final class TieringEngine implements AutoCloseable {
         do {
             if (restores.pollRestores()) {
                 engines.signal(GroupEngines.Signal.RESTORED);
-                wake.release();
+                wakeSignal.release();
             }
         } while (!closed && restorePrefetcher.requestRestores());
         restores.expireCopies();
@@ -684,8 +685,8 @@ public final class TieringEngine implements AutoCloseable {
 
     /** Waits until the interval ends or new work is planned. */
     private void awaitWakeUp() throws InterruptedException {
-        if (wake.tryAcquire(settings.interval().toMillis(), TimeUnit.MILLISECONDS)) {
-            wake.drainPermits();
+        if (wakeSignal.tryAcquire(settings.interval().toMillis(), TimeUnit.MILLISECONDS)) {
+            wakeSignal.drainPermits();
         }
     }
 }

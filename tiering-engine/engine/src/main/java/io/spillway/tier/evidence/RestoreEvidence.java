@@ -39,7 +39,7 @@ public final class RestoreEvidence {
     private final BackupCheck check;
     /** Holds, for each target, when the backup began that this pass relies on. */
     private final Map<String, Instant> backedUp = new HashMap<>();
-    private final Cache<RemoteObject, Boolean> confirmed = Caffeine.newBuilder().maximumSize(MAX_CACHED_PACKS)
+    private final Cache<RemoteObject, Boolean> confirmedPacks = Caffeine.newBuilder().maximumSize(MAX_CACHED_PACKS)
             .expireAfterWrite(PACK_CHECK_LIFETIME).executor(Runnable::run).build();
 
     public RestoreEvidence(PackEvidence packs, BackupMaker backups, BackupCheck check) {
@@ -108,10 +108,10 @@ public final class RestoreEvidence {
     private Optional<CloudException> verify(Target target, Held pack) {
         RemoteObject object = pack.object();
         try {
-            if (confirmed.getIfPresent(object) == null) {
+            if (confirmedPacks.getIfPresent(object) == null) {
                 var _ = RemoteVerifier.reverify(target, object, pack.first(), packs.clock().instant());
                 RemoteVerifier.requireLastByte(target, target.exactRef(object), object.length());
-                confirmed.put(object, true);
+                confirmedPacks.put(object, true);
             }
             return Optional.empty();
         } catch (CloudException e) {

@@ -29,7 +29,7 @@ final class SegmentBuckets {
     private final Segments segments;
     private final ContainerEntry bucket;
     /** Maps each segment container's name to one manifest that uses it. The container may not exist yet. */
-    private final Map<String, Generation> examples = new LinkedHashMap<>();
+    private final Map<String, Generation> manifestBySegmentBucket = new LinkedHashMap<>();
     private Optional<Instant> since = Optional.empty();
     private Optional<ObjectKey> cursor = Optional.empty();
     private Instant passBegun = Instant.EPOCH;
@@ -52,7 +52,7 @@ final class SegmentBuckets {
     synchronized ScanResult find(long now, Readability readability) throws ObjectStoreException {
         Optional<String> incomplete = now == position ? Optional.empty() : scan(now, readability);
         Map<ContainerEntry, Generation> homes = new LinkedHashMap<>();
-        for (Map.Entry<String, Generation> example : examples.entrySet()) {
+        for (Map.Entry<String, Generation> example : manifestBySegmentBucket.entrySet()) {
             segments.bucketOf(bucket.account(), example.getKey())
                     .ifPresent(home -> homes.put(home, example.getValue()));
         }
@@ -73,13 +73,14 @@ final class SegmentBuckets {
                 if (System.nanoTime() - deadline > 0) {
                     return Optional.of("the segments of its large objects are still being located");
                 }
-                if (examples.size() > MAX_CONTAINERS) {
+                if (manifestBySegmentBucket.size() > MAX_CONTAINERS) {
                     return Optional
                             .of("its large objects have segments in more than " + MAX_CONTAINERS + " containers");
                 }
                 try {
-                    segments.listedSegments(bucket, version).forEach(segment -> examples.put(segment.container(),
-                            version));
+                    segments.listedSegments(bucket, version)
+                            .forEach(segment -> manifestBySegmentBucket.put(segment.container(),
+                                    version));
                 } catch (ObjectStoreException e) {
                     // A manifest that is lost itself is counted as such.
                     if (readability.findLosses(bucket, List.of(manifest)).isEmpty()) {
@@ -98,10 +99,10 @@ final class SegmentBuckets {
 
     /** Starts over if an example is no longer current, since its bucket may not be needed any more. */
     synchronized boolean resetIfOutdated() throws ObjectStoreException {
-        for (Generation example : examples.values()) {
+        for (Generation example : manifestBySegmentBucket.values()) {
             if (segments.candidates().current(bucket.ref(), example.key()).map(Candidate::generation)
                     .filter(example::equals).isEmpty()) {
-                examples.clear();
+                manifestBySegmentBucket.clear();
                 since = Optional.empty();
                 cursor = Optional.empty();
                 position = -1;

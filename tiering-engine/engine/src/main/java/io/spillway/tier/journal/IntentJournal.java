@@ -59,7 +59,7 @@ public final class IntentJournal {
     private final Failpoints failpoints;
     private final RandomGenerator random;
     private final InstantSource clock;
-    private final MoveThrottle clients;
+    private final MoveThrottle moveThrottle;
     private final PlanNotices notices;
     /** The number of planning calls per container since startup. */
     private final Map<ContainerRef, Long> planCounts = new ConcurrentHashMap<>();
@@ -67,18 +67,18 @@ public final class IntentJournal {
     private final Lock bulkLock = new ReentrantLock(/* fair= */ true);
 
     public IntentJournal(Transitions transitions, Failpoints failpoints, RandomGenerator random, InstantSource clock,
-            MoveThrottle clients) {
-        this(transitions, failpoints, random, clock, clients, new PlanNotices(Peers.NONE));
+            MoveThrottle moveThrottle) {
+        this(transitions, failpoints, random, clock, moveThrottle, new PlanNotices(Peers.NONE));
     }
 
     public IntentJournal(Transitions transitions, Failpoints failpoints, RandomGenerator random, InstantSource clock,
-            MoveThrottle clients, PlanNotices notices) {
+            MoveThrottle moveThrottle, PlanNotices notices) {
         this.notices = notices;
         this.transitions = transitions;
         this.failpoints = failpoints;
         this.random = random;
         this.clock = clock;
-        this.clients = clients;
+        this.moveThrottle = moveThrottle;
     }
 
     /** Plans an intent under a new id; empty as {@link Transitions#plan} says. */
@@ -176,7 +176,7 @@ public final class IntentJournal {
     public Set<IntentId> commitRecalls(List<Transitions.LocalCopy> copies) throws ObjectStoreException {
         Set<IntentId> recalled = new HashSet<>();
         // A user is waiting for the recall, so it takes no bulk lock and does not pause.
-        int size = clients.isThrottling() ? SMALL_BATCH_SIZE : SharedPack.MAX_INTENTS;
+        int size = moveThrottle.isThrottling() ? SMALL_BATCH_SIZE : SharedPack.MAX_INTENTS;
         for (var part : copies.stream().gather(Gatherers.windowFixed(size)).toList()) {
             failpoints.before(Step.RECALL);
             recalled.addAll(transitions.commitRecalls(part));
@@ -244,10 +244,10 @@ public final class IntentJournal {
     private int executeLocked(RangeCommand command, int from, int last) throws ObjectStoreException {
         bulkLock.lock();
         try {
-            int to = clients.isThrottling() ? Math.min(from + SMALL_BATCH_SIZE, last) : last;
+            int to = moveThrottle.isThrottling() ? Math.min(from + SMALL_BATCH_SIZE, last) : last;
             long begun = System.nanoTime();
             command.execute(from, to);
-            clients.pauseAfterStep(begun);
+            moveThrottle.pauseAfterStep(begun);
             return to;
         } finally {
             bulkLock.unlock();

@@ -26,16 +26,17 @@ import io.spillway.tier.targets.Target;
 
 /** Creates upload attempts. Each has a unique remote key, except in the native layout. */
 public final class Attempts {
-    private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("yyyy/MM/dd").withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter DAY_FORMAT = DateTimeFormatter.ofPattern("yyyy/MM/dd")
+            .withZone(ZoneOffset.UTC);
 
     private final ClusterId cluster;
-    private final BucketEpochs owner;
+    private final BucketEpochs bucketEpochs;
     private final Clock clock;
     private final RandomGenerator random;
 
-    public Attempts(ClusterId cluster, BucketEpochs owner, Clock clock, RandomGenerator random) {
+    public Attempts(ClusterId cluster, BucketEpochs bucketEpochs, Clock clock, RandomGenerator random) {
         this.cluster = cluster;
-        this.owner = owner;
+        this.bucketEpochs = bucketEpochs;
         this.clock = clock;
         this.random = random;
     }
@@ -53,19 +54,19 @@ public final class Attempts {
             throw new CloudException.Corrupt("the encryption key " + formerKey.get() + " was destroyed meanwhile");
         }
         return newPackAttempt(named, key, target,
-                random.nextInt(PackName.MIN_SHARED_NUMBER, Integer.MAX_VALUE), owner.epoch());
+                random.nextInt(PackName.MIN_SHARED_NUMBER, Integer.MAX_VALUE), bucketEpochs.epoch());
     }
 
     /** Creates the attempt of a mirror, which keeps the original's key. */
     Attempt forMirror(Target target, CloudKey key) {
-        return new Attempt(1, owner.epoch(), target.bucket(), target.bucketKey(key));
+        return new Attempt(1, bucketEpochs.epoch(), target.bucket(), target.bucketKey(key));
     }
 
     /** Creates the attempt of a single object, under its native name if the layout and the name allow it. */
     Attempt forSingleObject(Intent intent, Candidates.ContainerEntry container, Target target, Target.Layout layout,
             int number)
             throws CloudException, IOException, ObjectStoreException {
-        Epoch epoch = owner.epoch(container.ref());
+        Epoch epoch = bucketEpochs.epoch(container.ref());
         Optional<CloudKey> own = switch (layout) {
             case PACKS -> Optional.empty();
             case NATIVE -> new NativeName(container.name(), intent.generation().key()).cloudKey();
@@ -77,7 +78,7 @@ public final class Attempts {
 
     private Attempt newPackAttempt(IntentId named, Optional<EncryptionKey> key, Target target, int number,
             Epoch epoch) {
-        var name = new PackName(cluster.toString(), key.map(ObjectKeys::generate), DAY.format(clock.instant()),
+        var name = new PackName(cluster.toString(), key.map(ObjectKeys::generate), DAY_FORMAT.format(clock.instant()),
                 named.value(), number);
         return new Attempt(number, epoch, target.bucket(), target.bucketKey(name.key()));
     }

@@ -12,15 +12,15 @@ import io.spillway.tier.targets.Target;
  */
 final class OwnershipCache {
     /** The names and fingerprints of the verified targets. A read counts for the scan in which it began. */
-    private volatile Set<String> verified = ConcurrentHashMap.newKeySet();
+    private volatile Set<String> verifiedTargets = ConcurrentHashMap.newKeySet();
 
     void beginScan() {
-        verified = ConcurrentHashMap.newKeySet();
+        verifiedTargets = ConcurrentHashMap.newKeySet();
     }
 
     /** Verifies the target's ownership, unless that has succeeded in this scan. */
     void verify(Target target) throws CloudException {
-        Set<String> known = verified;
+        Set<String> known = verifiedTargets;
         if (!known.contains(cacheKey(target))) {
             target.ownership().verify();
             known.add(cacheKey(target));
@@ -29,7 +29,7 @@ final class OwnershipCache {
 
     /** Drops the cached result, because a failed target may come back as different storage. */
     void invalidate(Target target) {
-        verified.remove(cacheKey(target));
+        verifiedTargets.remove(cacheKey(target));
     }
 
     private static String cacheKey(Target target) {

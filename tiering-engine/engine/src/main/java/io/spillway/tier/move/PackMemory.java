@@ -26,8 +26,8 @@ final class PackMemory {
 
     private final long capacity;
     private final long minReservation;
-    private final Path scratch;
-    private final LongSupplier nanos;
+    private final Path scratchPath;
+    private final LongSupplier nanoClock;
     @GuardedBy("this")
     private final Map<String, Integer> batchesByRoute = new HashMap<>();
     @GuardedBy("this")
@@ -39,12 +39,12 @@ final class PackMemory {
     @GuardedBy("this")
     private long lastChangeNanos;
 
-    PackMemory(long capacity, int maxBatches, Path scratch, LongSupplier nanos) {
+    PackMemory(long capacity, int maxBatches, Path scratchPath, LongSupplier nanoClock) {
         this.capacity = capacity;
         this.minReservation = capacity / maxBatches;
-        this.scratch = scratch;
-        this.nanos = nanos;
-        this.lastChangeNanos = nanos.getAsLong();
+        this.scratchPath = scratchPath;
+        this.nanoClock = nanoClock;
+        this.lastChangeNanos = nanoClock.getAsLong();
     }
 
     /** Returns a reservation that takes no memory until it is acquired. */
@@ -77,7 +77,7 @@ final class PackMemory {
 
         /** Allocates a buffer that needs no reservation, since a long line needs many. A folder needs none. */
         Optional<PackBuffer> allocateSpare(Target target, long size) {
-            return target.store().line().flatMap(_ -> PackBuffer.withinBudget(scratch, size));
+            return target.store().line().flatMap(_ -> PackBuffer.withinBudget(scratchPath, size));
         }
 
         @Override
@@ -99,14 +99,14 @@ final class PackMemory {
     private synchronized long awaitMemory(String route, long bytes) {
         boolean interrupted = false;
         while (true) {
-            long untilStall = STALL_TIMEOUT.toNanos() - (nanos.getAsLong() - lastChangeNanos);
+            long untilStall = STALL_TIMEOUT.toNanos() - (nanoClock.getAsLong() - lastChangeNanos);
             boolean idleRoute = !batchesByRoute.containsKey(route);
             boolean fits = reserved + bytes <= capacity && (idleRoute || !failedRoutes.contains(route));
             if (fits || idleRoute && !overdrawn && untilStall <= 0) {
                 batchesByRoute.merge(route, 1, Integer::sum);
                 if (fits) {
                     reserved += bytes;
-                    lastChangeNanos = nanos.getAsLong();
+                    lastChangeNanos = nanoClock.getAsLong();
                 } else {
                     overdrawn = true;
                 }
@@ -127,7 +127,7 @@ final class PackMemory {
         batchesByRoute.computeIfPresent(route, (_, batches) -> batches == 1 ? null : batches - 1);
         if (bytes > 0) {
             reserved -= bytes;
-            lastChangeNanos = nanos.getAsLong();
+            lastChangeNanos = nanoClock.getAsLong();
         } else {
             overdrawn = false;
         }

@@ -44,9 +44,9 @@ import io.spillway.tier.pack.PackIdentity;
 public record RecallWriter(SourceReader reader, IntentJournal journal, FormatLevels levels, Supplier<Epoch> owner,
         AlarmBook alarms, Failpoints failpoints) {
     /** The stored reason of a recall that a user has cancelled. */
-    public static final String CANCELLED = "the recall was cancelled";
+    public static final String CANCELLED_REASON = "the recall was cancelled";
     /** The stored reason of a recall that was interrupted and planned again. */
-    private static final String INTERRUPTED = "cut short while its bytes were brought back";
+    private static final String INTERRUPTED_REASON = "cut short while its bytes were brought back";
     /** Inline objects wait on the heap for their commit; this many take 8 MiB at most. */
     private static final int OBJECTS_PER_COMMIT = 512;
 
@@ -54,7 +54,9 @@ public record RecallWriter(SourceReader reader, IntentJournal journal, FormatLev
     public static Optional<String> failureReason(Intent intent) {
         return intent.movement() instanceof Movement.Recall
                 && intent.state() instanceof TransitionState.Abandoned(String reason)
-                && !List.of(INTERRUPTED, CANCELLED).contains(reason) ? Optional.of(reason) : Optional.empty();
+                && !List.of(INTERRUPTED_REASON, CANCELLED_REASON).contains(reason)
+                        ? Optional.of(reason)
+                        : Optional.empty();
     }
 
     /** Recalls small objects, and returns the intents that need no attention of their own. */
@@ -119,7 +121,7 @@ public record RecallWriter(SourceReader reader, IntentJournal journal, FormatLev
                 writeInSteps(container, intent, versions.content(container, intent.generation()));
             case Fetching interrupted -> {
                 // Abandoning the intent makes the chunks of its write garbage.
-                Advance _ = journal.advance(Step.ABANDON, intent, interrupted.abandon(INTERRUPTED));
+                Advance _ = journal.advance(Step.ABANDON, intent, interrupted.abandon(INTERRUPTED_REASON));
                 journal.plan(intent.container(), intent.generation(), intent.cause(), intent.movement());
                 yield new MoveResult.Finished(intent);
             }

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 final class ResumableUpload {
     private static final Logger LOG = LoggerFactory.getLogger(ResumableUpload.class);
     /** S3's version ID of an object that the next write replaces, in a bucket whose versioning is suspended. */
-    private static final String UNVERSIONED = "null";
+    private static final String NULL_VERSION_ID = "null";
 
     private final Uploader uploader;
     private final Committer committer;
@@ -179,7 +179,7 @@ final class ResumableUpload {
     }
 
     private static boolean survivesNextWrite(StoredObject stored) {
-        return !NativeName.isNative(stored.key()) || !stored.version().orElse(UNVERSIONED).equals(UNVERSIONED);
+        return !NativeName.isNative(stored.key()) || !stored.version().orElse(NULL_VERSION_ID).equals(NULL_VERSION_ID);
     }
 
     private void recordUploaded(StoredObject stored, UploadSource.Encoded encoded)

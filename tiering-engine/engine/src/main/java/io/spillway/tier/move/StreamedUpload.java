@@ -31,16 +31,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamedUpload {
     private final Uploader uploader;
-    private final Path scratch;
+    private final Path scratchPath;
     private final Target target;
     private final DirectObject.Content source;
     private volatile Instant deadline = Instant.MAX;
     /** A connector may wrap this failure of the source, or take it for one of the target. */
     private volatile @Nullable IOException sourceFailure;
 
-    StreamedUpload(Uploader uploader, Path scratch, Target target, DirectObject.Content source) {
+    StreamedUpload(Uploader uploader, Path scratchPath, Target target, DirectObject.Content source) {
         this.uploader = uploader;
-        this.scratch = scratch;
+        this.scratchPath = scratchPath;
         this.target = target;
         this.source = source;
     }
@@ -49,7 +49,7 @@ final class StreamedUpload {
             throws ObjectStoreException, CloudException, IOException {
         CloudKey key = target.cloudKey(attempt.remoteKey());
         Optional<CompressedVersion> compressed = target.compression().isOn()
-                ? CompressedVersion.of(scratch, uncompressed, source::open)
+                ? CompressedVersion.of(scratchPath, uncompressed, source::open)
                 : Optional.empty();
         try (Spool spool = compressed.map(CompressedVersion::bytes).orElse(null)) {
             PackLayout layout = compressed.map(CompressedVersion::layout).orElse(uncompressed);

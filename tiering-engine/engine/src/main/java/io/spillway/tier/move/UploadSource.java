@@ -39,7 +39,7 @@ final class UploadSource implements AutoCloseable {
 
     private final VersionStore versions;
     private final Uploader uploader;
-    private final Path scratch;
+    private final Path scratchPath;
     private final Target target;
     private final ContainerEntry container;
     private final Intent intent;
@@ -51,11 +51,11 @@ final class UploadSource implements AutoCloseable {
     /** The bytes of an attempt, before encryption and as the target stores them. */
     record Encoded(Attempt attempt, CloudSource clear, PackLayout layout, CloudSource stored) {}
 
-    UploadSource(VersionStore versions, Uploader uploader, Path scratch, Target target, ContainerEntry container,
+    UploadSource(VersionStore versions, Uploader uploader, Path scratchPath, Target target, ContainerEntry container,
             Intent intent, PackLayout uncompressed) {
         this.versions = versions;
         this.uploader = uploader;
-        this.scratch = scratch;
+        this.scratchPath = scratchPath;
         this.target = target;
         this.container = container;
         this.intent = intent;
@@ -135,7 +135,7 @@ final class UploadSource implements AutoCloseable {
     private CloudSource readFromStore(CloudKey key) throws IOException {
         Generation version = intent.generation();
         Optional<Spool> downloaded = ((Movement.Tier) intent.movement()).from().isPresent()
-                ? Spool.of(scratch, uploader.throttle(versions.content(container, version)), version.length())
+                ? Spool.of(scratchPath, uploader.throttle(versions.content(container, version)), version.length())
                 : Optional.empty();
         PackContent content = uploader.throttle(downloaded.isPresent()
                 ? replaceSpool(downloaded.get())
@@ -145,7 +145,7 @@ final class UploadSource implements AutoCloseable {
         }
         Optional<CompressedVersion> compressed = target.compression().isOn()
                 && uncompressed.entries().size() <= MAX_COMPRESSED_METACHUNKS
-                        ? CompressedVersion.of(scratch, uncompressed, content)
+                        ? CompressedVersion.of(scratchPath, uncompressed, content)
                         : Optional.empty();
         return compressed.isEmpty()
                 ? Target.plaintextPack(key, uncompressed, content)

@@ -35,7 +35,7 @@ import io.spillway.tier.pack.PackIdentity;
 /** Looks up and opens the object versions that the pipeline moves, wherever their data is. */
 public record VersionStore(ClusterId cluster, Candidates candidates, Metachunks metachunks, ObjectReader objects,
         LocalChunks chunks) {
-    private static final Principal TIERING = new Principal.SystemPrincipal("tiering");
+    private static final Principal TIERING_PRINCIPAL = new Principal.SystemPrincipal("tiering");
 
     /** Returns the identity of each metachunk of a version, or none if the version is gone. */
     List<PackIdentity> packIdentityOf(ContainerEntry container, Generation version) throws ObjectStoreException {
@@ -60,7 +60,7 @@ public record VersionStore(ClusterId cluster, Candidates candidates, Metachunks 
 
     /** Reads a version as clients do, which skips damaged replicas and reports them. */
     PackContent content(ContainerEntry container, Generation version) {
-        return offset -> openStream(TIERING, container, version, offset);
+        return offset -> openStream(TIERING_PRINCIPAL, container, version, offset);
     }
 
     /** Reads a version for the parts of an upload, each of which would discard what was fetched ahead for it. */

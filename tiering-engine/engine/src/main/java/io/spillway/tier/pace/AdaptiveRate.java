@@ -41,17 +41,17 @@ public final class AdaptiveRate {
     private static final double UNTHROTTLED_RATE = 1 << 30;
     private static final double CAUTIOUS_RISE = 1.25;
 
-    private static final long WINDOW = Duration.ofSeconds(1).toNanos();
+    private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
     /** What a move wrote keeps the disk busy for about this long. */
     private static final long DISK_SETTLE_NANOS = Duration.ofMillis(500).toNanos();
     /** Pauses to measure cost moves a tenth of their time. */
-    private static final long PAUSE = Duration.ofSeconds(3).toNanos();
+    private static final long MEASURING_PAUSE_NANOS = Duration.ofSeconds(3).toNanos();
     private static final long PAUSE_EVERY = Duration.ofSeconds(30).toNanos();
     /** After this long without a request, any active clients use other nodes, so their latency is unknown. */
     private static final long IDLE_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
-    private final double initial;
-    private final LongSupplier nanos;
+    private final double initialRate;
+    private final LongSupplier nanoClock;
     private final Map<Kind, LatencyBudget> latencyBudgets = new EnumMap<>(Kind.class);
     private double rate;
     /** The rate doubles until clients are slowed for the first time. */
@@ -90,14 +90,14 @@ public final class AdaptiveRate {
     }
 
     /**
-     * @param initial bytes a second at first, and while the clients' latency is not known
-     * @param nanos a monotonic clock
+     * @param initialRate bytes a second at first, and while the clients' latency is not known
+     * @param nanoClock a monotonic clock
      */
-    public AdaptiveRate(long initial, LongSupplier nanos) {
-        this.initial = (double) initial;
-        this.rate = (double) initial;
-        this.nanos = nanos;
-        this.windowBegin = nanos.getAsLong();
+    public AdaptiveRate(long initialRate, LongSupplier nanoClock) {
+        this.initialRate = (double) initialRate;
+        this.rate = (double) initialRate;
+        this.nanoClock = nanoClock;
+        this.windowBegin = nanoClock.getAsLong();
         this.lastWork = windowBegin - PAUSE_EVERY;
         this.lastMoveDemand = lastWork;
         this.lastRequest = lastWork;
@@ -115,7 +115,7 @@ public final class AdaptiveRate {
             lastQuiet = now;
         }
         // The time between two packs counts too: clients judge all their requests together.
-        if (now - lastMoveDemand < WINDOW) {
+        if (now - lastMoveDemand < WINDOW_NANOS) {
             budget.requests++;
             budget.slowRequests += took > budget.limit ? 1 : 0;
         }
@@ -135,7 +135,7 @@ public final class AdaptiveRate {
     public synchronized double bytesPerSecond() {
         long now = advance();
         return now - lastRequest > IDLE_TIMEOUT_NANOS
-                ? initial
+                ? initialRate
                 : rate >= UNTHROTTLED_RATE
                         ? Double.POSITIVE_INFINITY
                         : rate;
@@ -148,8 +148,8 @@ public final class AdaptiveRate {
     }
 
     private long advance() {
-        long now = nanos.getAsLong();
-        if (now - windowBegin >= WINDOW) {
+        long now = nanoClock.getAsLong();
+        if (now - windowBegin >= WINDOW_NANOS) {
             adjustRate(now);
             windowBegin = now;
             bytesInWindow = 0;
@@ -166,7 +166,7 @@ public final class AdaptiveRate {
         }
         if (now - lastMoveDemand > IDLE_TIMEOUT_NANOS) {
             // After an idle period the load may differ, so restart with doubling, as TCP does.
-            rate = Math.max(rate, initial);
+            rate = Math.max(rate, initialRate);
             growthFactor = 2;
         }
         if (now - lastRequest > IDLE_TIMEOUT_NANOS || lastWork - windowBegin < 0) {
@@ -181,7 +181,7 @@ public final class AdaptiveRate {
             rate = Math.min(UNTHROTTLED_RATE, rate * growthFactor);
         }
         if (now - lastQuiet >= PAUSE_EVERY && now - pauseEnd >= PAUSE_EVERY) {
-            pauseEnd = now + PAUSE;
+            pauseEnd = now + MEASURING_PAUSE_NANOS;
         }
     }
 }

@@ -46,8 +46,8 @@ public final class MoveThrottle {
     private final BooleanSupplier inUse;
     private final long perSecond;
     private final Optional<AdaptiveRate> adaptiveRate;
-    private final RateLimiter packs;
-    private final RateLimiter streams;
+    private final RateLimiter packLimiter;
+    private final RateLimiter streamLimiter;
 
     /**
      * @param inUse whether clients are active
@@ -61,8 +61,8 @@ public final class MoveThrottle {
         this.inUse = inUse;
         this.perSecond = perSecond;
         this.adaptiveRate = adaptiveRate;
-        this.packs = new RateLimiter(this::rate, Duration.ZERO, Ticker.SYSTEM);
-        this.streams = new RateLimiter(() -> Math.max(MIN_STREAMING_RATE, STREAMING_RATE_FACTOR * rate()),
+        this.packLimiter = new RateLimiter(this::rate, Duration.ZERO, Ticker.SYSTEM);
+        this.streamLimiter = new RateLimiter(() -> Math.max(MIN_STREAMING_RATE, STREAMING_RATE_FACTOR * rate()),
                 Duration.ZERO, Ticker.SYSTEM);
     }
 
@@ -104,18 +104,19 @@ public final class MoveThrottle {
         }
         double reservation = perSecond == 0
                 ? 0
-                : packs.reserve((double) (isPack
+                : packLimiter.reserve((double) (isPack
                         ? bytes
                         : Math.clamp(bytes / STREAMING_RATE_FACTOR, Math.min(bytes, STEP_BYTES),
                                 MAX_RESERVATION_BYTES)));
-        while ((perSecond == 0 || packs.nanosUntil(reservation) > 0) && isThrottling() && !isCancelled.getAsBoolean()) {
+        while ((perSecond == 0 || packLimiter.nanosUntil(reservation) > 0) && isThrottling()
+                && !isCancelled.getAsBoolean()) {
             adaptiveRate.ifPresent(AdaptiveRate::recordWaitingMove);
             try (var _ = Work.waitFor(Wait.CLIENTS)) {
                 TimeUnit.NANOSECONDS
                         .sleep(perSecond == 0
                                 ? POLL_INTERVAL.toNanos()
                                 : Math.min(POLL_INTERVAL.toNanos(),
-                                        packs.nanosUntil(reservation)));
+                                        packLimiter.nanosUntil(reservation)));
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return;
@@ -144,7 +145,7 @@ public final class MoveThrottle {
         boolean throttling = inUse.getAsBoolean() && Double.isFinite(rate());
         if (!throttling) {
             // Clear the reservations, so that packs that start early do not delay later ones.
-            packs.clear();
+            packLimiter.clear();
         }
         return throttling;
     }
@@ -182,7 +183,7 @@ public final class MoveThrottle {
                     if (System.nanoTime() - end < 0) {
                         pauseToMeasure();
                         if (isThrottling()) {
-                            yieldFor(streams.nanosUntil(streams.reserve(read)));
+                            yieldFor(streamLimiter.nanosUntil(streamLimiter.reserve(read)));
                         }
                     }
                     adaptiveRate.ifPresent(rate -> rate.recordMovedBytes(read));

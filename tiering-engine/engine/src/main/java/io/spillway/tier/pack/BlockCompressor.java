@@ -9,11 +9,11 @@ import com.github.luben.zstd.util.ZstdVersion;
 /** Compresses blocks with Zstandard, and leaves incompressible ones unchanged. Not thread-safe. */
 public final class BlockCompressor implements AutoCloseable {
     /** Higher levels take at least twice as long, and save less than a further tenth. */
-    private static final int LEVEL = 1;
+    private static final int COMPRESSION_LEVEL = 1;
     /** Compression must save a sixteenth, because decompression also takes time. */
     private static final int MIN_SAVING_DIVISOR = 16;
 
-    private final ZstdCompressCtx zstd = new ZstdCompressCtx().setLevel(LEVEL);
+    private final ZstdCompressCtx zstd = new ZstdCompressCtx().setLevel(COMPRESSION_LEVEL);
     private byte[] frame = new byte[0];
 
     /** Returns the compressed block, or the input if it barely shrinks. The next call overwrites the result. */
@@ -30,7 +30,7 @@ public final class BlockCompressor implements AutoCloseable {
 
     /** Identifies the library version and level, since others may compress the same block differently. */
     static String version() {
-        return ZstdVersion.VERSION + " " + LEVEL;
+        return ZstdVersion.VERSION + " " + COMPRESSION_LEVEL;
     }
 
     public static boolean savesEnough(long length, long compressed) {

@@ -9,11 +9,11 @@ import java.nio.ByteBuffer;
 public final class BlockTable {
     private final long length;
     /** The block boundaries; empty if the metachunk is not compressed. */
-    private final int[] starts;
+    private final int[] blockOffsets;
 
-    private BlockTable(long length, int[] starts) {
+    private BlockTable(long length, int[] blockOffsets) {
         this.length = length;
-        this.starts = starts;
+        this.blockOffsets = blockOffsets;
     }
 
     /** Returns the size of a compressed metachunk's length table; 0 for a single block. */
@@ -35,18 +35,19 @@ public final class BlockTable {
         }
         BlockTable table = new BlockTable(length, new int[PackFormat.blockCount(length) + 1]);
         ByteBuffer each = ByteBuffer.wrap(lengths);
-        table.starts[0] = lengths.length;
+        table.blockOffsets[0] = lengths.length;
         for (int block = 0; block < table.blocks(); block++) {
             long frame = lengths.length == 0 ? stored : Integer.toUnsignedLong(each.getInt());
-            if (frame == 0 || frame > table.length(block) || table.starts[block] + frame > stored) {
+            if (frame == 0 || frame > table.length(block) || table.blockOffsets[block] + frame > stored) {
                 throw new MalformedPackException(
                         "block " + block + " of a compressed metachunk cannot take " + frame + " bytes");
             }
-            table.starts[block + 1] = table.starts[block] + (int) frame;
+            table.blockOffsets[block + 1] = table.blockOffsets[block] + (int) frame;
         }
-        if (stored != paddedLength(length, table.starts[table.blocks()])) {
-            throw new MalformedPackException("the blocks of a compressed metachunk take " + table.starts[table.blocks()]
-                    + " bytes, and not " + stored);
+        if (stored != paddedLength(length, table.blockOffsets[table.blocks()])) {
+            throw new MalformedPackException(
+                    "the blocks of a compressed metachunk take " + table.blockOffsets[table.blocks()]
+                            + " bytes, and not " + stored);
         }
         return table;
     }
@@ -70,7 +71,7 @@ public final class BlockTable {
 
     /** Returns a block's stored offset. The index after the last block gives the end. */
     public long start(int block) {
-        return starts.length == 0 ? Math.min(length, (long) block * Pack.BLOCK_BYTES) : starts[block];
+        return blockOffsets.length == 0 ? Math.min(length, (long) block * Pack.BLOCK_BYTES) : blockOffsets[block];
     }
 
     public int storedLength(int block) {

@@ -17,7 +17,7 @@ import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 public final class CompressedFile {
     private static final byte[] MAGIC = {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd};
     /** Most of what is left of a metadata backup are random ids and digests, so higher levels gain little. */
-    private static final int LEVEL = 3;
+    private static final int COMPRESSION_LEVEL = 3;
     /** Space that stays free for the log and for deletes, which share the disk. */
     private static final long RESERVED_FREE_BYTES = 256 << 20;
 
@@ -31,7 +31,7 @@ public final class CompressedFile {
         Path next = file.resolveSibling(file.getFileName() + ".zst");
         try {
             try (OutputStream stored = Files.newOutputStream(next);
-                    OutputStream out = new ZstdOutputStreamNoFinalizer(stored, LEVEL).setChecksum(true)) {
+                    OutputStream out = new ZstdOutputStreamNoFinalizer(stored, COMPRESSION_LEVEL).setChecksum(true)) {
                 Files.copy(file, out);
             } catch (IOException _) {
                 // The disk has filled meanwhile. Releases wait for this backup, and the plain file serves as well.

@@ -38,7 +38,7 @@ final class PlanSums {
     private static final int MAX_EXAMPLES = 3;
 
     private final Optional<PolicyVersion> newPolicyVersion;
-    private final SiteReplicaVerifier copies;
+    private final SiteReplicaVerifier siteReplicas;
     private final Instant instant;
     private final Map<String, RuleEffect> rules = new LinkedHashMap<>();
     private final Map<String, Amount> waiting = new HashMap<>();
@@ -67,9 +67,9 @@ final class PlanSums {
         }
     }
 
-    PlanSums(Optional<PolicyVersion> newPolicyVersion, SiteReplicaVerifier copies, Instant instant) {
+    PlanSums(Optional<PolicyVersion> newPolicyVersion, SiteReplicaVerifier siteReplicas, Instant instant) {
         this.newPolicyVersion = newPolicyVersion;
-        this.copies = copies;
+        this.siteReplicas = siteReplicas;
         this.instant = instant;
         this.notices = newPolicyVersion.map(version -> new RuleNotices(version.policy(), instant));
         newPolicyVersion.ifPresent(
@@ -158,7 +158,8 @@ final class PlanSums {
     /** Ends a bucket, and predicts the deletion brake assuming no recent expiries. Noncurrent versions count first. */
     void endBucket(ContainerEntry container) {
         expiringBySite.forEach((site, due) -> {
-            if (copies.verifyReplicas(site, container.ref(), List.of(), 0) instanceof Answer.Wait(String reason)) {
+            if (siteReplicas.verifyReplicas(site, container.ref(), List.of(),
+                    0) instanceof Answer.Wait(String reason)) {
                 unreplicatedObjects.add(new UnreplicatedObjects(container.name(), due.objects(), reason));
             } else {
                 expiring = expiring.plus(due);

@@ -30,16 +30,16 @@ final class CopyMigration {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final ProtectionPorts ports;
-    private final ProtectedBucket.CopyStarter moves;
+    private final ProtectedBucket.CopyStarter copyStarter;
     private final ContainerEntry bucket;
     /** The copies of one page that are under way. */
     private final Deque<Intent> pending = new ArrayDeque<>();
     private String fingerprint = "";
     private Optional<KeptVersions> cursor = Optional.empty();
 
-    CopyMigration(ProtectionPorts ports, ProtectedBucket.CopyStarter moves, ContainerEntry bucket) {
+    CopyMigration(ProtectionPorts ports, ProtectedBucket.CopyStarter copyStarter, ContainerEntry bucket) {
         this.ports = ports;
-        this.moves = moves;
+        this.copyStarter = copyStarter;
         this.bucket = bucket;
     }
 
@@ -85,7 +85,7 @@ final class CopyMigration {
             pending.addAll(ports.journal().plan(bucket.ref(), intact,
                     new Intent.Cause.ByRequest(Intent.Cause.ByRequest.FIRST_COPY, now.truncatedTo(ChronoUnit.HOURS)),
                     Movement.Tier.protectionCopy(target.name(), target.fingerprint(), target.storageClass())));
-            moves.start(List.copyOf(pending), limit);
+            copyStarter.start(List.copyOf(pending), limit);
             ports.wake().run();
         }
         cursor = cursor.orElseThrow().cursorAfter(page);

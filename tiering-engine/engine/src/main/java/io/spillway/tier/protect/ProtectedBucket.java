@@ -64,7 +64,7 @@ public final class ProtectedBucket {
 
     private final ProtectionPorts ports;
     private final ProtectionQueue queue;
-    private final CopyStarter moves;
+    private final CopyStarter copyStarter;
     private final NamespaceBackup namespace;
     private final ContainerEntry bucket;
     private final ProtectionAlarms alarms;
@@ -72,7 +72,7 @@ public final class ProtectedBucket {
     private final CopyMigration migration;
     private final AtomicBoolean running = new AtomicBoolean();
     /** Held while copies are planned and started, so that newer writes do not take the slots of older ones. */
-    private final Semaphore starting = new Semaphore(1);
+    private final Semaphore copyStartLock = new Semaphore(1);
     private long nextUploadCheckNanos = System.nanoTime();
     private volatile PolicyVersion policy;
     private volatile boolean frozen;
@@ -99,16 +99,16 @@ public final class ProtectedBucket {
         void backUpTo(Target target) throws ObjectStoreException, CloudException, IOException;
     }
 
-    ProtectedBucket(ProtectionPorts ports, CopyStarter moves, NamespaceBackup namespace, ContainerEntry bucket,
+    ProtectedBucket(ProtectionPorts ports, CopyStarter copyStarter, NamespaceBackup namespace, ContainerEntry bucket,
             PolicyVersion policy) {
         this.ports = ports;
         this.queue = ports.queue();
-        this.moves = moves;
+        this.copyStarter = copyStarter;
         this.namespace = namespace;
         this.bucket = bucket;
         this.policy = policy;
         this.release = new HistoryRelease(ports, bucket.ref());
-        this.migration = new CopyMigration(ports, moves, bucket);
+        this.migration = new CopyMigration(ports, copyStarter, bucket);
         this.alarms = new ProtectionAlarms(ports, bucket);
     }
 
@@ -310,7 +310,7 @@ public final class ProtectedBucket {
      * is doing so.
      */
     private boolean startCopies(Target target, long minBytes) throws ObjectStoreException {
-        if (!starting.tryAcquire()) {
+        if (!copyStartLock.tryAcquire()) {
             return false;
         }
         boolean handedOver = false;
@@ -339,7 +339,7 @@ public final class ProtectedBucket {
             return true;
         } finally {
             if (!handedOver) {
-                starting.release();
+                copyStartLock.release();
             }
         }
     }
@@ -347,11 +347,11 @@ public final class ProtectedBucket {
     /** Waiting for slots can take a whole interval, which must not delay the round's backup. */
     private void startAndUnlock(List<Intent> planned) {
         try {
-            moves.start(planned, SLOT_TIMEOUT);
+            copyStarter.start(planned, SLOT_TIMEOUT);
         } catch (InterruptedException | RejectedExecutionException _) {
             // The engine is shutting down. The intents stay open, and its next start finds them.
         } finally {
-            starting.release();
+            copyStartLock.release();
         }
     }
 
@@ -368,7 +368,7 @@ public final class ProtectedBucket {
         List<Intent> planned = planProtectionCopies(page, target, new Cause.ByRequest(Cause.ByRequest.FIRST_COPY,
                 ports.clock().instant().truncatedTo(ChronoUnit.HOURS)));
         // The engine starts those for which no slot is free now.
-        moves.start(planned, Duration.ZERO);
+        copyStarter.start(planned, Duration.ZERO);
         initialCopyIntent = planned.stream().findFirst();
         initialCopyIntent.ifPresent(_ -> ports.wake().run());
         initialCopyCursor = page.size() < PAGE_SIZE ? Optional.empty() : Optional.of(versionIdOf(page.getLast()));

@@ -21,7 +21,7 @@ public final class ProtectionAlarms {
     private final ProtectionPorts ports;
     private final ContainerEntry bucket;
     /** The bucket's position when its waves were last looked for. */
-    private long position = -1;
+    private long lastCheckedPosition = -1;
     private Optional<Wave> wave = Optional.empty();
 
     ProtectionAlarms(ProtectionPorts ports, ContainerEntry bucket) {
@@ -42,11 +42,13 @@ public final class ProtectionAlarms {
         Instant now = ports.clock().instant();
         if (!state.writing()) {
             wave = Optional.empty();
-            position = -1;
-        } else if (state.position() != position) {
+            lastCheckedPosition = -1;
+        } else if (state.position() != lastCheckedPosition) {
             wave = Wave.find(ports.history(), bucket.ref(), state, now);
             // A wave that the bucket cannot remember ends with time, so it is looked for again.
-            position = wave.isEmpty() || wave.get().save(ports.history(), bucket.ref()) ? state.position() : -1;
+            lastCheckedPosition = wave.isEmpty() || wave.get().save(ports.history(), bucket.ref())
+                    ? state.position()
+                    : -1;
         }
         wave.ifPresentOrElse(
                 found -> ports.alarms().raise(waveSubject(), found.describe(bucket.name())),

@@ -38,28 +38,28 @@ public final class Protector implements AutoCloseable {
     private static final int MAX_ROUNDS = 32;
 
     private final ProtectionPorts ports;
-    private final ProtectedBucket.CopyStarter moves;
+    private final ProtectedBucket.CopyStarter copyStarter;
     private final ProtectedList list;
-    private final CopyJobs copies;
+    private final CopyJobs copyJobs;
     private final Map<ContainerRef, ProtectedBucket> buckets = new ConcurrentHashMap<>();
     /** The registry's position at the last backup of the namespace, by target. */
     private final Map<String, Long> namespaceBackups = new ConcurrentHashMap<>();
     /** The pool holds at most one round per bucket. */
-    private final ThreadPoolExecutor rounds = new ThreadPoolExecutor(MAX_ROUNDS, MAX_ROUNDS, 1, TimeUnit.MINUTES,
+    private final ThreadPoolExecutor roundExecutor = new ThreadPoolExecutor(MAX_ROUNDS, MAX_ROUNDS, 1, TimeUnit.MINUTES,
             new LinkedBlockingQueue<>(), Thread.ofPlatform().daemon().name("protect-", 0).factory());
     private String reconciledFor = "";
     private Instant reconciledAt = Instant.EPOCH;
 
-    public Protector(ProtectionPorts ports, ProtectedBucket.CopyStarter moves) {
+    public Protector(ProtectionPorts ports, ProtectedBucket.CopyStarter copyStarter) {
         this.ports = ports;
-        this.moves = moves;
+        this.copyStarter = copyStarter;
         this.list = new ProtectedList(ports.stateStore());
-        this.copies = new CopyJobs(ports, list);
-        rounds.allowCoreThreadTimeOut(true);
+        this.copyJobs = new CopyJobs(ports, list);
+        roundExecutor.allowCoreThreadTimeOut(true);
     }
 
     public CopyJobs copyJobs() {
-        return copies;
+        return copyJobs;
     }
 
     public History history() {
@@ -82,10 +82,10 @@ public final class Protector implements AutoCloseable {
             if (bucket.isDue()) {
                 bucket.updateAlarms();
                 if (bucket.tryBeginRound()) {
-                    rounds.execute(bucket::runRound);
+                    roundExecutor.execute(bucket::runRound);
                 }
-            } else if (rounds.getQueue().isEmpty() && bucket.isUploadAheadDue()) {
-                rounds.execute(bucket::uploadAhead);
+            } else if (roundExecutor.getQueue().isEmpty() && bucket.isUploadAheadDue()) {
+                roundExecutor.execute(bucket::uploadAhead);
             }
         }
     }
@@ -154,7 +154,7 @@ public final class Protector implements AutoCloseable {
             }
             if (next.on()) {
                 buckets.computeIfAbsent(bucket.ref(),
-                        _ -> new ProtectedBucket(ports, moves, this::backUpNamespace, bucket,
+                        _ -> new ProtectedBucket(ports, copyStarter, this::backUpNamespace, bucket,
                                 policy.orElseThrow()))
                         .applyPolicy(policy.orElseThrow(), frozen);
             }
@@ -176,10 +176,10 @@ public final class Protector implements AutoCloseable {
     @Override
     public void close() {
         buckets.values().forEach(ProtectedBucket::stop);
-        rounds.shutdownNow();
-        copies.close();
+        roundExecutor.shutdownNow();
+        copyJobs.close();
         try {
-            boolean _ = rounds.awaitTermination(4, TimeUnit.SECONDS);
+            boolean _ = roundExecutor.awaitTermination(4, TimeUnit.SECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -19,7 +19,7 @@ final class RollbackCommits {
     private final History history;
     private final JobRun<Rollback> run;
     /** How far the search for keys that free space has come; empty while none is under way. */
-    private Optional<Differences> search = Optional.empty();
+    private Optional<Differences> spaceFreeingSearch = Optional.empty();
 
     RollbackCommits(History history, JobRun<Rollback> run) {
         this.history = history;
@@ -47,17 +47,17 @@ final class RollbackCommits {
     /** Searches on until a page has changed a key. Returns false if the search ends without that. */
     private boolean rollBackKeysThatFreeQuota(RollbackCheck check) throws ObjectStoreException, InterruptedException {
         Rollback.Selection selection = run.job().selection();
-        Differences pages = search.orElseGet(() -> new Differences(history, selection, run.job().cursor()));
+        Differences pages = spaceFreeingSearch.orElseGet(() -> new Differences(history, selection, run.job().cursor()));
         long before = run.job().done().changes();
         do {
             run.throttle().throwIfStopped();
             History.Steps page = pages.next();
-            search = page.next().filter(_ -> !selection.exact()).map(_ -> pages);
+            spaceFreeingSearch = page.next().filter(_ -> !selection.exact()).map(_ -> pages);
             List<Step> steps = page.steps().stream()
                     .filter(step -> selection.includes(step.key()) && mayFreeSpace(step)).toList();
             Set<ObjectKey> unreadable = check.findUnreadable(steps).keySet();
             commitWhatFits(steps.stream().map(Step::key).filter(key -> !unreadable.contains(key)).toList());
-        } while (search.isPresent() && run.job().done().changes() == before);
+        } while (spaceFreeingSearch.isPresent() && run.job().done().changes() == before);
         return run.job().done().changes() > before;
     }
 

@@ -49,7 +49,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     private final Candidates candidates;
     private final Readability readability;
     private final Copier copier;
-    private final CopyJobs copies;
+    private final CopyJobs copyJobs;
     private final FormatLevels levels;
     private final RandomGenerator random;
 
@@ -60,7 +60,8 @@ public final class RollbackJobs extends JobRunner<Rollback> {
                 throws ObjectStoreException;
     }
 
-    public RollbackJobs(History history, Candidates candidates, Readability readability, Copier copier, CopyJobs copies,
+    public RollbackJobs(History history, Candidates candidates, Readability readability, Copier copier,
+            CopyJobs copyJobs,
             FormatLevels levels,
             Host host, RandomGenerator random) {
         super("rollback", Rollback.ROWS, MAX_FINISHED_JOBS, host);
@@ -68,7 +69,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
         this.candidates = candidates;
         this.readability = readability;
         this.copier = copier;
-        this.copies = copies;
+        this.copyJobs = copyJobs;
         this.levels = levels;
         this.random = random;
     }
@@ -204,7 +205,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
             JobState end = run.state() == JobState.PLANNING ? JobState.READY : JobState.DONE;
             boolean ended = !more;
             if (ended && end == JobState.DONE) {
-                copies.repeatRefetch(selection.container());
+                copyJobs.repeatRefetch(selection.container());
                 settleWaveIfUndone(run.job());
             }
             run.checkpoint(job -> ended ? job.withState(end) : job);

@@ -31,7 +31,7 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
     static final Duration PERIOD = Duration.ofMinutes(10);
     private static final Duration BASELINE_WINDOW = Duration.ofDays(8);
     /** The baseline excludes this time before a period, which may already belong to the wave. */
-    private static final Duration ONSET = Duration.ofHours(1);
+    private static final Duration BASELINE_GAP = Duration.ofHours(1);
     /** Below format level 26 a wave cannot be dismissed, so it ends after the next morning. */
     private static final Duration LEGACY_ALARM_DURATION = Duration.ofHours(24);
     private static final long MIN_CHANGES = 20;
@@ -86,10 +86,10 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
             wave = wave.filter(open -> !open.wasMostlyUndone(activity, at));
             Activity busiest = Collections.max(period.getValue(), Comparator.comparingLong(Wave::countChanges));
             long changes = countChanges(period.getValue());
-            long usual = all.headMap(wave.map(Wave::start).orElse(at).minus(ONSET), false).values().stream()
+            long usual = all.headMap(wave.map(Wave::start).orElse(at).minus(BASELINE_GAP), false).values().stream()
                     .mapToLong(Wave::countChanges).max().orElse(0);
             long held = objects + period.getValue().stream().mapToLong(Activity::deletes).sum();
-            long threshold = since.plus(ONSET).isAfter(at) ? held / 5 : Math.min(MAX_THRESHOLD, held / 20);
+            long threshold = since.plus(BASELINE_GAP).isAfter(at) ? held / 5 : Math.min(MAX_THRESHOLD, held / 20);
             boolean unusual = changes >= Math.max(MIN_CHANGES, threshold) && changes > BASELINE_FACTOR * usual;
             if (wave.isPresent()) {
                 Wave open = wave.get();

@@ -22,7 +22,7 @@ final class SpanReader implements CloudReader, AutoCloseable {
 
     private final CloudReader target;
     private final long end;
-    private @Nullable CloudContent request;
+    private @Nullable CloudContent openDownload;
     private long position;
 
     /** @param end of the last range */
@@ -34,12 +34,12 @@ final class SpanReader implements CloudReader, AutoCloseable {
     @Override
     public CloudContent open(CloudRef ref, ReadRange range) throws CloudException {
         ReadRange.Part part = (ReadRange.Part) range;
-        if (request == null || !skipTo(request, part.offset())) {
+        if (openDownload == null || !skipTo(openDownload, part.offset())) {
             close();
-            request = target.open(ref, ReadRange.of(part.offset(), end - part.offset()));
+            openDownload = target.open(ref, ReadRange.of(part.offset(), end - part.offset()));
         }
         position = part.offset();
-        CloudContent shared = Objects.requireNonNull(request);
+        CloudContent shared = Objects.requireNonNull(openDownload);
         return new CloudContent() {
             @Override
             public long length() {
@@ -93,9 +93,9 @@ final class SpanReader implements CloudReader, AutoCloseable {
 
     @Override
     public void close() {
-        if (request != null) {
-            request.close();
-            request = null;
+        if (openDownload != null) {
+            openDownload.close();
+            openDownload = null;
         }
     }
 }

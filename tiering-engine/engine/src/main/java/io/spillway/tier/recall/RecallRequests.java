@@ -168,7 +168,7 @@ public final class RecallRequests {
     }
 
     private Answer undoMove(Intent open) throws ObjectStoreException {
-        String reason = IntentCounts.RECALLED;
+        String reason = IntentCounts.RECALLED_REASON;
         return switch (open.state()) {
             // Verify the source bytes first, because they will be the only ones left.
             case Committed committed ->

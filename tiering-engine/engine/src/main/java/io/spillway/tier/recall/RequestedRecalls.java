@@ -32,23 +32,23 @@ public final class RequestedRecalls {
     private final IntentJournal journal;
     private final PolicyGate gate;
     private final InstantSource clock;
-    private final Runnable wake;
+    private final Runnable wakeEngine;
 
-    /** @param wake wakes the scheduler */
+    /** @param wakeEngine wakes the scheduler */
     public RequestedRecalls(RecallRequests requests, Transitions transitions, IntentJournal journal, PolicyGate gate,
-            InstantSource clock, Runnable wake) {
+            InstantSource clock, Runnable wakeEngine) {
         this.requests = requests;
         this.transitions = transitions;
         this.journal = journal;
         this.gate = gate;
         this.clock = clock;
-        this.wake = wake;
+        this.wakeEngine = wakeEngine;
     }
 
     /** Sets the jobs whose recalls must not start. */
     void setPausedJobs(Set<String> jobs) {
         if (gate.setPausedRequests(jobs)) {
-            wake.run();
+            wakeEngine.run();
         }
     }
 
@@ -65,7 +65,7 @@ public final class RequestedRecalls {
 
     /** Makes the scheduler start the planned recalls now, instead of in its next round. */
     void wakeScheduler() {
-        wake.run();
+        wakeEngine.run();
     }
 
     void applyStay(RecallJob job, ContainerRef container, List<Generation> versions) throws ObjectStoreException {
@@ -110,7 +110,7 @@ public final class RequestedRecalls {
         return sumOverBuckets(job, bucket -> forEachOpenIntent(job, bucket, intent -> {
             if (intent.state() instanceof Abandonable state
                     && journal.advance(Step.ABANDON, intent,
-                            state.abandon(RecallWriter.CANCELLED)) instanceof Transitions.Advance.Advanced
+                            state.abandon(RecallWriter.CANCELLED_REASON)) instanceof Transitions.Advance.Advanced
                     && job.stays().equals(Transitions.FOREVER)) {
                 // End the permanent stay, or no rule could ever move or delete the still-tiered object.
                 transitions.pinLocal(intent.container(), List.of(intent.generation()), clock.instant());

@@ -34,7 +34,7 @@ final class BackupDownloads implements AutoCloseable {
     /** Three corrupt downloads in a row indicate real damage. */
     private static final int MAX_DOWNLOAD_ATTEMPTS = 3;
 
-    private final SequencedMap<BackupRef, Target> expected = new LinkedHashMap<>();
+    private final SequencedMap<BackupRef, Target> expectedBackups = new LinkedHashMap<>();
     private final Map<BackupRef, Prefetch> startedPrefetches = new HashMap<>();
     /** Names are reused, so that a restore overwrites what an interrupted one has left. */
     private final Queue<Path> freeFiles = new ArrayDeque<>();
@@ -52,24 +52,26 @@ final class BackupDownloads implements AutoCloseable {
     /** Announces a backup that will be fetched after those announced before, or skipped. */
     void queuePrefetch(Target target, StoredBackups.Entry backup) {
         if (backup.length() <= ReadAheadWindow.MAX_RANGE) {
-            expected.put(new BackupRef(target.name(), backup), target);
+            expectedBackups.put(new BackupRef(target.name(), backup), target);
         }
     }
 
     /** Starts no further download from a target that has failed. */
     void cancelPrefetches(String target) {
-        expected.keySet().removeIf(wanted -> wanted.target().equals(target) && !startedPrefetches.containsKey(wanted));
+        expectedBackups.keySet()
+                .removeIf(wanted -> wanted.target().equals(target) && !startedPrefetches.containsKey(wanted));
     }
 
     RemoteObject fetch(Target target, StoredBackups.Entry backup, Path file) throws CloudException, IOException {
         BackupRef wanted = new BackupRef(target.name(), backup);
-        if (!expected.containsKey(wanted)) {
+        if (!expectedBackups.containsKey(wanted)) {
             return download(target, backup, file);
         }
-        while (!expected.firstEntry().getKey().equals(wanted)) {
+        while (!expectedBackups.firstEntry().getKey().equals(wanted)) {
             dropFirst();
         }
-        expected.entrySet().stream().limit(MAX_PREFETCHES).forEach(next -> start(next.getKey(), next.getValue()));
+        expectedBackups.entrySet().stream().limit(MAX_PREFETCHES)
+                .forEach(next -> start(next.getKey(), next.getValue()));
         Prefetch own = start(wanted, target);
         try {
             RemoteObject remote = own.download().get();
@@ -88,7 +90,7 @@ final class BackupDownloads implements AutoCloseable {
     }
 
     private void dropFirst() throws IOException {
-        Prefetch dropped = startedPrefetches.remove(expected.pollFirstEntry().getKey());
+        Prefetch dropped = startedPrefetches.remove(expectedBackups.pollFirstEntry().getKey());
         if (dropped != null) {
             dropped.download().close();
             freeFiles.add(dropped.file());
@@ -129,7 +131,7 @@ final class BackupDownloads implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        while (!expected.isEmpty()) {
+        while (!expectedBackups.isEmpty()) {
             dropFirst();
         }
     }

@@ -25,7 +25,7 @@ import io.spillway.tier.targets.Target;
 public final class BackupReader {
     private final Fetcher fetcher;
     private final Target target;
-    private final Path scratch;
+    private final Path scratchPath;
     private final Restore.PlainBackups plain;
     private final Merger merger;
     private final Consumer<UnusableBackup> unusableBackupListener;
@@ -43,11 +43,11 @@ public final class BackupReader {
     }
 
     /** @param unusableBackupListener told of each backup that is skipped */
-    BackupReader(Target target, Fetcher fetcher, Path scratch, Restore.PlainBackups plain, Merger merger,
+    BackupReader(Target target, Fetcher fetcher, Path scratchPath, Restore.PlainBackups plain, Merger merger,
             Consumer<UnusableBackup> unusableBackupListener) {
         this.target = target;
         this.fetcher = fetcher;
-        this.scratch = scratch;
+        this.scratchPath = scratchPath;
         this.plain = plain;
         this.merger = merger;
         this.unusableBackupListener = unusableBackupListener;
@@ -81,7 +81,7 @@ public final class BackupReader {
     /** @param backups all backups of the same file in this target */
     Result read(StoredBackups.Entry copy, List<StoredBackups.Entry> backups, BackupConsumer consumer)
             throws RestoreException, CloudException, IOException {
-        Path file = scratch.resolve("copy.sqlite");
+        Path file = scratchPath.resolve("copy.sqlite");
         Files.deleteIfExists(file);
         try {
             consumer.accept(file, assembleChain(copy, new StoredBackups(backups), file), copy.name().createdAt());
@@ -108,7 +108,7 @@ public final class BackupReader {
         }
         chain.add(copy);
         RemoteObject last = fetch(chain.removeFirst(), file);
-        Path increment = scratch.resolve("increment.sqlite");
+        Path increment = scratchPath.resolve("increment.sqlite");
         try {
             for (StoredBackups.Entry link : chain) {
                 last = fetch(link, increment);

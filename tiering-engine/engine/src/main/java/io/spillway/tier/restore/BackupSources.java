@@ -39,7 +39,7 @@ final class BackupSources {
 
     private final String namedTarget;
     private final Instant asOf;
-    private final Path scratch;
+    private final Path scratchPath;
     private final BackupDownloads downloads;
     private final BackupReader.Merger merger;
     private final Map<String, OpenTarget> open = new LinkedHashMap<>();
@@ -61,12 +61,12 @@ final class BackupSources {
     }
 
     /** @param asOf later backups of buckets are passed over */
-    BackupSources(String namedTarget, Instant asOf, Path scratch, BackupDownloads downloads,
+    BackupSources(String namedTarget, Instant asOf, Path scratchPath, BackupDownloads downloads,
             BackupReader.Merger merger) {
         this.asOf = asOf;
         this.downloads = downloads;
         this.namedTarget = namedTarget;
-        this.scratch = scratch;
+        this.scratchPath = scratchPath;
         this.merger = merger;
     }
 
@@ -270,7 +270,7 @@ final class BackupSources {
                 continue;
             }
             try {
-                BackupReader.Result result = new BackupReader(target.source().target(), downloads::fetch, scratch,
+                BackupReader.Result result = new BackupReader(target.source().target(), downloads::fetch, scratchPath,
                         target.source().plain(), merger, unusable)
                         .read(found.copy(), found.all(), consumer);
                 if (result == BackupReader.Result.TAKEN) {

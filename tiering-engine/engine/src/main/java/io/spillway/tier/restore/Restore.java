@@ -36,9 +36,9 @@ import io.spillway.tier.targets.Target;
  * the result. An instance serves one run on one thread; an interrupted restore starts over.
  */
 public final class Restore {
-    private final Source named;
+    private final Source namedSource;
     private final KnownTargets known;
-    private final Path scratch;
+    private final Path scratchPath;
     private final Progress progress;
     private final InstantSource clock;
     private final Set<UnusableBackup> unusableBackups = new LinkedHashSet<>();
@@ -91,15 +91,15 @@ public final class Restore {
     /**
      * Prepares a restore.
      *
-     * @param named the target that the operator has described
-     * @param scratch a directory of our own, beside the one that is made
+     * @param namedSource the target that the operator has described
+     * @param scratchPath a directory of our own, beside the one that is made
      */
-    public Restore(Source named, KnownTargets known, Path scratch, InstantSource clock, Progress progress) {
+    public Restore(Source namedSource, KnownTargets known, Path scratchPath, InstantSource clock, Progress progress) {
         this.clock = clock;
-        this.named = named;
+        this.namedSource = namedSource;
         this.known = known;
         this.progress = progress;
-        this.scratch = scratch;
+        this.scratchPath = scratchPath;
     }
 
     /**
@@ -141,9 +141,9 @@ public final class Restore {
     private RestoreReport run(DirectoryRebuild rebuild, LostObjectListener lost, Optional<ClusterId> wanted, Mode mode,
             Instant asOf)
             throws RestoreException, CloudException, IOException {
-        try (var downloads = new BackupDownloads(scratch)) {
-            Owner owner = named.ownership().owner().orElseThrow(() -> new RestoreException("target "
-                    + named.target().name()
+        try (var downloads = new BackupDownloads(scratchPath)) {
+            Owner owner = namedSource.ownership().owner().orElseThrow(() -> new RestoreException("target "
+                    + namedSource.target().name()
                     + " belongs to no cluster, so no node has left backups there; see that bucket, folder"
                     + " and prefix are"
                     + " those of the lost node"));
@@ -158,15 +158,15 @@ public final class Restore {
             Owner owner,
             ClusterId cluster, Mode mode, Instant asOf)
             throws RestoreException, CloudException, IOException {
-        String name = named.target().name();
-        var sources = new BackupSources(name, asOf, scratch, downloads, rebuild::merge);
-        sources.add(named, owner, cluster);
+        String name = namedSource.target().name();
+        var sources = new BackupSources(name, asOf, scratchPath, downloads, rebuild::merge);
+        sources.add(namedSource, owner, cluster);
         if (sources.openTargets().getFirst().copies().isEmpty()) {
             throw new RestoreException("target " + name + " belongs to cluster " + cluster
                     + " and holds no backup of it; a backup is made by the first release, or by spillway"
                     + " backup create");
         }
-        Files.createDirectories(scratch);
+        Files.createDirectories(scratchPath);
         Optional<LocatedBackup> settings = restoreNamespace(sources, cluster, rebuild, mode);
         Optional<Instant> earliest = sources.earliestBackupTime(cluster).filter(asOf::isBefore);
         if (earliest.isPresent()) {
@@ -175,7 +175,8 @@ public final class Restore {
         }
         Optional<StoredBackups.Entry> namespace = settings.map(LocatedBackup::copy);
         Optional<String> plainSettings = settings.map(LocatedBackup::target)
-                .filter(from -> named.plain() == PlainBackups.REFUSED && from.source().plain() == PlainBackups.TRUSTED)
+                .filter(from -> namedSource.plain() == PlainBackups.REFUSED
+                        && from.source().plain() == PlainBackups.TRUSTED)
                 .map(OpenTarget::name);
         restoreContainers(sources, cluster, rebuild, mode);
         for (LocatedBackup skipped : sources.findMisdatedBackups(cluster, clock.instant())) {

@@ -36,7 +36,7 @@ final class TargetLocks {
     /** The cached object lock support, by target fingerprint. */
     private final Map<String, CachedSupport> support = new ConcurrentHashMap<>();
     /** Maps a 64-bit digest of an object's exact name to the end of its lock, in milliseconds. */
-    private final Map<Long, Long> locked = new ConcurrentHashMap<>();
+    private final Map<Long, Long> lockEndByDigest = new ConcurrentHashMap<>();
 
     private record CachedSupport(ObjectLockSupport support, Instant at) {}
 
@@ -86,7 +86,7 @@ final class TargetLocks {
         Instant until = Collections.min(List.of(wanted, latestLockDate(target)));
         long name = UUID.nameUUIDFromBytes((target.fingerprint() + ref).getBytes(UTF_8)).getLeastSignificantBits();
         if (until.isBefore(clock.instant().plus(MIN_LOCK_DURATION))
-                || locked.getOrDefault(name, Long.MIN_VALUE) >= until.toEpochMilli()) {
+                || lockEndByDigest.getOrDefault(name, Long.MIN_VALUE) >= until.toEpochMilli()) {
             return Outcome.UNCHANGED;
         }
         boolean changed;
@@ -95,8 +95,8 @@ final class TargetLocks {
         } catch (CloudException.NotFound _) {
             return Outcome.GONE;
         }
-        if (locked.size() < MAX_CACHED_LOCKS || locked.containsKey(name)) {
-            locked.merge(name, until.toEpochMilli(), Math::max);
+        if (lockEndByDigest.size() < MAX_CACHED_LOCKS || lockEndByDigest.containsKey(name)) {
+            lockEndByDigest.merge(name, until.toEpochMilli(), Math::max);
             return Outcome.NEW;
         }
         return changed ? Outcome.NEW : Outcome.UNCHANGED;
@@ -104,6 +104,6 @@ final class TargetLocks {
 
     void evictExpired() {
         long now = clock.millis();
-        locked.values().removeIf(until -> until < now);
+        lockEndByDigest.values().removeIf(until -> until < now);
     }
 }

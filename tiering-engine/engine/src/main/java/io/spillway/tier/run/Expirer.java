@@ -34,14 +34,14 @@ import io.spillway.policy.fact.Facts;
  */
 public final class Expirer {
     private final Expiry expiry;
-    private final SiteReplicaVerifier copies;
+    private final SiteReplicaVerifier siteReplicas;
     private final Function<String, Optional<PolicyVersion>> newestPolicyVersion;
     private final InstantSource time;
     private final Consumer<ContainerEntry> brakeListener;
     private final PolicyVersion policy;
     private final Map<ExpiryRule, List<DueVersion>> dueVersionsByRule = new LinkedHashMap<>();
     /** The versions in the current bucket that the deletion brake holds. */
-    private long waiting;
+    private long versionsHeldByBrake;
     private boolean attemptedExpiry;
     /** The versions in the current bucket that wait for a site replica, counted by rule and reason. */
     private final Map<String, Long> missingReplicas = new LinkedHashMap<>();
@@ -69,16 +69,16 @@ public final class Expirer {
     }
 
     /**
-     * @param copies the site replicas that rules may require
+     * @param siteReplicas the site replicas that rules may require
      * @param newestPolicyVersion returns a policy's current version
      * @param time the directory's monotonic time; nothing expires early by it
      * @param brakeListener notified of each bucket whose deletion brake may have changed
      */
-    public Expirer(Expiry expiry, SiteReplicaVerifier copies,
+    public Expirer(Expiry expiry, SiteReplicaVerifier siteReplicas,
             Function<String, Optional<PolicyVersion>> newestPolicyVersion,
             InstantSource time, Consumer<ContainerEntry> brakeListener, PolicyVersion policy) {
         this.expiry = expiry;
-        this.copies = copies;
+        this.siteReplicas = siteReplicas;
         this.newestPolicyVersion = newestPolicyVersion;
         this.time = time;
         this.brakeListener = brakeListener;
@@ -127,19 +127,19 @@ public final class Expirer {
             }
         }
         dueVersionsByRule.clear();
-        return done && waiting == 0;
+        return done && versionsHeldByBrake == 0;
     }
 
     /** Expires versions, and returns how many expired. */
     private long expire(ContainerEntry container, ExpiryRule by, Optional<String> keeper, List<DueVersion> due,
             ExpiryListener listener)
             throws ObjectStoreException {
-        Result result = waiting > 0
+        Result result = versionsHeldByBrake > 0
                 ? new Result(0, due.size())
                 : expiry.expire(container.ref(), new Expiry.ByRule(policy.policy().name(), policy.number(), by.rule(),
                         policy.policy().brake(), keeper), due.stream().map(DueVersion::due).toList());
         listener.onExpired(by.rule(), result.expired());
-        waiting += result.waiting();
+        versionsHeldByBrake += result.waiting();
         return result.expired();
     }
 
@@ -150,9 +150,10 @@ public final class Expirer {
         boolean done = true;
         List<DueVersion> left = due;
         long read = 0;
-        while (!left.isEmpty() && waiting == 0 && shouldContinue.getAsBoolean()) {
-            switch (copies.verifyReplicas(site, container.ref(), left.stream().map(each -> each.version().generation())
-                    .toList(),
+        while (!left.isEmpty() && versionsHeldByBrake == 0 && shouldContinue.getAsBoolean()) {
+            switch (siteReplicas.verifyReplicas(site, container.ref(),
+                    left.stream().map(each -> each.version().generation())
+                            .toList(),
                     read)) {
                 case Answer.Wait(String reason) -> {
                     left.forEach(each -> recordMissingReplica(by, reason, each, listener));
@@ -177,7 +178,7 @@ public final class Expirer {
                 }
             }
         }
-        waiting += waiting > 0 ? left.size() : 0;
+        versionsHeldByBrake += versionsHeldByBrake > 0 ? left.size() : 0;
         return done && left.isEmpty();
     }
 
@@ -196,7 +197,7 @@ public final class Expirer {
     void beginBucket() {
         dueVersionsByRule.clear();
         missingReplicas.clear();
-        waiting = 0;
+        versionsHeldByBrake = 0;
         attemptedExpiry = false;
     }
 
@@ -206,9 +207,10 @@ public final class Expirer {
             brakeListener.accept(container);
         }
         List<Problem> problems = new ArrayList<>();
-        if (waiting > 0) {
+        if (versionsHeldByBrake > 0) {
             problems.add(new Problem(Problem.Kind.HINDERS,
-                    waiting + (waiting == 1 ? " more object is due, and " : " more objects are due, and ")
+                    versionsHeldByBrake
+                            + (versionsHeldByBrake == 1 ? " more object is due, and " : " more objects are due, and ")
                             + ExpiryBrakeAlarms.subject(container, policy.policy().name()) + " "
                             + ExpiryBrakeAlarms.message(container, policy.policy())));
         }

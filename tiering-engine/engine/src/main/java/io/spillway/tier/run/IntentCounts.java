@@ -24,7 +24,7 @@ import io.spillway.cluster.api.transition.Transitions;
  */
 public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp, long recalled) {
     /** The stored reason of a move that a recall has ended. */
-    public static final String RECALLED = TransitionState.Abandoned.RECALLED;
+    public static final String RECALLED_REASON = TransitionState.Abandoned.RECALLED;
     /** The prefix of the stored reason for a move that a recall's stay has prevented. */
     static final String STAY_REASON_PREFIX = "somebody recalled the object";
     public static final IntentCounts NONE = new IntentCounts(Map.of(), Map.of(), 0);
@@ -83,7 +83,7 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
             if (group.failure().orElse(null) instanceof TierTotals.Failure(long version, var instant, String reason)
                     && version == run.policy().number() && instant.equals(run.instant())) {
                 givenUp.merge(group.rule(), intents, Long::sum);
-                recalled.addAndGet(reason.equals(RECALLED) || reason.startsWith(STAY_REASON_PREFIX)
+                recalled.addAndGet(reason.equals(RECALLED_REASON) || reason.startsWith(STAY_REASON_PREFIX)
                         || reason.equals(TransitionState.Abandoned.COPIED_FIRST) ? intents : 0);
             }
         }

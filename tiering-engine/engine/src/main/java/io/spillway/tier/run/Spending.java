@@ -37,7 +37,7 @@ public final class Spending {
                     use.limit));
 
     private final StateStore stateStore;
-    private final PolicyVersions prices;
+    private final PolicyVersions policyVersions;
     private final InstantSource time;
 
     /** Identifies the day or month of a limit, and its unit. */
@@ -45,9 +45,9 @@ public final class Spending {
 
     private record StoredUse(Window window, double amount, boolean full, String limit) {}
 
-    public Spending(StateStore stateStore, PolicyVersions prices, InstantSource time) {
+    public Spending(StateStore stateStore, PolicyVersions policyVersions, InstantSource time) {
         this.stateStore = stateStore;
-        this.prices = prices;
+        this.policyVersions = policyVersions;
         this.time = time;
     }
 
@@ -80,7 +80,7 @@ public final class Spending {
         return policy.budget().limits().stream().filter(limit -> limit.currency().isPresent())
                 .flatMap(limit -> policy.rules().stream().map(Rule::then).filter(Action.Tier.class::isInstance)
                         .map(action -> ((Action.Tier) action).target()).distinct()
-                        .filter(target -> price(target, 0, limit, prices::price).isEmpty())
+                        .filter(target -> price(target, 0, limit, policyVersions::price).isEmpty())
                         .map(target -> describeUnpriced(target, limit)))
                 .toList();
     }
@@ -208,7 +208,8 @@ public final class Spending {
         }
 
         private @Nullable Money price(String target, long bytes, Limit limit) {
-            return Spending.price(target, bytes, limit, name -> cachedPrices.computeIfAbsent(name, prices::price))
+            return Spending
+                    .price(target, bytes, limit, name -> cachedPrices.computeIfAbsent(name, policyVersions::price))
                     .orElse(null);
         }
 

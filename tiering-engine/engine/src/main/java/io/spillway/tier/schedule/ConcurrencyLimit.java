@@ -24,7 +24,7 @@ final class ConcurrencyLimit {
     private static final Duration REPROBE_INTERVAL = Duration.ofMinutes(10);
 
     private final int maxSlots;
-    private final LongSupplier nanos;
+    private final LongSupplier nanoClock;
     @GuardedBy("this")
     private int slots;
     @GuardedBy("this")
@@ -56,22 +56,22 @@ final class ConcurrencyLimit {
     @GuardedBy("this")
     private long settledAtNanos;
 
-    /** @param nanos a monotonic clock */
-    ConcurrencyLimit(int maxSlots, LongSupplier nanos) {
+    /** @param nanoClock a monotonic clock */
+    ConcurrencyLimit(int maxSlots, LongSupplier nanoClock) {
         this.maxSlots = maxSlots;
-        this.nanos = nanos;
+        this.nanoClock = nanoClock;
         this.slots = Math.min(INITIAL_SLOTS, maxSlots);
-        this.lastActivityNanos = nanos.getAsLong();
+        this.lastActivityNanos = nanoClock.getAsLong();
         this.sampleStartNanos = lastActivityNanos;
         this.settledAtNanos = lastActivityNanos;
     }
 
     /** Waits for a slot. Returns false on a timeout, or if the route has stalled. */
     synchronized boolean tryAcquire(Duration limit) throws InterruptedException {
-        long end = nanos.getAsLong() + limit.toNanos();
+        long end = nanoClock.getAsLong() + limit.toNanos();
         while (slotsInUse >= currentLimit()) {
             wasSaturated = true;
-            long left = Math.min(end - nanos.getAsLong(), nanosUntilStall());
+            long left = Math.min(end - nanoClock.getAsLong(), nanosUntilStall());
             if (left <= 0) {
                 hung = isStalled();
                 callerGaveUp = true;
@@ -80,7 +80,7 @@ final class ConcurrencyLimit {
             TimeUnit.MILLISECONDS.timedWait(this, 1 + TimeUnit.NANOSECONDS.toMillis(left));
         }
         slotsInUse++;
-        lastActivityNanos = nanos.getAsLong();
+        lastActivityNanos = nanoClock.getAsLong();
         return true;
     }
 
@@ -99,11 +99,11 @@ final class ConcurrencyLimit {
 
     @GuardedBy("this")
     private long nanosUntilStall() {
-        return hung ? 0 : STALL_TIMEOUT.toNanos() - (nanos.getAsLong() - lastActivityNanos);
+        return hung ? 0 : STALL_TIMEOUT.toNanos() - (nanoClock.getAsLong() - lastActivityNanos);
     }
 
     synchronized void recordProgress() {
-        lastActivityNanos = nanos.getAsLong();
+        lastActivityNanos = nanoClock.getAsLong();
         hung = false;
     }
 
@@ -129,7 +129,7 @@ final class ConcurrencyLimit {
             hung = false;
             callerGaveUp = false;
         }
-        lastActivityNanos = nanos.getAsLong();
+        lastActivityNanos = nanoClock.getAsLong();
         sampleBytes += work;
         sampleMoves++;
         if (sampleMoves >= MIN_MOVES_PER_SLOT * slots

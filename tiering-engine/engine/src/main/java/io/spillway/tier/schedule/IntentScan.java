@@ -42,8 +42,8 @@ final class IntentScan implements OpenIntents.Visitor {
     private final PendingRestores restores;
     private final Function<Cause, Instant> dueAt;
     private final long endNanos;
-    private final Predicate<Intent> awaited;
-    private final Map<ReleaseGroup, List<Intent>> due = new HashMap<>();
+    private final Predicate<Intent> isAwaited;
+    private final Map<ReleaseGroup, List<Intent>> dueReleases = new HashMap<>();
     /** The last decision is cached, because thousands of consecutive intents share a rule and target. */
     private @Nullable CachedDecision lastDecision;
     private long moving;
@@ -59,15 +59,15 @@ final class IntentScan implements OpenIntents.Visitor {
     /**
      * Prepares a scan.
      *
-     * @param awaited selects the intents that count as remaining work
+     * @param isAwaited selects the intents that count as remaining work
      * @param paused the targets whose evacuation is paused
      * @param dueAt gives the time at which a cause's releases are judged
      * @param limit how long the scan may start new work
      */
     IntentScan(MoveWorkers workers, MoveBatcher batcher, ReleaseWorkers releases, PolicyGate gate, IdleContainers idle,
-            PendingRestores restores, Set<String> paused, Function<Cause, Instant> dueAt, Predicate<Intent> awaited,
+            PendingRestores restores, Set<String> paused, Function<Cause, Instant> dueAt, Predicate<Intent> isAwaited,
             Duration limit) {
-        this.awaited = awaited;
+        this.isAwaited = isAwaited;
         this.restores = restores;
         this.workers = workers;
         this.batcher = batcher;
@@ -137,7 +137,7 @@ final class IntentScan implements OpenIntents.Visitor {
                 if (restores.isDeferred(intent)) {
                     return;
                 }
-                moving += restores.mayTakeLong(intent) || !awaited.test(intent) ? 0 : 1;
+                moving += restores.mayTakeLong(intent) || !isAwaited.test(intent) ? 0 : 1;
                 Optional<List<Intent>> batch = batcher.add(intent);
                 if (batch.isPresent()) {
                     start(batch.get());
@@ -199,25 +199,25 @@ final class IntentScan implements OpenIntents.Visitor {
             idle.endScan(container);
         }
         startPartialBatches();
-        for (Map.Entry<ReleaseGroup, List<Intent>> group : due.entrySet()) {
+        for (Map.Entry<ReleaseGroup, List<Intent>> group : dueReleases.entrySet()) {
             if (!group.getValue().isEmpty()) {
                 release(container, group.getKey(), group.getValue());
             }
         }
-        due.clear();
+        dueReleases.clear();
     }
 
     @Override
     public void onUnreadable(ContainerRef container, ObjectStoreException reason) throws InterruptedException {
         unreadable++;
-        due.clear();
+        dueReleases.clear();
         startPartialBatches();
         LOG.warn("the open intents of bucket {} cannot be read: {}", container, reason.getMessage());
     }
 
     private void release(Intent intent, Committed committed) throws InterruptedException {
-        ReleaseGroup group = new ReleaseGroup(committed.remote().target(), awaited.test(intent));
-        List<Intent> intents = due.computeIfAbsent(group, _ -> new ArrayList<>());
+        ReleaseGroup group = new ReleaseGroup(committed.remote().target(), isAwaited.test(intent));
+        List<Intent> intents = dueReleases.computeIfAbsent(group, _ -> new ArrayList<>());
         // Never split a pack between batches, or it would be verified twice.
         if (intents.size() >= RELEASE_BATCH_SIZE && !((Committed) intents.getLast().state()).remote()
                 .equals(committed.remote())) {

@@ -32,7 +32,7 @@ final class MoveWorkers {
     private static final Duration ROUND_RESTART_DELAY = Duration.ofMinutes(1);
 
     private final int maxPerRoute;
-    private final Map<Route, ConcurrencyLimit> slots = new ConcurrentHashMap<>();
+    private final Map<Route, ConcurrencyLimit> limitsByRoute = new ConcurrentHashMap<>();
     private volatile boolean skippedTarget;
     /** When the first batch started after a target was skipped. */
     private volatile OptionalLong firstStartAfterSkip = OptionalLong.empty();
@@ -41,9 +41,9 @@ final class MoveWorkers {
     private volatile Set<IntentId> runningAtScanStart = Set.of();
     private final ToIntFunction<List<Intent>> toFillLine;
     /** Holds a permit once the last running batch has completed. */
-    private final Semaphore drained = new Semaphore(0);
+    private final Semaphore drainedSignal = new Semaphore(0);
     private final BatchMover mover;
-    private final Runnable wake;
+    private final Runnable wakeEngine;
     private final Executor movers;
 
     /** Moves one batch, blocking until it ends. */
@@ -69,15 +69,15 @@ final class MoveWorkers {
 
     /**
      * @param maxPerRoute the maximum concurrent batches per route
-     * @param wake called when a skipped route has a free slot
+     * @param wakeEngine called when a skipped route has a free slot
      */
     MoveWorkers(int maxPerRoute, Executor movers, ToIntFunction<List<Intent>> toFillLine, BatchMover mover,
-            Runnable wake) {
+            Runnable wakeEngine) {
         this.toFillLine = toFillLine;
         this.maxPerRoute = maxPerRoute;
         this.movers = movers;
         this.mover = mover;
-        this.wake = wake;
+        this.wakeEngine = wakeEngine;
     }
 
     void beginRound() {
@@ -102,7 +102,7 @@ final class MoveWorkers {
                 || runningAtScanStart.contains(intent.id()))) {
             return;
         }
-        ConcurrencyLimit target = slots.computeIfAbsent(Route.of(batch.getFirst()),
+        ConcurrencyLimit target = limitsByRoute.computeIfAbsent(Route.of(batch.getFirst()),
                 _ -> new ConcurrencyLimit(maxPerRoute, System::nanoTime));
         target.setLineConcurrency(toFillLine.applyAsInt(batch));
         if (!target.tryAcquire(limit)) {
@@ -124,19 +124,19 @@ final class MoveWorkers {
 
     /** Returns whether any route has stalled. */
     boolean isStalled() {
-        return slots.values().stream().anyMatch(ConcurrencyLimit::isStalled);
+        return limitsByRoute.values().stream().anyMatch(ConcurrencyLimit::isStalled);
     }
 
     /** Returns whether the intent's route has stalled. */
     boolean isStalled(Intent intent) {
-        ConcurrencyLimit route = slots.get(Route.of(intent));
+        ConcurrencyLimit route = limitsByRoute.get(Route.of(intent));
         return route != null && route.isStalled();
     }
 
     /** Waits until no batch runs, or the timeout ends. None may be started meanwhile. */
     boolean awaitIdle(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
-        for (ConcurrencyLimit target : slots.values()) {
+        for (ConcurrencyLimit target : limitsByRoute.values()) {
             if (!target.awaitIdle(Duration.ofNanos(Math.max(0, end - System.nanoTime())))) {
                 return false;
             }
@@ -146,7 +146,7 @@ final class MoveWorkers {
 
     /** Sleeps, but returns true as soon as all running batches have completed. */
     boolean awaitCompletion(Duration pause) throws InterruptedException {
-        return drained.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
+        return drainedSignal.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void run(List<Intent> batch, ConcurrencyLimit target) {
@@ -167,11 +167,11 @@ final class MoveWorkers {
                     first.id(), batch.size() - 1, e);
         } finally {
             batch.forEach(intent -> runningIntents.remove(intent.id()));
-            if (work > 0 && runningIntents.isEmpty() && drained.availablePermits() == 0) {
-                drained.release();
+            if (work > 0 && runningIntents.isEmpty() && drainedSignal.availablePermits() == 0) {
+                drainedSignal.release();
             }
             if (target.release(work)) {
-                wake.run();
+                wakeEngine.run();
             }
         }
     }

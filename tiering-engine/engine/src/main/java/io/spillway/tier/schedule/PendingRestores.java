@@ -18,16 +18,16 @@ public final class PendingRestores {
     private static final Duration MAX_DEFERRAL = Duration.ofMinutes(10);
 
     private final ArchiveRestores restores;
-    private final Predicate<String> archives;
+    private final Predicate<String> isArchiveTarget;
     private final InstantSource clock;
     private boolean restoring;
     private boolean deferring;
     private long completedRestores = -1;
     private Instant lastRetryAt = Instant.MIN;
 
-    /** @param archives whether this target, or one of this pair, has an archive class */
-    public PendingRestores(ArchiveRestores restores, Predicate<String> archives, InstantSource clock) {
-        this.archives = archives;
+    /** @param isArchiveTarget whether this target, or one of this pair, has an archive class */
+    public PendingRestores(ArchiveRestores restores, Predicate<String> isArchiveTarget, InstantSource clock) {
+        this.isArchiveTarget = isArchiveTarget;
         this.restores = restores;
         this.clock = clock;
     }
@@ -58,7 +58,7 @@ public final class PendingRestores {
     private boolean mayNeedRestore(Intent intent) {
         return switch (intent.movement()) {
             case Movement.Recall _ -> true;
-            case Movement.Tier tier -> tier.from().filter(archives).isPresent();
+            case Movement.Tier tier -> tier.from().filter(isArchiveTarget).isPresent();
         };
     }
 }

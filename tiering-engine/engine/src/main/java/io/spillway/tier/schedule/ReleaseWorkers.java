@@ -39,7 +39,7 @@ public final class ReleaseWorkers {
     private final PressureRelief relief;
     private final BackupMaker backups;
     private final TargetCircuitBreaker breaker;
-    private final Runnable wake;
+    private final Runnable wakeEngine;
     /** One release slot per target. */
     private final Map<String, ConcurrencyLimit> releaseLimitsByTarget = new ConcurrentHashMap<>();
     private final Map<String, ConcurrencyLimit> backingUp = new ConcurrentHashMap<>();
@@ -49,15 +49,15 @@ public final class ReleaseWorkers {
     private final ThreadFactory threads = Thread.ofPlatform().daemon().name("releases-", 0).factory();
     private volatile boolean closed;
 
-    /** @param wake called when a skipped target responds again */
+    /** @param wakeEngine called when a skipped target responds again */
     public ReleaseWorkers(Targets targets, Releaser releaser, PressureRelief relief, BackupMaker backups,
-            TargetCircuitBreaker breaker, Runnable wake) {
+            TargetCircuitBreaker breaker, Runnable wakeEngine) {
         this.targets = targets;
         this.releaser = releaser;
         this.relief = relief;
         this.backups = backups;
         this.breaker = breaker;
-        this.wake = wake;
+        this.wakeEngine = wakeEngine;
     }
 
     /** Releases as many intents as possible. Those of a stalled target count as waiting. */
@@ -127,7 +127,7 @@ public final class ReleaseWorkers {
             } finally {
                 runningThreads.remove(Thread.currentThread());
                 if (slot.release(done)) {
-                    wake.run();
+                    wakeEngine.run();
                 }
             }
         });

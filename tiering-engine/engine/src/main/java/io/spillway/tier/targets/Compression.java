@@ -8,8 +8,8 @@ import io.spillway.tier.pack.PackLayout;
 /** A target's compression setting, and the bytes that it has saved since the target was opened. */
 public final class Compression {
     private final boolean enabled;
-    private final LongAdder before = new LongAdder();
-    private final LongAdder after = new LongAdder();
+    private final LongAdder uncompressedBytes = new LongAdder();
+    private final LongAdder compressedBytes = new LongAdder();
     private final List<Compression> members;
 
     private Compression(boolean enabled, List<Compression> members) {
@@ -37,8 +37,8 @@ public final class Compression {
     public void recordUpload(PackLayout pack) {
         members.forEach(one -> one.recordUpload(pack));
         for (PackLayout.Entry entry : pack.entries()) {
-            before.add(entry.identity().length());
-            after.add(entry.identity().stored());
+            uncompressedBytes.add(entry.identity().length());
+            compressedBytes.add(entry.identity().stored());
         }
     }
 
@@ -46,6 +46,6 @@ public final class Compression {
     public record Sent(long before, long after) {}
 
     public Sent totals() {
-        return new Sent(before.sum(), after.sum());
+        return new Sent(uncompressedBytes.sum(), compressedBytes.sum());
     }
 }

@@ -54,7 +54,7 @@ public final class TargetWatch {
     private final TargetCircuitBreaker breaker;
     private final AlarmBook alarms;
     private final Clock clock;
-    private final LongSupplier nanos;
+    private final LongSupplier nanoClock;
     /** The running checks, at most one per target. */
     private final Map<String, RunningCheck> runningChecks = new ConcurrentHashMap<>();
     private final MissingObjects missingObjects;
@@ -69,11 +69,11 @@ public final class TargetWatch {
     /** The metadata used to identify the object whose bytes are missing. */
     public record Directory(Candidates candidates, Transitions transitions, Metachunks metachunks) {}
 
-    /** @param nanos a monotonic clock */
+    /** @param nanoClock a monotonic clock */
     public TargetWatch(Targets targets, TargetCircuitBreaker breaker, AlarmBook alarms, Directory directory,
             Clock clock,
-            LongSupplier nanos) {
-        this.nanos = nanos;
+            LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
         this.targets = targets;
         this.breaker = breaker;
         this.alarms = alarms;
@@ -124,7 +124,7 @@ public final class TargetWatch {
         }
         // Raise inside the map operation, so that a check that ends now clears the alarm afterwards.
         names.forEach(name -> runningChecks.computeIfPresent(name, (_, check) -> {
-            if (nanos.getAsLong() - check.begun >= ALARM_AFTER.toNanos()) {
+            if (nanoClock.getAsLong() - check.begun >= ALARM_AFTER.toNanos()) {
                 alarms.raiseUnreachable("target " + name,
                         "does not answer" + breaker.nodeSuffix() + " since "
                                 + check.since.truncatedTo(ChronoUnit.SECONDS)
@@ -137,7 +137,7 @@ public final class TargetWatch {
 
     private void awaitRunningChecks() throws InterruptedException {
         for (RunningCheck check : runningChecks.values()) {
-            Duration left = UNRESPONSIVE_AFTER.minusNanos(nanos.getAsLong() - check.begun);
+            Duration left = UNRESPONSIVE_AFTER.minusNanos(nanoClock.getAsLong() - check.begun);
             if (left.isPositive()) {
                 boolean _ = check.thread.join(left);
             }
@@ -146,7 +146,7 @@ public final class TargetWatch {
 
     /** Starts a check on its own thread, so that a target that hangs cannot delay the others. */
     private RunningCheck startCheck(String name) {
-        long begun = nanos.getAsLong();
+        long begun = nanoClock.getAsLong();
         Thread thread = Thread.ofPlatform().daemon().name("tiering-watch-" + name).unstarted(() -> {
             try {
                 targets.find(name).ifPresentOrElse(this::checkTarget, () -> breaker.remove(name));
@@ -155,7 +155,7 @@ public final class TargetWatch {
                 LOG.error("a check of target {} failed because of an internal error", name, e);
             } finally {
                 runningChecks.remove(name);
-                if (nanos.getAsLong() - begun >= ALARM_AFTER.toNanos() && !breaker.isPaused(name)) {
+                if (nanoClock.getAsLong() - begun >= ALARM_AFTER.toNanos() && !breaker.isPaused(name)) {
                     alarms.clear("target " + name);
                 }
             }
@@ -167,7 +167,7 @@ public final class TargetWatch {
     /** Returns when an overdue health check of the target began; empty if none is overdue. */
     public Optional<Instant> unresponsiveSince(String target) {
         return Optional.ofNullable(runningChecks.get(target))
-                .filter(check -> nanos.getAsLong() - check.begun >= UNRESPONSIVE_AFTER.toNanos())
+                .filter(check -> nanoClock.getAsLong() - check.begun >= UNRESPONSIVE_AFTER.toNanos())
                 .map(RunningCheck::since);
     }
 

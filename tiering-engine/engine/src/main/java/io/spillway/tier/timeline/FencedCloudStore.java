@@ -24,14 +24,14 @@ import io.spillway.tier.backup.BackupKeys;
  */
 public final class FencedCloudStore extends ForwardingCloudStore {
     private final Timeline timeline;
-    private final String backups;
-    private final String keys;
+    private final String backupsPrefix;
+    private final String keysPrefix;
 
     public FencedCloudStore(CloudStore store, ClusterId cluster, Timeline timeline) {
         super(store);
         this.timeline = timeline;
-        this.backups = BackupKeys.clusterPrefix(cluster);
-        this.keys = cluster + "/keys/";
+        this.backupsPrefix = BackupKeys.clusterPrefix(cluster);
+        this.keysPrefix = cluster + "/keys/";
     }
 
     @Override
@@ -81,14 +81,14 @@ public final class FencedCloudStore extends ForwardingCloudStore {
             return page;
         }
         long abandoned = timeline.lastAbandonedTerm();
-        return BackupBranches.filter(page, backups, backup -> backup.term() > abandoned);
+        return BackupBranches.filter(page, backupsPrefix, backup -> backup.term() > abandoned);
     }
 
     private boolean isBackup(CloudKey key) {
-        return key.value().startsWith(backups);
+        return key.value().startsWith(backupsPrefix);
     }
 
     private boolean isEncryptionKey(CloudKey key) {
-        return key.value().startsWith(keys);
+        return key.value().startsWith(keysPrefix);
     }
 }

@@ -46,9 +46,9 @@ public final class Timeline {
     /** Uploads of packs rely on an advance for this long, so the default protection round needs only its backup's. */
     static final Duration WRITE_LEASE = Duration.ofMinutes(2);
     /** An idle appliance advances this often, which outdates its snapshots. */
-    public static final Duration HEARTBEAT = Duration.ofMinutes(15);
+    public static final Duration HEARTBEAT_INTERVAL = Duration.ofMinutes(15);
     /** Three health checks, at any of which a running original disputes the target. */
-    static final Duration PROBATION = TargetWatch.CHECK_INTERVAL.multipliedBy(3);
+    static final Duration DISPUTE_WINDOW = TargetWatch.CHECK_INTERVAL.multipliedBy(3);
     private static final int HEADS_PER_CLEANUP = 8;
     private static final Logger LOG = LoggerFactory.getLogger(Timeline.class);
 
@@ -59,16 +59,16 @@ public final class Timeline {
     private final String headRow;
     private final String divergedRow;
     private final TypedTable<Instant> divergences;
-    private final ReentrantLock advancing = new ReentrantLock();
+    private final ReentrantLock advanceLock = new ReentrantLock();
     private final AtomicLong attempts = new AtomicLong();
     private volatile TimelineFolder folder;
     private volatile Optional<Contents> observedContents = Optional.empty();
     private volatile OptionalLong lastCheck = OptionalLong.empty();
     private volatile OptionalLong firstAdvance = OptionalLong.empty();
     private volatile OptionalLong lastAdvance = OptionalLong.empty();
-    /** The last head that this process has listed without a rival. Written under {@link #advancing}. */
+    /** The last head that this process has listed without a rival. Written under {@link #advanceLock}. */
     private volatile Optional<Head> uncontestedHead = Optional.empty();
-    /** Why the last attempt to advance failed. Written under {@link #advancing}. */
+    /** Why the last attempt to advance failed. Written under {@link #advanceLock}. */
     private volatile Optional<CloudException> failure = Optional.empty();
 
     Timeline(Timelines timelines, Timelines.Host host, TargetRecord target, CloudStore store) {
@@ -79,7 +79,7 @@ public final class Timeline {
         this.epoch = target.ownerEpoch();
         this.headRow = StateKind.TIMELINES.prefix() + Timelines.stateKey(target);
         this.divergedRow = Timelines.stateKey(target);
-        this.divergences = Timelines.DIVERGENCES.in(host.stateStore());
+        this.divergences = Timelines.DIVERGENCE_CODEC.in(host.stateStore());
     }
 
     /**
@@ -89,7 +89,7 @@ public final class Timeline {
      */
     public void confirm() throws CloudException {
         checkUnlessRecent();
-        if (host.isRootLeader().getAsBoolean() && isOlder(lastAdvance, HEARTBEAT) && !advancing.isLocked()) {
+        if (host.isRootLeader().getAsBoolean() && isOlder(lastAdvance, HEARTBEAT_INTERVAL) && !advanceLock.isLocked()) {
             try {
                 advance();
             } catch (CloudException e) {
@@ -149,7 +149,7 @@ public final class Timeline {
         Optional<CloudException> failureBefore = failure;
         timelines.checkAllIfCopied(NamespaceName.of(target));
         try {
-            advancing.lockInterruptibly();
+            advanceLock.lockInterruptibly();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw unavailable(e);
@@ -163,7 +163,7 @@ public final class Timeline {
                 attemptAdvance();
             }
         } finally {
-            advancing.unlock();
+            advanceLock.unlock();
         }
     }
 
@@ -369,11 +369,11 @@ public final class Timeline {
         if (isDisputed()) {
             return Optional.of("another copy of this appliance still needs its data; see: spillway status");
         }
-        if (host.machine().isCopy() && firstAdvance.isPresent() && isOlder(firstAdvance, PROBATION)) {
+        if (host.machine().isCopy() && firstAdvance.isPresent() && isOlder(firstAdvance, DISPUTE_WINDOW)) {
             host.machine().accept();
         }
         return host.machine().isCopy()
-                ? Optional.of("this data directory was copied or moved, so deletions wait " + PROBATION.toMinutes()
+                ? Optional.of("this data directory was copied or moved, so deletions wait " + DISPUTE_WINDOW.toMinutes()
                         + " minutes in case the original still runs. If it does not, end the wait with:"
                         + " spillway target take-over " + NamespaceName.local(target))
                 : Optional.empty();

@@ -27,16 +27,16 @@ import io.spillway.tier.targets.OwnershipCheck;
 /** The empty objects whose names record a cluster's timeline in a target (docs/internals/formats/target-owner.md). */
 record TimelineFolder(CloudStore store, ClusterId cluster) {
     /** Heads are named by the complement of their numbers, so that a listing begins with the newest. */
-    private static final long COMPLEMENT = 999_999_999_999L;
+    private static final long HEAD_NUMBER_COMPLEMENT = 999_999_999_999L;
     private static final int PAGE_SIZE = 100;
-    private static final Pattern NAME = Pattern
+    private static final Pattern NAME_PATTERN = Pattern
             .compile("(branch|dispute|head)-(\\d{1,12})-(\\d{1,18})-(\\d{1,15})(?:-([0-9a-f]{32}))?");
 
     sealed interface Entry {
         String name();
 
         static Optional<Entry> parse(String name) {
-            Matcher parts = NAME.matcher(name);
+            Matcher parts = NAME_PATTERN.matcher(name);
             if (!parts.matches()) {
                 return Optional.empty();
             }
@@ -47,7 +47,8 @@ record TimelineFolder(CloudStore store, ClusterId cluster) {
                 case "branch" -> Optional.of(new BranchEnd(first, second, time));
                 case "dispute" -> Optional.of(new Dispute(first, second, time));
                 default -> Optional.ofNullable(parts.group(5))
-                        .map(nonce -> new Head(COMPLEMENT - first, COMPLEMENT - second, time, nonce));
+                        .map(nonce -> new Head(HEAD_NUMBER_COMPLEMENT - first, HEAD_NUMBER_COMPLEMENT - second, time,
+                                nonce));
             };
         }
     }
@@ -56,7 +57,8 @@ record TimelineFolder(CloudStore store, ClusterId cluster) {
     record Head(long epoch, long sequence, Instant time, String nonce) implements Entry {
         @Override
         public String name() {
-            return String.format(Locale.ROOT, "head-%012d-%012d-%d-%s", COMPLEMENT - epoch, COMPLEMENT - sequence,
+            return String.format(Locale.ROOT, "head-%012d-%012d-%d-%s", HEAD_NUMBER_COMPLEMENT - epoch,
+                    HEAD_NUMBER_COMPLEMENT - sequence,
                     time.toEpochMilli(), nonce);
         }
     }

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class Timelines {
     /** Follows the cluster's ID in the keys of a target. */
     public static final String FOLDER = "/timeline/";
-    static final RowCodec<Instant> DIVERGENCES = RowLayout.DIVERGENCE.ofTime();
+    static final RowCodec<Instant> DIVERGENCE_CODEC = RowLayout.DIVERGENCE.ofTime();
     private static final Logger LOG = LoggerFactory.getLogger(Timelines.class);
 
     private final Host host;
@@ -127,7 +127,7 @@ public final class Timelines {
 
     /** Returns the targets in which this appliance has found another copy's writes. Makes no request. */
     public List<String> diverged() {
-        List<String> rows = DIVERGENCES.in(host.stateStore()).ids();
+        List<String> rows = DIVERGENCE_CODEC.in(host.stateStore()).ids();
         return writableTargets.get().stream().filter(target -> rows.contains(stateKey(target)))
                 .map(TargetRecord::name).toList();
     }
@@ -165,7 +165,7 @@ public final class Timelines {
         List<Alarm> alarms = new ArrayList<>();
         for (TargetRecord target : writableTargets.get()) {
             String name = NamespaceName.local(target.name());
-            Optional<Instant> diverged = DIVERGENCES.in(host.stateStore()).find(stateKey(target));
+            Optional<Instant> diverged = DIVERGENCE_CODEC.in(host.stateStore()).find(stateKey(target));
             Timeline timeline = timelines.get(new Key(target.name(), target.fingerprint(), target.ownerEpoch()));
             if (diverged.isPresent()) {
                 alarms.add(new Alarm("timeline of target " + target.name(), """

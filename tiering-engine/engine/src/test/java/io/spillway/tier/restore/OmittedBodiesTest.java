@@ -154,7 +154,7 @@ class OmittedBodiesTest extends ProtectedScenario {
                             Optional.empty()),
                     List.of());
         }
-        stream.startWriting(bucket, 3, Optional.of(Section.SITE));
+        stream.startWriting(bucket, 3, Optional.of(Section.SITE_FOLLOWER));
         assertThat(location(node, KEY)).isInstanceOf(Location.Inline.class);
         backUp("cold");
         deletePacks("target");

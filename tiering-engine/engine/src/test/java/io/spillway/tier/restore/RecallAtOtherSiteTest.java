@@ -46,7 +46,7 @@ class RecallAtOtherSiteTest extends RestoreScenario {
                     new Section(at.epochs(), at.position(), at.position() + 1, now(), Optional.empty(),
                             Optional.empty(), List.of(recalled), Optional.empty(), Optional.empty(), Optional.empty()),
                     List.of(arrived));
-            stream.startWriting(bucket, 3, Optional.of(Section.SITE));
+            stream.startWriting(bucket, 3, Optional.of(Section.SITE_FOLLOWER));
             assertThat(node.candidate("k").tieredTo()).isEmpty();
             var _ = node.engine().backUp("cold", _ -> {});
         }

@@ -205,7 +205,7 @@ class TimelineTest {
 
         original.nanos += TargetWatch.CHECK_INTERVAL.toNanos();
         assertThatThrownBy(original.timeline("cold")::confirm).isInstanceOf(CloudException.Refused.class);
-        clone.nanos += Timeline.PROBATION.toNanos();
+        clone.nanos += Timeline.DISPUTE_WINDOW.toNanos();
         assertThat(clone.deletes(pack)).isFalse();
         assertThat(clone.alarms()).containsExactly("second writer in target cold");
 
@@ -240,7 +240,7 @@ class TimelineTest {
     void anIdleOriginalOutdatesItsSnapshots() throws Exception {
         original.timeline("cold").confirm();
         Appliance clone = original.snapshot(true);
-        original.nanos += Timeline.HEARTBEAT.toNanos();
+        original.nanos += Timeline.HEARTBEAT_INTERVAL.toNanos();
         original.timeline("cold").confirm();
 
         assertThat(clone.backsUp("cold")).isFalse();

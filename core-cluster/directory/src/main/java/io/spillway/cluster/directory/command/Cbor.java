@@ -113,10 +113,10 @@ public final class Cbor {
         mapper.configure(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS, true);
         // Some records, such as Outcome.Done, have no components.
         mapper.configure(SerializationFeature.FAIL_ON_EMPTY_BEANS, false);
-        for (Class<?> sealed : TypeNames.SEALED) {
+        for (Class<?> sealed : TypeNames.SEALED_TYPES) {
             mapper.addMixIn(sealed, Alternative.class);
         }
-        for (Map.Entry<Class<?>, String> name : TypeNames.NAMES.entrySet()) {
+        for (Map.Entry<Class<?>, String> name : TypeNames.NAMES_BY_TYPE.entrySet()) {
             mapper.registerSubtypes(new NamedType(name.getKey(), name.getValue()));
         }
         return mapper;

@@ -14,7 +14,7 @@ import io.spillway.cluster.directory.Outcome;
 /** Operations and outcomes as bytes. The first byte is the format; a release reads those of all earlier releases. */
 public final class CommandCodec {
     /** Format 1: CBOR of the records of this package's types, names as in {@link TypeNames}. */
-    static final byte FORMAT = 1;
+    static final byte FORMAT_VERSION = 1;
 
     /**
      * This byte and the level's number precede an operation above the base level. Releases without format levels reject
@@ -74,15 +74,15 @@ public final class CommandCodec {
 
     private static byte[] prependFormat(byte[] content) {
         byte[] framed = new byte[content.length + 1];
-        framed[0] = FORMAT;
+        framed[0] = FORMAT_VERSION;
         System.arraycopy(content, 0, framed, 1, content.length);
         return framed;
     }
 
     private static ByteBuffer checkFormatAndSlice(byte[] bytes, int offset) {
-        if (bytes.length == 0 || bytes[offset] != FORMAT) {
+        if (bytes.length == 0 || bytes[offset] != FORMAT_VERSION) {
             throw new IllegalArgumentException("a command of format " + (bytes.length == 0 ? "none" : bytes[offset])
-                    + "; this release reads formats " + FORMAT + " and " + CommitCodec.FORMAT + " to "
+                    + "; this release reads formats " + FORMAT_VERSION + " and " + CommitCodec.FORMAT_VERSION + " to "
                     + CommitCodec.BATCH_OUTCOME_FORMAT);
         }
         return ByteBuffer.wrap(bytes, offset + 1, bytes.length - offset - 1);

@@ -50,7 +50,7 @@ import io.spillway.cluster.directory.WriteId;
  * PUT by several percent. Import and recall batches use the same encoding.
  */
 final class CommitCodec {
-    static final byte FORMAT = 6;
+    static final byte FORMAT_VERSION = 6;
     private static final byte IMPORTS_FORMAT = 7;
     private static final byte RECALLS_FORMAT = 8;
     /** The format of {@link Outcome.Each}, which a bucket's file keeps for an hour. */
@@ -77,7 +77,7 @@ final class CommitCodec {
     static Optional<byte[]> encode(Operation operation) {
         return switch (operation.command()) {
             case CommitObject commit ->
-                Optional.of(encode(operation, FORMAT, estimateSize(commit.metachunks()), commit,
+                Optional.of(encode(operation, FORMAT_VERSION, estimateSize(commit.metachunks()), commit,
                         CommitCodec::writeCommit));
             case ObjectCommand.ImportObjects batch -> Optional.of(encode(operation, IMPORTS_FORMAT,
                     batch.objects().stream().mapToInt(object -> estimateSize(object.commit().metachunks())).sum(),
@@ -128,7 +128,8 @@ final class CommitCodec {
     }
 
     static boolean canDecode(byte format) {
-        return format == FORMAT || format == IMPORTS_FORMAT || format == RECALLS_FORMAT || format == PACK_FORMAT;
+        return format == FORMAT_VERSION || format == IMPORTS_FORMAT || format == RECALLS_FORMAT
+                || format == PACK_FORMAT;
     }
 
     static Operation decode(byte[] bytes, int offset) {

@@ -136,7 +136,7 @@ public final class RemoteCalls {
     /** Sealed types that the log does not store have no registered names, and go by their class's simple name. */
     private static boolean isUnnamed(Class<?> type) {
         return type.isSealed() && !type.isEnum()
-                && TypeNames.SEALED.stream().noneMatch(named -> named.isAssignableFrom(type));
+                && TypeNames.SEALED_TYPES.stream().noneMatch(named -> named.isAssignableFrom(type));
     }
 
     private static ObjectMapper mapper() {

@@ -25,12 +25,12 @@ import io.spillway.cluster.directory.UpkeepCommand;
 
 /** The stored name of each subtype of a sealed type. A name is never changed or reused. */
 final class TypeNames {
-    static final List<Class<?>> SEALED = List.of(Command.class, Outcome.class, Refusal.class, Location.class,
+    static final List<Class<?>> SEALED_TYPES = List.of(Command.class, Outcome.class, Refusal.class, Location.class,
             WriteCondition.class, Cause.class, Movement.class, TransitionState.class, GarbageNote.class, Advance.class,
             ObjectLock.Change.class, Section.Item.class);
 
     // Without the type arguments, javac spends a third of this module's compile time on inferring them.
-    static final Map<Class<?>, String> NAMES = Map.<Class<?>, String>ofEntries(
+    static final Map<Class<?>, String> NAMES_BY_TYPE = Map.<Class<?>, String>ofEntries(
             Map.entry(FileCommand.CreateFile.class, "create-file"),
             Map.entry(FileCommand.CloseFile.class, "close-file"),
             Map.entry(FileCommand.DropFile.class, "drop-file"),

@@ -61,8 +61,8 @@ import io.spillway.cluster.directory.sqlite.DamagedFileException;
 
 /** Dispatches each container command, and refuses those that the container's state does not allow. */
 public final class ContainerApplier {
-    private static final long SECOND = 1000;
-    private static final long HOUR = Duration.ofHours(1).toMillis();
+    private static final long SECOND_MILLIS = 1000;
+    private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
 
     private ContainerApplier() {}
 
@@ -83,9 +83,10 @@ public final class ContainerApplier {
                 case TieringCommand.PlanIntents _ -> new Outcome.Taken(List.of(), tx.instant());
                 case TieringCommand.ExpireVersions _ -> new Outcome.Expired(0, 0);
                 case TieringCommand.ChangeStoragePolicy _,TieringCommand.RetainVersions _ -> new Outcome.Moved(0);
-                case ContainerCommand _ -> new Outcome.Refused(ChangeTable.hasFrozenReplica(tx.file(), Section.SITE)
-                        ? new Refusal.KeepsCopy()
-                        : new Refusal.Following());
+                case ContainerCommand _ ->
+                    new Outcome.Refused(ChangeTable.hasFrozenReplica(tx.file(), Section.SITE_FOLLOWER)
+                            ? new Refusal.KeepsCopy()
+                            : new Refusal.Following());
             };
         }
         return switch (command) {
@@ -180,11 +181,11 @@ public final class ContainerApplier {
                 yield new Outcome.Done();
             }
             case UpkeepCommand.NoteCount(_, long position, var uploads, var read) -> {
-                var now = new UpkeepCommand.NoteCount.Read(tx.header().applied.index(), tx.header().usage());
+                var now = new UpkeepCommand.NoteCount.Read(tx.header().appliedPosition.index(), tx.header().usage());
                 // If changes were rewound since the count, the container must be counted again.
                 if (position <= tx.header().lastChange && uploads.map(tx.header().uploads()::equals).orElse(true)
                         && read.map(now::equals).orElse(true)) {
-                    tx.header().counted = Math.max(tx.header().counted, position);
+                    tx.header().lastCountedChange = Math.max(tx.header().lastCountedChange, position);
                 }
                 yield new Outcome.Done();
             }
@@ -298,7 +299,7 @@ public final class ContainerApplier {
         Backups.scheduleDeletion(tx, command.graces().map(graces -> tx.timeAfter(graces.remote())).orElse(tx.now()));
         if (tx.header().state == Header.State.FOLLOWING) {
             // The other site has removed the container first, and points to nothing of it.
-            ChangeTable.removeFollower(tx, Section.SITE);
+            ChangeTable.removeFollower(tx, Section.SITE_FOLLOWER);
         }
         ChangeTable.deleteDroppedFollowers(tx);
         ExpiredTable.makeAllDue(tx);
@@ -316,7 +317,7 @@ public final class ContainerApplier {
             if (!command.following()) {
                 tx.recordSettings();
             }
-            header.counted = Math.min(header.counted, header.lastChange - 1);
+            header.lastCountedChange = Math.min(header.lastCountedChange, header.lastChange - 1);
         }
         return new Outcome.Done();
     }
@@ -333,11 +334,11 @@ public final class ContainerApplier {
 
     /** Trims the journal and history every second, and old write and upload records every hour, of log time. */
     static void pruneOldRows(Transaction tx, long before) {
-        if (tx.now() / SECOND != before / SECOND) {
+        if (tx.now() / SECOND_MILLIS != before / SECOND_MILLIS) {
             BackupJournal.trim(tx);
             long _ = HistoryLog.trim(tx);
         }
-        if (tx.now() / HOUR != before / HOUR) {
+        if (tx.now() / HOUR_MILLIS != before / HOUR_MILLIS) {
             WriteTable.pruneAbandoned(tx);
             UploadCommands.pruneCompleted(tx);
         }

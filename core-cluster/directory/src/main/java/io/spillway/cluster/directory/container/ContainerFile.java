@@ -160,7 +160,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
     private Applied apply(Database database, LogPosition position, List<Operation> operations,
             Predicate<ContainerCommand> withoutSavepoint) {
         Header header = this.header == null ? Header.load(database) : this.header;
-        if (header.applied.index() >= position.index()) {
+        if (header.appliedPosition.index() >= position.index()) {
             return new Applied(
                     operations.stream().map(operation -> OperationTable.storedOutcome(database, operation)).toList(),
                     readPendingWork(database, header, deadlines.isPresent()), header.usageNow());
@@ -170,7 +170,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         header.newDocuments = false;
         Applied done = database.inTransaction(() -> {
             List<byte[]> outcomes = new ArrayList<>(operations.size());
-            long before = header.time;
+            long before = header.lastOperationMillis;
             HandoffState moving = handoff;
             for (Operation operation : operations) {
                 if (!header.level.isAtLeast(operation.level())) {
@@ -184,21 +184,23 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                     outcomes.add(CommandCodec.encode(moving.apply(database, header, step)));
                     moving = HandoffState.load(database, header);
                 } else if (moving.isServing()) {
-                    header.time = Math.max(header.time, operation.time().toEpochMilli());
+                    header.lastOperationMillis = Math.max(header.lastOperationMillis, operation.time().toEpochMilli());
                     outcomes.add(apply(database, header, operation, withoutSavepoint));
                 } else {
                     // Not remembered: the caller repeats the operation, under its id, in the bucket's next group.
                     outcomes.add(CommandCodec.encode(new Outcome.Refused(new Refusal.Moved())));
                 }
             }
-            OperationTable.pruneExpired(database, header.level, header.time, operations.size());
+            OperationTable.pruneExpired(database, header.level, header.lastOperationMillis, operations.size());
             // A clock that is ahead must not end the history early.
             long passed = header.level.isAtLeast(FormatLevel.V26) && !operations.isEmpty()
                     ? operations.getLast().safeTime().toEpochMilli()
-                    : header.time;
+                    : header.lastOperationMillis;
             ContainerApplier.pruneOldRows(
-                    new Transaction(database, header, header.time, passed, header.time, Origin.APPLIANCE), before);
-            header.applied = position;
+                    new Transaction(database, header, header.lastOperationMillis, passed, header.lastOperationMillis,
+                            Origin.APPLIANCE),
+                    before);
+            header.appliedPosition = position;
             header.store(database);
             return new Applied(outcomes, readPendingWork(database, header,
                     header.newLifecycle ? LifecycleTable.isSet(database) : deadlines.isPresent()), header.usageNow());
@@ -228,7 +230,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         Header.Counts counts = header.counts();
         ContainerCommand command = (ContainerCommand) operation.command();
         Supplier<Outcome> work = () -> {
-            Outcome applied = ContainerApplier.apply(new Transaction(database, header, header.time,
+            Outcome applied = ContainerApplier.apply(new Transaction(database, header, header.lastOperationMillis,
                     operation.safeTime().toEpochMilli(), operation.clock().toEpochMilli(),
                     operation.origin().orElse(Origin.APPLIANCE)), command);
             header.noteUploads(counts);
@@ -241,8 +243,9 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                             : header.overQuota(counts).<Outcome>map(Outcome.Refused::new).orElse(applied);
         };
         return withoutSavepoint.test(command)
-                ? OperationTable.applyOnceWithoutSavepoint(database, operation, header.time, work)
-                : OperationTable.applyOnce(database, operation, header.time, work, () -> header.restoreCounts(counts));
+                ? OperationTable.applyOnceWithoutSavepoint(database, operation, header.lastOperationMillis, work)
+                : OperationTable.applyOnce(database, operation, header.lastOperationMillis, work,
+                        () -> header.restoreCounts(counts));
     }
 
     public static ContainerWork readPendingWork(Database database, Header header, boolean lifecycle) {
@@ -254,7 +257,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                 ? OptionalLong.empty()
                 : GarbageTable.oldestDue(database).map(OptionalLong::of).orElse(OptionalLong.empty());
         return new ContainerWork(header.openIntents, header.garbageNotes, oldest, header.openUploads, header.partBytes,
-                header.isInUse() && header.counted < header.lastChange,
+                header.isInUse() && header.lastCountedChange < header.lastChange,
                 ChangeTable.hasUnreadChanges(database, header), lifecycle, !header.isInUse(),
                 header.state == Header.State.DROPPED);
     }
@@ -329,7 +332,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
 
     /** The last entry that changed this file. Replicas with the same one have the same rows. */
     public long appliedIndex() {
-        return file.read(Header::load).applied.index();
+        return file.read(Header::load).appliedPosition.index();
     }
 
     public ContainerWork work() {

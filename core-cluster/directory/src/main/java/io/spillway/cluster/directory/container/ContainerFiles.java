@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * because closing costs a checkpoint. A damaged file is quarantined until it is repaired or the node restarts.
  */
 public final class ContainerFiles implements AutoCloseable {
-    public static final String ABANDONED = ObjectStoreException.Damaged.LOST_BUCKET;
+    public static final String LOST_BUCKET_MESSAGE = ObjectStoreException.Damaged.LOST_BUCKET;
 
     private static final Logger LOG = LoggerFactory.getLogger(ContainerFiles.class);
     /** Files are spread over 256 folders by the first two digits of the reference. */
@@ -222,7 +222,7 @@ public final class ContainerFiles implements AutoCloseable {
             }
             return entry;
         } catch (DamagedFileException e) {
-            DamagedFileException cause = isAbandoned(ref) ? new DamagedFileException(ABANDONED, e) : e;
+            DamagedFileException cause = isAbandoned(ref) ? new DamagedFileException(LOST_BUCKET_MESSAGE, e) : e;
             quarantine(ref, cause);
             throw cause;
         }
@@ -230,8 +230,8 @@ public final class ContainerFiles implements AutoCloseable {
 
     /** Sets the remains of a lost file aside, durably: it lacks entries, and must not be opened after a restart. */
     public void abandon(ContainerRef ref) {
-        damageReasons.put(ref, ABANDONED);
-        damageReports.put(ref, new Damage(ABANDONED, clock.instant(), 1));
+        damageReasons.put(ref, LOST_BUCKET_MESSAGE);
+        damageReports.put(ref, new Damage(LOST_BUCKET_MESSAGE, clock.instant(), 1));
         OpenFile entry = open.remove(ref);
         Path path = pathOf(ref);
         try {

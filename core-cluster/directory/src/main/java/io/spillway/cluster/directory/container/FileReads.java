@@ -558,7 +558,8 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
     @Override
     public Standing standing() {
         Header header = Header.load(file);
-        return new Standing(header.current, Instant.ofEpochMilli(header.time), ReviewTable.all(file));
+        return new Standing(header.currentVersionCount, Instant.ofEpochMilli(header.lastOperationMillis),
+                ReviewTable.all(file));
     }
 
     @Override

@@ -47,7 +47,7 @@ public record HandoffState(long move, Step step) {
     public static void setAppliedPosition(Path path, LogPosition applied) {
         try (Database file = Database.open(path, ContainerSchema.FORMAT)) {
             Header header = Header.load(file);
-            header.applied = applied;
+            header.appliedPosition = applied;
             header.store(file);
             // A checkpoint at closing would fail silently.
             file.queryFirst("PRAGMA wal_checkpoint(TRUNCATE)", row -> row.number(1));

@@ -38,9 +38,9 @@ public final class Header {
     public final ContainerName name;
     /** The file's format level, which is stored in SQLite's user_version. */
     public FormatLevel level = FormatLevel.BASE;
-    public LogPosition applied;
+    public LogPosition appliedPosition;
     /** The latest time of an operation, in milliseconds. */
-    public long time;
+    public long lastOperationMillis;
     public State state;
     public Versioning versioning = Versioning.OFF;
     /** The Object Lock configuration, or null if Object Lock is disabled. */
@@ -48,16 +48,16 @@ public final class Header {
     /** The number of all versions and delete markers. */
     public long objects;
     /** The number of current versions. */
-    public long current;
+    public long currentVersionCount;
     public long bytes;
     /** The total size of the current versions. */
     public long currentBytes;
     public long lastChange;
     /** The last change that the namespace's usage count includes. */
-    public long counted;
+    public long lastCountedChange;
     /** The numbers of active and dropped followers of the change log. */
     public long followers;
-    public long dropped;
+    public long droppedFollowers;
     public long openUploads;
     /** The total size of the parts of open uploads. */
     public long partBytes;
@@ -84,13 +84,14 @@ public final class Header {
     /** Changes of the reverse directory that the running batch has yet to write; null outside a batch. */
     public ReverseDirectoryTable.@Nullable Pending pendingHoldings;
 
-    private Header(ContainerRef ref, AccountName account, ContainerName name, LogPosition applied, long time,
+    private Header(ContainerRef ref, AccountName account, ContainerName name, LogPosition appliedPosition,
+            long lastOperationMillis,
             State state) {
         this.ref = ref;
         this.account = account;
         this.name = name;
-        this.applied = applied;
-        this.time = time;
+        this.appliedPosition = appliedPosition;
+        this.lastOperationMillis = lastOperationMillis;
         this.state = state;
     }
 
@@ -108,10 +109,12 @@ public final class Header {
     }
 
     private @Nullable Object[] values() {
-        return new @Nullable Object[]{ref.value(), account.value(), name.value(), applied.term(), applied.index(), time,
+        return new @Nullable Object[]{ref.value(), account.value(), name.value(), appliedPosition.term(),
+                appliedPosition.index(), lastOperationMillis,
                 state.name(), versioning.name(), objects, bytes, lastChange, openUploads, partBytes, openIntents,
                 garbageNotes, lastNote,
-                lastBody, backupSequence, current, currentBytes, counted, followers, dropped, backup, maxObjects,
+                lastBody, backupSequence, currentVersionCount, currentBytes, lastCountedChange, followers,
+                droppedFollowers, backup, maxObjects,
                 maxBytes, locking == null ? null : formatLocking(locking)};
     }
 
@@ -162,11 +165,11 @@ public final class Header {
         header.lastNote = counts[7];
         header.lastBody = counts[8];
         header.backupSequence = counts[9];
-        header.current = counts[10];
+        header.currentVersionCount = counts[10];
         header.currentBytes = counts[11];
-        header.counted = counts[12];
+        header.lastCountedChange = counts[12];
         header.followers = counts[13];
-        header.dropped = counts[14];
+        header.droppedFollowers = counts[14];
         header.backup = backup;
         header.maxObjects = maxObjects;
         header.maxBytes = maxBytes;
@@ -222,7 +225,7 @@ public final class Header {
     }
 
     public Usage usage() {
-        return new Usage(current, currentBytes, objects - current, bytes - currentBytes);
+        return new Usage(currentVersionCount, currentBytes, objects - currentVersionCount, bytes - currentBytes);
     }
 
     OpenUploads uploads() {
@@ -230,23 +233,23 @@ public final class Header {
     }
 
     ContainerReads.Counted usageNow() {
-        return new ContainerReads.Counted(account, usage(), lastChange, uploads(), applied.index());
+        return new ContainerReads.Counted(account, usage(), lastChange, uploads(), appliedPosition.index());
     }
 
     /** Uploads and parts are no changes of objects, but the account's quota counts them. */
     void noteUploads(Counts before) {
         if ((openUploads != before.openUploads || partBytes != before.partBytes) && level.isAtLeast(FormatLevel.V24)) {
-            counted = Math.min(counted, lastChange - 1);
+            lastCountedChange = Math.min(lastCountedChange, lastChange - 1);
         }
     }
 
     /** Corrects the usage, and marks the container for another count by the namespace. */
     void correctUsage(Usage missing) {
-        current += missing.objects();
+        currentVersionCount += missing.objects();
         currentBytes += missing.bytes();
         objects += missing.objects() + missing.former();
         bytes += missing.bytes() + missing.formerBytes();
-        counted = Math.min(counted, lastChange - 1);
+        lastCountedChange = Math.min(lastCountedChange, lastChange - 1);
     }
 
     /** What counts against the quota: objects, and parts of open uploads. */
@@ -256,7 +259,8 @@ public final class Header {
 
     /** Captures the counters before an operation, so that they can be restored if it is refused. */
     Counts counts() {
-        return new Counts(state, objects, current, bytes, currentBytes, lastChange, openUploads, partBytes, openIntents,
+        return new Counts(state, objects, currentVersionCount, bytes, currentBytes, lastChange, openUploads, partBytes,
+                openIntents,
                 garbageNotes,
                 lastNote);
     }
@@ -265,7 +269,7 @@ public final class Header {
         protection = null;
         state = counts.state;
         objects = counts.objects;
-        current = counts.current;
+        currentVersionCount = counts.current;
         bytes = counts.bytes;
         currentBytes = counts.currentBytes;
         lastChange = counts.lastChange;

@@ -14,7 +14,7 @@ import io.spillway.cluster.directory.WriteId;
 /** Converts IDs and keys to and from their column values. */
 public final class Ids {
     /** The length of a raw ID. */
-    public static final int BYTES = 16;
+    public static final int ID_BYTES = 16;
 
     private static final HexFormat HEX = HexFormat.of();
 

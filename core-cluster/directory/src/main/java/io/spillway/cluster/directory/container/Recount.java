@@ -17,7 +17,7 @@ final class Recount {
     /** Counting this many rows blocks writers for about a millisecond. */
     private static final int PAGE_SIZE = 2000;
     /** Sorts after every key in UTF-8. */
-    private static final String END = "x'ff'";
+    private static final String AFTER_ALL_KEYS_SQL = "x'ff'";
     private static final AtomicLong RECOUNTS = new AtomicLong();
 
     private final LoggedFile file;
@@ -70,7 +70,7 @@ final class Recount {
                         UPDATE %1$s SET passed=%3$s, (objects, bytes)=(
                           SELECT objects+count(*), bytes+coalesce(sum(size),0) FROM %2$s WHERE key>passed AND key<=%3$s)
                         WHERE tbl='%2$s'""".formatted(tally, table,
-                        end.map(key -> "x'" + HexFormat.of().formatHex(key) + "'").orElse(END)));
+                        end.map(key -> "x'" + HexFormat.of().formatHex(key) + "'").orElse(AFTER_ALL_KEYS_SQL)));
                 return end.isPresent();
             });
             passed = end.orElse(passed);

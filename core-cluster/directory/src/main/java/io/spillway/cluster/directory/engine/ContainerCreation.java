@@ -65,7 +65,7 @@ public final class ContainerCreation {
      * container whose file is closed.
      */
     private final List<ReentrantLock> containerLocks = Stream.generate(ReentrantLock::new).limit(LOCK_STRIPES).toList();
-    private final ReadWriteLock requests = new ReentrantReadWriteLock();
+    private final ReadWriteLock requestLock = new ReentrantReadWriteLock();
 
     ContainerCreation(DirectoryRouter router, Groups groups) {
         this(router, groups, PAGE_SIZE);
@@ -99,11 +99,11 @@ public final class ContainerCreation {
      */
     public Outcome begin(Command first) {
         try {
-            if (requests.readLock().tryLock(Directory.PROPOSAL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (requestLock.readLock().tryLock(Directory.PROPOSAL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
                 try {
                     return run(first);
                 } finally {
-                    requests.readLock().unlock();
+                    requestLock.readLock().unlock();
                 }
             }
         } catch (InterruptedException _) {
@@ -118,13 +118,13 @@ public final class ContainerCreation {
      * it.
      */
     Lock pauseLock() {
-        return requests.writeLock();
+        return requestLock.writeLock();
     }
 
     private Outcome run(Command first) {
         if (!router.root().leads()) {
             return router.root().replica()
-                    .map(replica -> replica.proposals().runOnLeader(DirectoryService.CONTAINER, first,
+                    .map(replica -> replica.proposals().runOnLeader(DirectoryService.CONTAINER_PATH, first,
                             () -> runAsLeader(first)))
                     .orElseGet(() -> forwardToRootLeader(first));
         }
@@ -172,7 +172,7 @@ public final class ContainerCreation {
     private Outcome forwardToRootLeader(Command first) {
         Outcome outcome = new RoutedProposal(router, router.newOperation(), Origin.APPLIANCE, first,
                 OptionalLong.empty())
-                .forward(GroupMap.ROOT, DirectoryService.CONTAINER, Directory.PROPOSAL_TIMEOUT);
+                .forward(GroupMap.ROOT_GROUP, DirectoryService.CONTAINER_PATH, Directory.PROPOSAL_TIMEOUT);
         boolean _ = router.root().catchUp();
         return outcome;
     }

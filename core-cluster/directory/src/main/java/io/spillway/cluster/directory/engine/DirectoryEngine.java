@@ -147,7 +147,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
         if (replica.isPresent()) {
             replica.get().catchUp().join(joining, members, replaced, () -> router.root().replica().isEmpty());
         } else if (!groups.isListed(joining.name())) {
-            boolean _ = router.root().remoteGroup(GroupMap.ROOT).leaderCalls().admit(joining.node(), replaced);
+            boolean _ = router.root().remoteGroup(GroupMap.ROOT_GROUP).leaderCalls().admit(joining.node(), replaced);
         }
     }
 

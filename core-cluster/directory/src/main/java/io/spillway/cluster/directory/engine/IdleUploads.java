@@ -34,18 +34,18 @@ final class IdleUploads {
     private static final int UPLOAD_PAGE_SIZE = 1000;
 
     private final DirectoryRouter router;
-    private final Duration idle;
+    private final Duration idleTimeout;
     private final Instant now;
     private final Instant cutoff;
     private final List<LifecyclePause> pauses;
 
-    IdleUploads(DirectoryRouter router, Duration idle) {
+    IdleUploads(DirectoryRouter router, Duration idleTimeout) {
         this.router = router;
-        this.idle = idle;
+        this.idleTimeout = idleTimeout;
         // Uploads and parts carry the directory's time, which stays ahead long after a clock jump. A clock that is
         // ahead must not age them either.
         now = Instant.ofEpochMilli(Math.min(router.time().passed(), router.clock().millis()));
-        cutoff = now.minus(idle);
+        cutoff = now.minus(idleTimeout);
         pauses = new PolicyRows(router.namespace()).lifecyclePauses();
     }
 
@@ -98,7 +98,7 @@ final class IdleUploads {
             LOG.info("the multipart upload {} of {} in bucket {} is aborted: {}", open.id(), open.key(), container,
                     deadline.map(due -> "rule \"" + due.rule()
                             + "\" of the bucket's lifecycle configuration requires it")
-                            .orElse("no part was uploaded for " + idle.toDays() + " days"));
+                            .orElse("no part was uploaded for " + idleTimeout.toDays() + " days"));
         }
         return aborted;
     }

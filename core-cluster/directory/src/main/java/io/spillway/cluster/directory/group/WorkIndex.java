@@ -59,7 +59,7 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
     private static final int DROPPED_FILE_DELETED = 2;
 
     private final LoggedFile file;
-    private final Cache<ContainerRef, ContainerWork> written = Caffeine.newBuilder().maximumSize(CACHE_SIZE)
+    private final Cache<ContainerRef, ContainerWork> writtenRows = Caffeine.newBuilder().maximumSize(CACHE_SIZE)
             .executor(Runnable::run).build();
 
     private WorkIndex(LoggedFile file) {
@@ -81,7 +81,7 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
     /** Writes what an entry has left to do in each container that it touched. Called by the applier only. */
     public void update(LogPosition position, Map<ContainerRef, ContainerWork> works) {
         boolean same = works.entrySet().stream()
-                .allMatch(entry -> entry.getValue().equals(written.getIfPresent(entry.getKey())));
+                .allMatch(entry -> entry.getValue().equals(writtenRows.getIfPresent(entry.getKey())));
         if (same) {
             return;
         }
@@ -97,7 +97,7 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
             file.markCommitted(position.index());
             return done;
         });
-        written.putAll(works);
+        writtenRows.putAll(works);
     }
 
     private static void upsert(Database database, ContainerRef ref, LogPosition position, ContainerWork work) {

@@ -14,11 +14,11 @@ import io.spillway.cluster.directory.sqlite.Database;
  * format level 24 on.
  */
 final class AccountTotals {
-    private static final String BUCKET = """
+    private static final String COUNT_BUCKET_SQL = """
             INSERT INTO account_total (account, named, listed)
             SELECT %2$s.account, %1$s(%2$s.state<>'DRAINING'), %1$s(%2$s.state IN ('ACTIVE','CLOSING')) %3$s WHERE true
             ON CONFLICT DO UPDATE SET named=named+excluded.named, listed=listed+excluded.listed;""";
-    private static final String USAGE = """
+    private static final String ADD_USAGE_SQL = """
             INSERT INTO account_total SELECT %2$s.account, 0, 0, %1$s%2$s.objects, %1$s%2$s.bytes, %1$s%2$s.former,
               %1$s%2$s.former_bytes, %1$s%2$s.uploads, %1$s%2$s.part_bytes %3$s WHERE true
             ON CONFLICT DO UPDATE SET objects=objects+excluded.objects, bytes=bytes+excluded.bytes,
@@ -26,7 +26,7 @@ final class AccountTotals {
               uploads=uploads+excluded.uploads, part_bytes=part_bytes+excluded.part_bytes;""";
 
     /** The SQL script that creates and fills the totals. */
-    static final String MIGRATION = """
+    static final String MIGRATION_SQL = """
             ALTER TABLE usage ADD uploads INTEGER NOT NULL DEFAULT 0;
             ALTER TABLE usage ADD part_bytes INTEGER NOT NULL DEFAULT 0;
             DROP INDEX usage_account;
@@ -36,7 +36,7 @@ final class AccountTotals {
               former INTEGER DEFAULT 0, former_bytes INTEGER DEFAULT 0, uploads INTEGER DEFAULT 0,
               part_bytes INTEGER DEFAULT 0) STRICT, WITHOUT ROWID;
             """
-            + summingTriggersSql("meta1", BUCKET) + summingTriggersSql("usage", USAGE);
+            + summingTriggersSql("meta1", COUNT_BUCKET_SQL) + summingTriggersSql("usage", ADD_USAGE_SQL);
 
     private AccountTotals() {}
 

@@ -25,7 +25,7 @@ public final class GroupRows {
     /** A stored bucket assignment begins with the group's number. */
     private static final String FROM_BUCKET_HOMES = " FROM meta1 m LEFT JOIN setting s ON s.name='" + BucketHome.PREFIX
             + "'||m.ref ";
-    private static final String GROUP = "coalesce(CAST(s.value AS INTEGER), 0)";
+    private static final String GROUP_NUMBER_SQL = "coalesce(CAST(s.value AS INTEGER), 0)";
 
     private final LoggedFile file;
     private final GroupMap map;
@@ -33,7 +33,8 @@ public final class GroupRows {
 
     GroupRows(LoggedFile file) {
         this.file = file;
-        this.map = file.write(database -> RegistryRows.findSetting(database, GroupMap.SETTING)).map(GroupMap::parse)
+        this.map = file.write(database -> RegistryRows.findSetting(database, GroupMap.MAP_ROW_NAME))
+                .map(GroupMap::parse)
                 .orElse(GroupMap.EMPTY);
     }
 
@@ -63,7 +64,8 @@ public final class GroupRows {
     /** A page of a group's buckets that have a file, deleted ones included. */
     public List<ContainerRef> listBucketsOfGroup(int group, Optional<ContainerRef> after, int limit) {
         return file.read(database -> database.queryAll(
-                "SELECT m.ref" + FROM_BUCKET_HOMES + "WHERE m.ref>? AND m.state NOT GLOB 'CREATING*' AND " + GROUP
+                "SELECT m.ref" + FROM_BUCKET_HOMES + "WHERE m.ref>? AND m.state NOT GLOB 'CREATING*' AND "
+                        + GROUP_NUMBER_SQL
                         + "=? ORDER BY m.ref LIMIT ?",
                 row -> new ContainerRef(row.text(1)), after.map(ContainerRef::value).orElse(""), group, limit));
     }
@@ -71,7 +73,7 @@ public final class GroupRows {
     /** Returns the last counted load of every active bucket. */
     public List<BucketLoad> loads() {
         return file.read(database -> database.queryAll(
-                "SELECT m.ref, " + GROUP + ", coalesce(u.objects + u.former, 0)" + FROM_BUCKET_HOMES
+                "SELECT m.ref, " + GROUP_NUMBER_SQL + ", coalesce(u.objects + u.former, 0)" + FROM_BUCKET_HOMES
                         + "LEFT JOIN usage u ON u.ref=m.ref WHERE m.state='ACTIVE'",
                 row -> new BucketLoad(new ContainerRef(row.text(1)), row.integer(2), row.number(3))));
     }

@@ -78,7 +78,7 @@ final class NamespaceSchema {
                       name TEXT NOT NULL, number INTEGER NOT NULL, open INTEGER NOT NULL, value BLOB NOT NULL,
                       PRIMARY KEY (name, number)) STRICT""",
             OperationTable.SCHEMA),
-            List.of(new FileFormat.Migration(FormatLevel.V24, List.of(AccountTotals.MIGRATION)),
+            List.of(new FileFormat.Migration(FormatLevel.V24, List.of(AccountTotals.MIGRATION_SQL)),
                     new FileFormat.Migration(FormatLevel.V25, List.of("ALTER TABLE usage ADD counted_after INTEGER")),
                     new FileFormat.Migration(FormatLevel.V26, List.of())));
 

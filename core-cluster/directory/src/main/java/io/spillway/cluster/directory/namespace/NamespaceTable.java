@@ -21,15 +21,15 @@ import io.spillway.cluster.directory.sqlite.Database;
 
 /** The settings and site pairings of namespaces, as rows of the table {@code setting}; see ADR 45. */
 final class NamespaceTable {
-    static final String SETTINGS = "namespace/";
-    static final String SITES = "namespace-site/";
+    static final String SETTINGS_PREFIX = "namespace/";
+    static final String SITES_PREFIX = "namespace-site/";
 
     private NamespaceTable() {}
 
     /** A damaged row is reported and left out, so that it stops no other namespace. */
     static Map<NamespaceName, Namespace> all(Database file, Consumer<DamagedRowException> damage) {
         Map<NamespaceName, Namespace> all = new LinkedHashMap<>();
-        for (String row : RegistryRows.settingNames(file, SETTINGS)) {
+        for (String row : RegistryRows.settingNames(file, SETTINGS_PREFIX)) {
             try {
                 read(file, row, Namespace.class).ifPresent(namespace -> all.put(namespace.name(), namespace));
             } catch (DamagedRowException e) {
@@ -42,21 +42,22 @@ final class NamespaceTable {
     static Optional<SealedSite> findSitePairing(Database file, NamespaceName namespace) {
         return namespace.isDefault()
                 ? RegistryRows.findSitePairing(file)
-                : read(file, SITES + namespace, SealedSite.class);
+                : read(file, SITES_PREFIX + namespace, SealedSite.class);
     }
 
     /** Includes the pairing of the default namespace. */
     static Map<NamespaceName, SealedSite> listSitePairings(Database file) {
         Map<NamespaceName, SealedSite> sites = new LinkedHashMap<>();
         RegistryRows.findSitePairing(file).ifPresent(site -> sites.put(NamespaceName.DEFAULT, site));
-        RegistryRows.settings(file, SITES).forEach((row, value) -> sites
-                .put(new NamespaceName(row.substring(SITES.length())), decode(value, SealedSite.class)));
+        RegistryRows.settings(file, SITES_PREFIX).forEach((row, value) -> sites
+                .put(new NamespaceName(row.substring(SITES_PREFIX.length())), decode(value, SealedSite.class)));
         return sites;
     }
 
     static boolean exists(Database file, NamespaceName namespace) {
         return namespace.isDefault()
-                || file.queryFirst("SELECT 1 FROM setting WHERE name=?", _ -> true, SETTINGS + namespace).isPresent();
+                || file.queryFirst("SELECT 1 FROM setting WHERE name=?", _ -> true, SETTINGS_PREFIX + namespace)
+                        .isPresent();
     }
 
     /** Refuses a command that would add something to a namespace that was removed meanwhile. */
@@ -100,14 +101,14 @@ final class NamespaceTable {
                 return conflictRefusal("its domain overlaps that of namespace " + other.name() + "; choose another");
             }
         }
-        return write(file, SETTINGS + namespace.name(), Optional.of(namespace));
+        return write(file, SETTINGS_PREFIX + namespace.name(), Optional.of(namespace));
     }
 
     private static Outcome storeSitePairing(Database file, NamespaceName namespace, Optional<SealedSite> site) {
         long known = findSitePairing(file, namespace).map(SealedSite::epoch).orElse(0L);
         return site.filter(next -> next.epoch() < known).isPresent()
                 ? new Outcome.Refused(new Refusal.OwnerSuperseded(known))
-                : write(file, SITES + namespace, site);
+                : write(file, SITES_PREFIX + namespace, site);
     }
 
     private static Outcome remove(Database file, NamespaceName namespace) {
@@ -129,7 +130,7 @@ final class NamespaceTable {
         file.update("DELETE FROM policy WHERE name GLOB ?", names);
         file.update("DELETE FROM policy_run WHERE name GLOB ?", names);
         file.update("DELETE FROM setting WHERE name GLOB ? OR name GLOB ?", names, "site/" + names);
-        return write(file, SETTINGS + namespace, Optional.empty());
+        return write(file, SETTINGS_PREFIX + namespace, Optional.empty());
     }
 
     private static Outcome conflictRefusal(String reason) {

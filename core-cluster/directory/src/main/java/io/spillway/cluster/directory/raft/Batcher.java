@@ -43,7 +43,7 @@ final class Batcher implements AutoCloseable {
     private final ReplicatedLogSettings settings;
     private final EntryWriter writer;
     private final Duration maxLinger;
-    private final BlockingQueue<Proposal> waiting;
+    private final BlockingQueue<Proposal> queuedProposals;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final Deque<Entry> inFlight = new ConcurrentLinkedDeque<>();
     private final Thread thread;
@@ -76,7 +76,7 @@ final class Batcher implements AutoCloseable {
         this.maxLinger = maxLinger;
         this.settings = settings;
         this.writer = writer;
-        this.waiting = new ArrayBlockingQueue<>(settings.maxWaiting());
+        this.queuedProposals = new ArrayBlockingQueue<>(settings.maxWaiting());
         this.thread = Thread.ofPlatform().name("directory-log-batcher").daemon().unstarted(this::run);
         thread.start();
         Thread.ofVirtual().name("directory-log-deadlines").start(this::expireProposals);
@@ -97,7 +97,7 @@ final class Batcher implements AutoCloseable {
     }
 
     private Stream<Proposal> unanswered() {
-        return Stream.concat(inFlight.stream().flatMap(entry -> entry.batch.stream()), waiting.stream());
+        return Stream.concat(inFlight.stream().flatMap(entry -> entry.batch.stream()), queuedProposals.stream());
     }
 
     void submit(Proposal proposal) throws ProposalRefused {
@@ -110,7 +110,7 @@ final class Batcher implements AutoCloseable {
             if (closed) {
                 throw new ProposalRefused("the Raft log is closed");
             }
-            if (!waiting.offer(proposal)) {
+            if (!queuedProposals.offer(proposal)) {
                 throw new ProposalRefused(
                         settings.maxWaiting() + " operations wait for the Raft log already; try again later");
             }
@@ -122,7 +122,8 @@ final class Batcher implements AutoCloseable {
     }
 
     private boolean hasBatch() {
-        return waiting.size() >= wakeThreshold || Frame.emptySize() + waitingBytes.get() > settings.maxEntryBytes();
+        return queuedProposals.size() >= wakeThreshold
+                || Frame.emptySize() + waitingBytes.get() > settings.maxEntryBytes();
     }
 
     /**
@@ -137,7 +138,7 @@ final class Batcher implements AutoCloseable {
 
     private void run() {
         try {
-            while (!closed || !waiting.isEmpty() || !inFlight.isEmpty()) {
+            while (!closed || !queuedProposals.isEmpty() || !inFlight.isEmpty()) {
                 step();
             }
         } catch (InterruptedException _) {
@@ -173,13 +174,13 @@ final class Batcher implements AutoCloseable {
     private List<Proposal> takeBatch() {
         List<Proposal> batch = new ArrayList<>();
         int size = 0;
-        for (Proposal next = waiting.peek(); next != null
-                && batch.size() < settings.maxBatch(); next = waiting.peek()) {
+        for (Proposal next = queuedProposals.peek(); next != null
+                && batch.size() < settings.maxBatch(); next = queuedProposals.peek()) {
             if (Frame.emptySize() + size + Frame.sizeOf(next.operation()) > settings.maxEntryBytes()) {
                 break;
             }
             size += Frame.sizeOf(next.operation());
-            batch.add(waiting.remove());
+            batch.add(queuedProposals.remove());
         }
         waitingBytes.addAndGet(-size);
         return batch;
@@ -200,7 +201,7 @@ final class Batcher implements AutoCloseable {
         try {
             List<byte[]> answers = oldest.answers.get(0, TimeUnit.NANOSECONDS);
             long ended = System.nanoTime();
-            activeWriters = waiting.size();
+            activeWriters = queuedProposals.size();
             inFlight.forEach(entry -> activeWriters += entry.batch.size());
             lingerUntil = ended + Math.min(ended - oldest.begun, maxLinger.toNanos());
             for (int i = 0; i < oldest.batch.size(); i++) {

@@ -25,8 +25,9 @@ public final class CoalescedRead<T> {
     private final Duration maxWait;
 
     private final Supplier<CompletableFuture<T>> request;
-    private CompletableFuture<T> sent = CompletableFuture.failedFuture(new IllegalStateException("nothing was asked"));
-    private @Nullable CompletableFuture<T> next;
+    private CompletableFuture<T> readInFlight = CompletableFuture
+            .failedFuture(new IllegalStateException("nothing was asked"));
+    private @Nullable CompletableFuture<T> nextRead;
 
     CoalescedRead(Supplier<CompletableFuture<T>> request) {
         this(request, REPEAT_AFTER);
@@ -48,12 +49,12 @@ public final class CoalescedRead<T> {
         CompletableFuture<T> response;
         CompletableFuture<T> before;
         synchronized (this) {
-            if (next != null) {
-                return next;
+            if (nextRead != null) {
+                return nextRead;
             }
             response = new CompletableFuture<>();
-            next = response;
-            before = sent;
+            nextRead = response;
+            before = readInFlight;
         }
         if (before.isDone()) {
             send(response);
@@ -68,8 +69,8 @@ public final class CoalescedRead<T> {
 
     private void send(CompletableFuture<T> response) {
         synchronized (this) {
-            sent = response;
-            next = null;
+            readInFlight = response;
+            nextRead = null;
         }
         attempt(response, repeatAfter.toMillis());
     }

@@ -9,7 +9,7 @@ import java.util.List;
  * (32-bit big-endian).
  */
 final class Frame {
-    private static final byte FORMAT = 1;
+    private static final byte FORMAT_VERSION = 1;
     private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
     private Frame() {}
@@ -28,7 +28,7 @@ final class Frame {
         for (byte[] item : items) {
             size += sizeOf(item);
         }
-        ByteBuffer frame = ByteBuffer.allocate(size).put(FORMAT).putInt(items.size());
+        ByteBuffer frame = ByteBuffer.allocate(size).put(FORMAT_VERSION).putInt(items.size());
         for (byte[] item : items) {
             frame.putInt(item.length).put(item);
         }
@@ -37,7 +37,7 @@ final class Frame {
 
     static List<byte[]> split(ByteBuffer frame) {
         byte format = frame.get();
-        if (format != FORMAT) {
+        if (format != FORMAT_VERSION) {
             throw new IllegalStateException("the log holds an entry of format " + format
                     + ", which this version does not know; start the version that wrote it");
         }

@@ -31,19 +31,19 @@ final class LogFolder {
     private static final String EMPTY_LOG_MARKER = "begins-behind-files";
 
     /** The folder in which Ratis looks for groups. */
-    private final Path groups;
+    private final Path groupsFolder;
     private final Path parent;
     private final Path folder;
     /** The staging folder lies outside the groups' folder, so that Ratis does not mistake it for a group. */
-    private final Path staging;
-    private final Path former;
+    private final Path stagingFolder;
+    private final Path formerFolder;
 
     LogFolder(Path directory) {
-        this.groups = directory;
+        this.groupsFolder = directory;
         this.parent = Objects.requireNonNull(directory.toAbsolutePath().getParent(), "the log is in a folder");
         this.folder = directory.resolve(GROUP.getUuid().toString());
-        this.staging = directory.resolveSibling(directory.getFileName() + "-new");
-        this.former = directory.resolveSibling(directory.getFileName() + "-former");
+        this.stagingFolder = directory.resolveSibling(directory.getFileName() + "-new");
+        this.formerFolder = directory.resolveSibling(directory.getFileName() + "-former");
     }
 
     Path current() {
@@ -101,8 +101,8 @@ final class LogFolder {
      * @param only the sole member of a new group; if empty, the known members stay, or come from the leader
      */
     void resetAfter(LogPosition position, Optional<RaftPeer> only) throws IOException {
-        FileTrees.delete(staging);
-        Path current = Files.createDirectories(staging.resolve("current"));
+        FileTrees.delete(stagingFolder);
+        Path current = Files.createDirectories(stagingFolder.resolve("current"));
         Properties vote = new Properties();
         if (isInitialized()) {
             try (InputStream in = Files.newInputStream(current().resolve(VOTE_FILE))) {
@@ -121,30 +121,30 @@ final class LogFolder {
         } else if (Files.exists(current().resolve(MEMBERS_FILE))) {
             Files.copy(current().resolve(MEMBERS_FILE), current.resolve(MEMBERS_FILE));
         }
-        Files.writeString(staging.resolve(EMPTY_LOG_MARKER), "");
-        syncAll(staging);
+        Files.writeString(stagingFolder.resolve(EMPTY_LOG_MARKER), "");
+        syncAll(stagingFolder);
         swap();
     }
 
     /** Completes an interrupted folder swap. */
     void finishSwap() throws IOException {
-        if (!Files.exists(folder) && Files.exists(staging.resolve(EMPTY_LOG_MARKER))) {
+        if (!Files.exists(folder) && Files.exists(stagingFolder.resolve(EMPTY_LOG_MARKER))) {
             swap();
         }
-        FileTrees.delete(staging);
-        FileTrees.delete(former);
+        FileTrees.delete(stagingFolder);
+        FileTrees.delete(formerFolder);
     }
 
     private void swap() throws IOException {
-        FileTrees.delete(former);
+        FileTrees.delete(formerFolder);
         if (Files.exists(folder)) {
-            Files.move(folder, former, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(folder, formerFolder, StandardCopyOption.ATOMIC_MOVE);
         }
-        Files.createDirectories(groups);
-        Files.move(staging, folder, StandardCopyOption.ATOMIC_MOVE);
-        FileTrees.sync(groups);
+        Files.createDirectories(groupsFolder);
+        Files.move(stagingFolder, folder, StandardCopyOption.ATOMIC_MOVE);
+        FileTrees.sync(groupsFolder);
         FileTrees.sync(parent);
-        FileTrees.delete(former);
+        FileTrees.delete(formerFolder);
     }
 
     private void syncAll(Path tree) throws IOException {

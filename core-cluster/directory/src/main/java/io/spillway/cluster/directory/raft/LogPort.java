@@ -38,7 +38,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.local.LocalServerChannel;
  */
 final class LogPort {
     /** Holds the open ports by address; a port stays open while it has members. */
-    private static final Map<String, LogPort> OPEN = new HashMap<>();
+    private static final Map<String, LogPort> OPEN_PORTS = new HashMap<>();
     private static final EventLoopGroup IDLE = new DefaultEventLoopGroup(1,
             Thread.ofPlatform().name("directory-log-port").daemon().factory());
 
@@ -82,22 +82,22 @@ final class LogPort {
     }
 
     static synchronized void attach(Membership.Member member, RaftMember running) throws IOException {
-        LogPort port = OPEN.get(member.peer().getAddress());
+        LogPort port = OPEN_PORTS.get(member.peer().getAddress());
         if (port == null) {
             port = new LogPort(member, running.server().getProperties());
-            OPEN.put(member.peer().getAddress(), port);
+            OPEN_PORTS.put(member.peer().getAddress(), port);
         }
         port.members.put(member.name(), running);
     }
 
     static synchronized void detach(Membership.Member member, RaftMember running) throws IOException {
-        LogPort port = OPEN.get(member.peer().getAddress());
+        LogPort port = OPEN_PORTS.get(member.peer().getAddress());
         if (port == null || !port.members.remove(member.name(), running)) {
             return;
         }
         port.failUnanswered();
         if (port.members.isEmpty()) {
-            OPEN.remove(member.peer().getAddress());
+            OPEN_PORTS.remove(member.peer().getAddress());
             port.listener.close();
         }
     }

@@ -9,14 +9,14 @@ import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 /** Decides how much of the log stays for members that lack it. Used by one thread at a time. */
 final class LogRetention {
     private final ReplicatedLogSettings settings;
-    private final LongSupplier ticks;
+    private final LongSupplier monotonicClock;
     private final Map<String, Progress> progressByMember = new HashMap<>();
 
     private record Progress(long commit, long at) {}
 
-    LogRetention(ReplicatedLogSettings settings, LongSupplier ticks) {
+    LogRetention(ReplicatedLogSettings settings, LongSupplier monotonicClock) {
         this.settings = settings;
-        this.ticks = ticks;
+        this.monotonicClock = monotonicClock;
     }
 
     /**
@@ -26,7 +26,7 @@ final class LogRetention {
      * @param mayGrow whether disk and heap allow more than {@link ReplicatedLogSettings#keptForOthers}
      */
     long maxPurgeableIndex(long durable, List<Peer> peers, long bytes, boolean mayGrow) {
-        long now = ticks.getAsLong();
+        long now = monotonicClock.getAsLong();
         progressByMember.keySet().retainAll(peers.stream().map(Peer::name).toList());
         long upTo = durable;
         for (Peer peer : peers) {

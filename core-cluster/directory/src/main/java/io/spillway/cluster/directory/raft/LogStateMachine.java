@@ -56,7 +56,7 @@ final class LogStateMachine extends BaseStateMachine {
     private volatile @Nullable Throwable fault;
     private volatile boolean logBroken;
     private volatile long lastOperation;
-    private volatile boolean leads;
+    private volatile boolean isLeader;
     private volatile boolean admitted;
     private volatile long purgeableIndex = Long.MAX_VALUE;
     /** The snapshot index that Ratis holds. Reporting a lower one terminates the member, even after a restart. */
@@ -85,7 +85,7 @@ final class LogStateMachine extends BaseStateMachine {
 
     /** Whether this member leads and has applied every entry of earlier leaders. */
     boolean leads() {
-        return leads;
+        return isLeader;
     }
 
     @Nullable
@@ -236,7 +236,7 @@ final class LogStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
-        leads &= member.getPeerId().equals(leader);
+        isLeader &= member.getPeerId().equals(leader);
         try {
             // The vote and the term were written beside the log just now.
             FileTrees.sync(folder.current());
@@ -254,13 +254,13 @@ final class LogStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderReady() {
-        leads = true;
+        isLeader = true;
         ready.complete(null);
     }
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        leads = false;
+        isLeader = false;
     }
 
     private synchronized void syncFolderOfNewSegment() throws IOException {

@@ -46,17 +46,17 @@ final class LogTail {
 
     private final Path segment;
     private final int maxEntryBytes;
-    private final LogPosition durable;
-    private final Path consent;
+    private final LogPosition durablePosition;
+    private final Path consentFile;
     /** Where the readable entries end, and the index of the last one. */
-    private long end = HEADER_BYTES;
+    private long readableEnd = HEADER_BYTES;
     private long lastIndex;
 
-    private LogTail(Path segment, int maxEntryBytes, LogPosition durable, Path consent) {
+    private LogTail(Path segment, int maxEntryBytes, LogPosition durablePosition, Path consentFile) {
         this.segment = segment;
         this.maxEntryBytes = maxEntryBytes;
-        this.durable = durable;
-        this.consent = consent;
+        this.durablePosition = durablePosition;
+        this.consentFile = consentFile;
         this.lastIndex = Long.parseLong(segment.getFileName().toString().substring(OPEN_SEGMENT_PREFIX.length())) - 1;
     }
 
@@ -84,10 +84,10 @@ final class LogTail {
         ByteBuffer tail = readDamagedTail();
         if (tail.hasRemaining()) {
             long lastDamaged = Math.max(lastIndex + 1, lastWholeEntry(tail));
-            if (lastDamaged <= durable.index()) {
+            if (lastDamaged <= durablePosition.index()) {
                 LOG.warn("{} is damaged at byte {}. Nothing is lost: the metadata files already contain those entries",
                         segment,
-                        end);
+                        readableEnd);
             } else if (lastDamaged == lastIndex + 1 && isTorn(tail)) {
                 LOG.warn("{} ends with an unacknowledged entry that was torn by a power failure; its {} bytes"
                         + " are dropped",
@@ -97,7 +97,7 @@ final class LogTail {
             }
             truncate();
         }
-        if (lastIndex < durable.index()) {
+        if (lastIndex < durablePosition.index()) {
             padToDurableIndex();
         }
     }
@@ -107,7 +107,7 @@ final class LogTail {
             LogSegment.readSegmentFile(segment.toFile(), LogSegmentPath.matchLogSegment(segment).getStartEnd(),
                     SizeInBytes.valueOf(maxEntryBytes), CorruptionPolicy.EXCEPTION, null, entry -> {
                         int size = entry.getSerializedSize();
-                        end += varintBytes(size) + size + CHECKSUM_BYTES;
+                        readableEnd += varintBytes(size) + size + CHECKSUM_BYTES;
                         lastIndex = entry.getIndex();
                     });
         } catch (IOException _) {
@@ -117,9 +117,9 @@ final class LogTail {
 
     /** Returns the bytes after the readable entries, up to the last nonzero byte. */
     private ByteBuffer readDamagedTail() throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(0, Files.size(segment) - end));
+        ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(0, Files.size(segment) - readableEnd));
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.READ)) {
-            while (bytes.hasRemaining() && channel.read(bytes, end + bytes.position()) > 0) {
+            while (bytes.hasRemaining() && channel.read(bytes, readableEnd + bytes.position()) > 0) {
                 // Reads on until the file ends.
             }
         }
@@ -175,7 +175,7 @@ final class LogTail {
         int length = Math.max(tail.remaining(), declaredLength(tail));
         int at = 0;
         while (at < length) {
-            int next = (int) Math.min(length, at + SECTOR_BYTES - (end + at) % SECTOR_BYTES);
+            int next = (int) Math.min(length, at + SECTOR_BYTES - (readableEnd + at) % SECTOR_BYTES);
             boolean zero = true;
             for (int i = at; i < Math.min(next, tail.remaining()) && zero; i++) {
                 zero = tail.get(i) == 0;
@@ -202,23 +202,23 @@ final class LogTail {
     }
 
     private void discardDamagedEntries(long lastDamaged) throws IOException {
-        String what = "the Raft log is damaged: " + segment + " at byte " + end + ", entries " + (lastIndex + 1)
+        String what = "the Raft log is damaged: " + segment + " at byte " + readableEnd + ", entries " + (lastIndex + 1)
                 + " to " + lastDamaged;
-        if (!Files.exists(consent)) {
+        if (!Files.exists(consentFile)) {
             throw new IOException(what + ". They may hold writes and deletes that were acknowledged just before the"
                     + " node stopped. Restore an undamaged copy of the file, or discard these entries: create the"
-                    + " empty file " + consent + " and start again. All earlier entries are kept");
+                    + " empty file " + consentFile + " and start again. All earlier entries are kept");
         }
         Path aside = segment.resolveSibling("damaged-" + segment.getFileName());
         Files.copy(segment, aside, StandardCopyOption.REPLACE_EXISTING);
-        Files.delete(consent);
-        LOG.error("{}. They were discarded as requested by {}; the damaged segment is saved as {}", what, consent,
+        Files.delete(consentFile);
+        LOG.error("{}. They were discarded as requested by {}; the damaged segment is saved as {}", what, consentFile,
                 aside);
     }
 
     private void truncate() throws IOException {
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-            channel.truncate(end);
+            channel.truncate(readableEnd);
             channel.force(true);
         }
     }
@@ -226,15 +226,15 @@ final class LogTail {
     /** Ratis accepts no gaps, so empty entries replace those that the files already hold. They are never replayed. */
     private void padToDurableIndex() throws IOException {
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-            for (long index = lastIndex + 1; index <= durable.index(); index++) {
-                byte[] entry = LogEntryProto.newBuilder().setTerm(durable.term()).setIndex(index)
+            for (long index = lastIndex + 1; index <= durablePosition.index(); index++) {
+                byte[] entry = LogEntryProto.newBuilder().setTerm(durablePosition.term()).setIndex(index)
                         .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(index - 1)).build().toByteArray();
                 // The entry is shorter than 128 bytes, so its length fits in one byte.
                 ByteBuffer bytes = ByteBuffer.allocate(1 + entry.length + CHECKSUM_BYTES).put((byte) entry.length)
                         .put(entry);
                 bytes.putInt(Digests.crc32c(bytes.slice(0, bytes.position()))).flip();
                 while (bytes.hasRemaining()) {
-                    end += channel.write(bytes, end);
+                    readableEnd += channel.write(bytes, readableEnd);
                 }
             }
             channel.force(true);

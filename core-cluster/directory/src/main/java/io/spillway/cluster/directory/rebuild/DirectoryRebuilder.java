@@ -57,7 +57,7 @@ import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 public final class DirectoryRebuilder implements DirectoryRebuild {
     private final Settings settings;
     private final InstantSource clock;
-    private final Path scratch;
+    private final Path scratchPath;
     private final ContainerFiles files;
     /** One entry per container. */
     private final Map<ContainerRef, BackupSummary> backupSummaries = new LinkedHashMap<>();
@@ -110,10 +110,10 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     private DirectoryRebuilder(Settings settings, InstantSource clock) {
         this.settings = settings;
         this.clock = clock;
-        this.scratch = RestoredMark.stagingFolder(settings.folder());
+        this.scratchPath = RestoredMark.stagingFolder(settings.folder());
         // Only computes the files' paths; it opens none.
-        this.files = new ContainerFiles(scratch.resolve("containers"), 1, InstantSource.system());
-        this.inheritance = new InheritedBuckets(scratch.resolve("directory.db"), backupSummaries);
+        this.files = new ContainerFiles(scratchPath.resolve("containers"), 1, InstantSource.system());
+        this.inheritance = new InheritedBuckets(scratchPath.resolve("directory.db"), backupSummaries);
     }
 
     /**
@@ -127,9 +127,9 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
                     "a node's directory already exists, and a restore would replace it; restore into an empty one");
         }
         DirectoryRebuilder rebuilder = new DirectoryRebuilder(settings, clock);
-        FileTrees.delete(rebuilder.scratch);
-        Files.createDirectories(rebuilder.scratch.resolve("containers"));
-        Database.syncFolderOf(rebuilder.scratch);
+        FileTrees.delete(rebuilder.scratchPath);
+        Files.createDirectories(rebuilder.scratchPath.resolve("containers"));
+        Database.syncFolderOf(rebuilder.scratchPath);
         return rebuilder;
     }
 
@@ -148,8 +148,8 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     @Override
     public void addNamespaceBackup(Path copy) throws UnusableBackupException, IOException {
         checkNamespace(copy);
-        Database.deleteWithCompanions(scratch.resolve("directory.db"));
-        Files.move(copy, scratch.resolve("directory.db"));
+        Database.deleteWithCompanions(scratchPath.resolve("directory.db"));
+        Files.move(copy, scratchPath.resolve("directory.db"));
     }
 
     private static void checkNamespace(Path copy) throws UnusableBackupException, IOException {
@@ -162,7 +162,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
 
     /** The targets that the namespace's copy lists; none without one. */
     public List<SealedTarget> targets() {
-        try (NamespaceRestore namespace = NamespaceRestore.open(scratch.resolve("directory.db"))) {
+        try (NamespaceRestore namespace = NamespaceRestore.open(scratchPath.resolve("directory.db"))) {
             return namespace.targets();
         }
     }
@@ -251,8 +251,8 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         RestoreOptions manner = new RestoreOptions(now, settings.graces(),
                 new AvailableVolumes(settings.volumes()));
         RebuildTally tally = new RebuildTally(manner.volumes(), lost);
-        try (NamespaceRestore namespace = NamespaceRestore.open(scratch.resolve("directory.db"));
-                WorkIndex index = WorkIndex.open(scratch.resolve("group.db"), true)) {
+        try (NamespaceRestore namespace = NamespaceRestore.open(scratchPath.resolve("directory.db"));
+                WorkIndex index = WorkIndex.open(scratchPath.resolve("group.db"), true)) {
             List<RebuildResult.Finding> findings = new ArrayList<>(inheritance.registerAccepted(namespace, now));
             NameClaims.Decision names = NameClaims.decide(namespace, backupSummaries);
             findings.addAll(names.findings());
@@ -282,7 +282,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
             RebuildResult.Dropped dropped = verifyOrDropSecrets(namespace);
             namespace.commit(Math.max(newestTerm, tally.newestTerm()));
             RebuildResult rebuilt = tally.toReport(findings, dropped);
-            new RestoredMark(now, rebuilt.lostVolumes()).write(scratch);
+            new RestoredMark(now, rebuilt.lostVolumes()).write(scratchPath);
             return rebuilt;
         } catch (DamagedFileException | VolumeFailedException e) {
             throw new IOException("the metadata could not be rebuilt: " + e.getMessage(), e);
@@ -319,16 +319,16 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
 
     @Override
     public void discard() throws IOException {
-        FileTrees.delete(scratch);
+        FileTrees.delete(scratchPath);
     }
 
     @Override
     public void publish() throws IOException {
         try {
-            for (Path path : FileTrees.walk(scratch).reversed()) {
+            for (Path path : FileTrees.walk(scratchPath).reversed()) {
                 Database.sync(path);
             }
-            Files.move(scratch, settings.folder(), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(scratchPath, settings.folder(), StandardCopyOption.ATOMIC_MOVE);
             Database.syncFolderOf(settings.folder());
         } catch (VolumeFailedException e) {
             throw new IOException(e.getMessage(), e);

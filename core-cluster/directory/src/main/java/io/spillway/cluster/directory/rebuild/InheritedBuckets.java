@@ -36,7 +36,7 @@ final class InheritedBuckets {
     private final Map<ContainerRef, BackupSummary> backupSummaries;
     private final Map<Path, Map<ContainerName, ContainerEntry>> rows = new HashMap<>();
     /** The backups of the former owners' namespaces, latest owner first. */
-    private final Map<ClusterId, Path> namespaces = new LinkedHashMap<>();
+    private final Map<ClusterId, Path> formerNamespaceBackups = new LinkedHashMap<>();
     private final Map<ContainerName, BackupSummary> filesByName = new HashMap<>();
     private final Set<ContainerRef> offeredBuckets = new HashSet<>();
     private final List<ContainerEntry> addedBuckets = new ArrayList<>();
@@ -49,14 +49,14 @@ final class InheritedBuckets {
     }
 
     void addNamespace(ClusterId owner, Path copy) throws IOException {
-        namespaces.put(owner, Files.move(copy, ownNamespace.resolveSibling(owner + ".db")));
+        formerNamespaceBackups.put(owner, Files.move(copy, ownNamespace.resolveSibling(owner + ".db")));
     }
 
     /** Returns whether the bucket is to be restored from this file. */
     boolean accept(ClusterId owner, BackupSummary file) {
         offeredBuckets.add(file.ref());
         Optional<Long> incarnation = NamespaceRestore.incarnationOf(file.ref(), file.account(), file.name());
-        Optional<Path> theirs = Optional.ofNullable(namespaces.get(owner));
+        Optional<Path> theirs = Optional.ofNullable(formerNamespaceBackups.get(owner));
         Optional<ContainerEntry> listed = theirs.flatMap(namespace -> findContainerWithSameName(namespace, file))
                 .filter(row -> row.ref().equals(file.ref()));
         if (incarnation.isEmpty() || !file.open()
@@ -67,7 +67,7 @@ final class InheritedBuckets {
         }
         if (Stream
                 .concat(Stream.of(ownNamespace),
-                        namespaces.values().stream().filter(later -> !theirs.equals(Optional.of(later))))
+                        formerNamespaceBackups.values().stream().filter(later -> !theirs.equals(Optional.of(later))))
                 .anyMatch(later -> hasDeleted(later, file, incarnation.get()))) {
             if (!file.replicating()) {
                 findings.add(new Finding.DeletedCopy(file.account(), file.name(), owner));
@@ -152,13 +152,13 @@ final class InheritedBuckets {
                 namespace.pauseLifecycle(entry, now);
             }
         }
-        namespaces.forEach((owner, copy) -> rowsOf(copy).values().stream()
+        formerNamespaceBackups.forEach((owner, copy) -> rowsOf(copy).values().stream()
                 .filter(row -> row.state() == ContainerEntry.State.ACTIVE && !backupSummaries.containsKey(row.ref())
                         && namespace.lastIncarnation(row.account(), row.name()) < row.incarnation()
                         && offeredBuckets.add(row.ref()))
                 .sorted(Comparator.comparing(row -> row.name().value()))
                 .forEach(row -> findings.add(new Finding.NotInherited(row.account(), row.name(), owner))));
-        for (Path copy : namespaces.values()) {
+        for (Path copy : formerNamespaceBackups.values()) {
             Database.deleteWithCompanions(copy);
         }
         return findings;

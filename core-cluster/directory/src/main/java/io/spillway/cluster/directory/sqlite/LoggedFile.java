@@ -40,7 +40,7 @@ public final class LoggedFile implements AutoCloseable {
     private final Prefetcher prefetcher;
     private final ReentrantLock writeLock = new ReentrantLock();
     private final Deque<Database> idleReaders = new ArrayDeque<>();
-    private final Semaphore readers = new Semaphore(MAX_READERS);
+    private final Semaphore readerPermits = new Semaphore(MAX_READERS);
     private final AtomicInteger referenceCount = new AtomicInteger();
 
     private final ReentrantLock positionLock = new ReentrantLock();
@@ -96,7 +96,7 @@ public final class LoggedFile implements AutoCloseable {
 
     /** Runs queries on one committed state. */
     public <T> T read(Function<Database, T> work) {
-        readers.acquireUninterruptibly();
+        readerPermits.acquireUninterruptibly();
         try {
             Database reader = idleReader();
             boolean reusable = false;
@@ -110,7 +110,7 @@ public final class LoggedFile implements AutoCloseable {
                 returnReader(reader, reusable);
             }
         } finally {
-            readers.release();
+            readerPermits.release();
         }
     }
 

@@ -32,7 +32,7 @@ public final class OnlineCopy {
     private final String changes = "copy" + COPIES.incrementAndGet();
     private final int schemaVersion;
     private final List<Table> tables;
-    private final Deque<Table> remaining;
+    private final Deque<Table> remainingTables;
     /** The last key that was copied of the first remaining table. */
     private Optional<Object[]> cursor = Optional.empty();
 
@@ -57,7 +57,7 @@ public final class OnlineCopy {
         this.reader = reader;
         this.schemaVersion = reader.version();
         this.tables = Table.allOf(reader).stream().flatMap(table -> content.rowsOf(table).stream()).toList();
-        this.remaining = new ArrayDeque<>(tables);
+        this.remainingTables = new ArrayDeque<>(tables);
     }
 
     /**
@@ -124,12 +124,12 @@ public final class OnlineCopy {
             do {
                 complete = file.runReadStep(reader, this::takeChanges, changed -> {
                     recopyChangedRows(changed);
-                    for (int page = 0; page < PAGES_PER_STEP && !remaining.isEmpty(); page++) {
-                        copyPage(remaining.getFirst());
+                    for (int page = 0; page < PAGES_PER_STEP && !remainingTables.isEmpty(); page++) {
+                        copyPage(remainingTables.getFirst());
                     }
-                    return remaining.isEmpty() && finish(content);
+                    return remainingTables.isEmpty() && finish(content);
                 });
-            } while (!remaining.isEmpty());
+            } while (!remainingTables.isEmpty());
             return complete;
         } finally {
             file.dropTemporary(changes);
@@ -182,6 +182,6 @@ public final class OnlineCopy {
                 Row::key, after);
         cursor.ifPresentOrElse(
                 last -> reader.update(table.copyWhere("(" + key + ")=" + values + " ON CONFLICT DO NOTHING"), last),
-                remaining::removeFirst);
+                remainingTables::removeFirst);
     }
 }

@@ -11,18 +11,18 @@ import java.util.stream.Stream;
 /** A statement that writes one row, and its equivalent for many rows, which {@link Database#inBatch} uses. */
 public final class RowWrite {
     private final String table;
-    private final String single;
-    private final String multiple;
+    private final String singleRowSql;
+    private final String multiRowSql;
     private final int parameterCount;
     /** A batch uses only a few row counts. */
     private final Map<Integer, String> byRows = new ConcurrentHashMap<>();
 
-    /** @param multiple has {@code %s} in place of the rows */
-    private RowWrite(String table, int parameterCount, String single, String multiple) {
+    /** @param multiRowSql has {@code %s} in place of the rows */
+    private RowWrite(String table, int parameterCount, String singleRowSql, String multiRowSql) {
         this.table = table;
         this.parameterCount = parameterCount;
-        this.single = single;
-        this.multiple = multiple;
+        this.singleRowSql = singleRowSql;
+        this.multiRowSql = multiRowSql;
     }
 
     /** @param verb {@code INSERT}, {@code INSERT OR IGNORE} or {@code REPLACE} */
@@ -67,9 +67,9 @@ public final class RowWrite {
 
     String sql(int rows) {
         return rows == 1
-                ? single
+                ? singleRowSql
                 : byRows.computeIfAbsent(rows,
-                        _ -> multiple
+                        _ -> multiRowSql
                                 .formatted(String.join(",", Collections.nCopies(rows, placeholders(parameterCount)))));
     }
 }

@@ -11,10 +11,10 @@ import java.util.List;
  */
 public record Table(String name, String definition, List<String> key, List<String> ascending, String columns) {
     public static final String KEY_LIST = "tbl, k1, k2, k3";
-    private static final List<String> SLOTS = List.of("k1", "k2", "k3");
+    private static final List<String> KEY_COLUMNS = List.of("k1", "k2", "k3");
 
     public Table {
-        if (ascending.isEmpty() || key.size() > SLOTS.size()) {
+        if (ascending.isEmpty() || key.size() > KEY_COLUMNS.size()) {
             throw new IllegalArgumentException("table " + name + " needs a primary key of one to three columns");
         }
     }
@@ -52,13 +52,13 @@ public record Table(String name, String definition, List<String> key, List<Strin
     }
 
     private String keyOf(String row) {
-        return "'" + name + "'," + row + String.join("," + row, key) + ",0".repeat(SLOTS.size() - key.size());
+        return "'" + name + "'," + row + String.join("," + row, key) + ",0".repeat(KEY_COLUMNS.size() - key.size());
     }
 
     /** The condition that a row's key is in a key list. */
     public String listedIn(String keyList) {
         return "(%s) IN (SELECT %s FROM %s WHERE tbl='%s')".formatted(String.join(",", key),
-                String.join(",", SLOTS.subList(0, key.size())), keyList, name);
+                String.join(",", KEY_COLUMNS.subList(0, key.size())), keyList, name);
     }
 
     /** Makes the listed rows in the attached database {@code copy} equal to the original's. */

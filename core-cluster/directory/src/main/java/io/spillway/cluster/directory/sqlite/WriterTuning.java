@@ -15,7 +15,7 @@ final class WriterTuning {
     /** 128 MiB: what random writes produce between two flushes. */
     private static final int WAL_PAGES = 32_768;
     /** Limits the number of tuned files, which bounds the process's memory. */
-    private static final Semaphore SLOTS = new Semaphore(Hardware.detect().poolSize(4, 32, 256));
+    private static final Semaphore TUNED_FILE_PERMITS = new Semaphore(Hardware.detect().poolSize(4, 32, 256));
     /** An idle file keeps its slot for this many flushes. */
     private static final int IDLE_FLUSHES_UNTIL_RELEASE = 15;
 
@@ -37,14 +37,14 @@ final class WriterTuning {
         if (left > 0) {
             flushesLeft = busy ? IDLE_FLUSHES_UNTIL_RELEASE : left - 1;
             if (!isBoosted()) {
-                SLOTS.release();
+                TUNED_FILE_PERMITS.release();
                 applyPragmas(writer, Database.CACHE_KIB, Database.AUTOCHECKPOINT_PAGES, Database.WAL_SIZE_LIMIT_BYTES);
                 writer.truncateWal();
             } else if (busy) {
                 applyPragmas(writer, CACHE_KIB, WAL_PAGES, kept);
             }
         } else if (busy && writer.queryFirst("PRAGMA page_count", row -> row.number(1)).orElse(0L) >= LARGE_PAGES
-                && SLOTS.tryAcquire()) {
+                && TUNED_FILE_PERMITS.tryAcquire()) {
             flushesLeft = IDLE_FLUSHES_UNTIL_RELEASE;
             applyPragmas(writer, CACHE_KIB, WAL_PAGES, kept);
         }
@@ -59,7 +59,7 @@ final class WriterTuning {
     synchronized void close() {
         if (isBoosted()) {
             flushesLeft = 0;
-            SLOTS.release();
+            TUNED_FILE_PERMITS.release();
         }
     }
 }

@@ -7,7 +7,7 @@ package io.spillway.cluster.directory.topology;
  * @param other the second group of the last move
  */
 public record BucketHome(int group, long move, Phase phase, int other) {
-    public static final BucketHome ROOT = settledInGroup(GroupMap.ROOT);
+    public static final BucketHome ROOT = settledInGroup(GroupMap.ROOT_GROUP);
     public static final String PREFIX = GroupMap.PREFIX + "bucket/";
 
     public enum Phase {

@@ -35,11 +35,12 @@ public record BucketLoad(ContainerRef bucket, int group, long objects) {
         Map<Integer, Long> loads = byGroup(buckets, groups);
         Map<ContainerRef, Integer> moves = new LinkedHashMap<>();
         for (BucketLoad bucket : buckets.stream().sorted(Comparator
-                .comparing((BucketLoad each) -> each.group != GroupMap.ROOT).thenComparingLong(each -> -each.objects))
+                .comparing((BucketLoad each) -> each.group != GroupMap.ROOT_GROUP)
+                .thenComparingLong(each -> -each.objects))
                 .toList()) {
             int to = leastLoadedGroup(loads);
             // The margin keeps buckets of about the same size from changing places.
-            if (bucket.group == GroupMap.ROOT
+            if (bucket.group == GroupMap.ROOT_GROUP
                     || loads.getOrDefault(bucket.group, 0L) - loads.getOrDefault(to, 0L) > bucket.weight() * 3 / 2) {
                 moves.put(bucket.bucket, to);
                 loads.merge(to, bucket.weight(), Long::sum);

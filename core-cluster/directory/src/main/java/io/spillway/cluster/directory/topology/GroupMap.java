@@ -17,11 +17,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
  * @param groups by id; the first is the root
  */
 public record GroupMap(List<Node> nodes, List<Group> groups) {
-    public static final int ROOT = 0;
+    public static final int ROOT_GROUP = 0;
     public static final GroupMap EMPTY = new GroupMap(List.of(), List.of());
     /** The prefix of all settings about groups. A restore drops them. */
     public static final String PREFIX = "groups/";
-    public static final String SETTING = PREFIX + "map";
+    public static final String MAP_ROW_NAME = PREFIX + "map";
     /** A change carries the old and the new map, which must fit the smallest log entry. */
     public static final int MAX_NODES = 128;
 
@@ -67,7 +67,7 @@ public record GroupMap(List<Node> nodes, List<Group> groups) {
 
         /** A new group that is still gathering its members has no buckets. */
         public boolean forming() {
-            return id != ROOT && generation == 0 && members.size() < wanted.size();
+            return id != ROOT_GROUP && generation == 0 && members.size() < wanted.size();
         }
 
         public List<Replica> replicas() {

@@ -64,7 +64,7 @@ public final class GroupPlanner {
     }
 
     private void adjustLoads(Group group, int sign) {
-        if (group.id() != GroupMap.ROOT) {
+        if (group.id() != GroupMap.ROOT_GROUP) {
             group.wanted().forEach(replica -> loadByNode.merge(replica.node(), sign, Integer::sum));
         }
     }
@@ -82,7 +82,7 @@ public final class GroupPlanner {
         for (Group group : map.groups()) {
             List<Replica> members = survey.leader(group).map(GroupSurvey.Status::members).orElse(List.of());
             if (!members.isEmpty()) {
-                boolean large = group.id() == GroupMap.ROOT && eligibleNodes.size() >= LARGE_ROOT_SIZE
+                boolean large = group.id() == GroupMap.ROOT_GROUP && eligibleNodes.size() >= LARGE_ROOT_SIZE
                         && (members.size() >= LARGE_ROOT_SIZE || !rootHoldsBuckets.getAsBoolean());
                 putPlannedGroup(nextMembership(new Group(group.id(), group.generation(), members, group.wanted()),
                         large ? LARGE_ROOT_SIZE : Math.clamp(eligibleNodes.size(), 1, GROUP_SIZE)));
@@ -147,7 +147,8 @@ public final class GroupPlanner {
             return bestNode(rest).filter(node -> !suspectNodes.contains(node.id())).filter(node -> {
                 long closer = sharedFailureDomains(node.id(), rest) - sharedFailureDomains(member.node(), rest);
                 return closer < 0
-                        || closer == 0 && group.id() != GroupMap.ROOT && load(member.node()) - load(node.id()) > 1;
+                        || closer == 0 && group.id() != GroupMap.ROOT_GROUP
+                                && load(member.node()) - load(node.id()) > 1;
             }).map(node -> group.withWantedMembers(withReplicaOn(rest, node))).stream();
         }).findFirst();
     }

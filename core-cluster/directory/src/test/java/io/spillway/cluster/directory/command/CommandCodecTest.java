@@ -79,11 +79,12 @@ class CommandCodecTest {
 
     @Test
     void everyAlternativeOfEverySealedTypeHasOneName() {
-        Set<Class<?>> leaves = TypeNames.SEALED.stream().flatMap(CommandCodecTest::leaves)
+        Set<Class<?>> leaves = TypeNames.SEALED_TYPES.stream().flatMap(CommandCodecTest::leaves)
                 .collect(Collectors.toSet());
-        assertThat(TypeNames.NAMES.keySet()).isEqualTo(leaves);
-        for (Class<?> sealed : TypeNames.SEALED) {
-            assertThat(leaves(sealed).map(TypeNames.NAMES::get)).as(sealed.getSimpleName()).doesNotHaveDuplicates();
+        assertThat(TypeNames.NAMES_BY_TYPE.keySet()).isEqualTo(leaves);
+        for (Class<?> sealed : TypeNames.SEALED_TYPES) {
+            assertThat(leaves(sealed).map(TypeNames.NAMES_BY_TYPE::get)).as(sealed.getSimpleName())
+                    .doesNotHaveDuplicates();
         }
     }
 

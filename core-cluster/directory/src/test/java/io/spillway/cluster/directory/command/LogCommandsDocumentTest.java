@@ -16,7 +16,7 @@ class LogCommandsDocumentTest {
     void theDocumentListsTheNamesOfTheCode() throws IOException {
         List<String> documented = Files.readAllLines(DOCUMENT).stream()
                 .filter(line -> line.startsWith("| ") && line.endsWith("` |")).toList();
-        List<String> named = TypeNames.NAMES.entrySet().stream()
+        List<String> named = TypeNames.NAMES_BY_TYPE.entrySet().stream()
                 .map(entry -> "| %s | %s | `%s` |".formatted(entry.getKey().getDeclaringClass().getSimpleName(),
                         entry.getKey().getSimpleName(), entry.getValue()))
                 .toList();

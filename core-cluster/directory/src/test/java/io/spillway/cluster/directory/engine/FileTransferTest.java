@@ -57,6 +57,6 @@ class FileTransferTest {
                 LockSupport.parkNanos(1_000_000);
             }
         }, folder, gone)).isInstanceOf(IOException.class);
-        assertThat(folder.resolve(FileTransfer.SCRATCH)).isEmptyDirectory();
+        assertThat(folder.resolve(FileTransfer.SCRATCH_FOLDER)).isEmptyDirectory();
     }
 }

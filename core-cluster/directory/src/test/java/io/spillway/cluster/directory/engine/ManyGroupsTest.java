@@ -206,7 +206,7 @@ class ManyGroupsTest {
         Writer atMember = new Writer(nodes.named("b"), old);
         Node storage = grow("d");
         Writer atStorage = new Writer(storage, old);
-        assertThat(groups().groupOf(old)).isEqualTo(GroupMap.ROOT);
+        assertThat(groups().groupOf(old)).isEqualTo(GroupMap.ROOT_GROUP);
         assertThat(storage.path()).doesNotExist();
         assertThat(storage.engine().router().hosted().all()).isEmpty();
 
@@ -279,7 +279,7 @@ class ManyGroupsTest {
                 }));
                 groups().moves().requestMove(bucket, to);
                 assertThat(reached.await(2, TimeUnit.MINUTES)).as(step).isTrue();
-                Node leader = leaderOf(List.of(GroupMap.ROOT, from, to).get(victim));
+                Node leader = leaderOf(List.of(GroupMap.ROOT_GROUP, from, to).get(victim));
                 leader.close();
                 crashed.complete(true);
                 int before = writer.acknowledged.size();
@@ -341,7 +341,8 @@ class ManyGroupsTest {
         lost.close();
         nodes.running().forEach(node -> node.balance(Duration.ofSeconds(5)));
         awaitBalance();
-        assertThat(groups().map().group(GroupMap.ROOT).members()).extracting(Replica::node).hasSize(3).contains("d");
+        assertThat(groups().map().group(GroupMap.ROOT_GROUP).members()).extracting(Replica::node).hasSize(3)
+                .contains("d");
 
         lost.open();
         lost.engine().awaitQuorum();
@@ -376,7 +377,7 @@ class ManyGroupsTest {
         List<Integer> stopped = map.groups().stream()
                 .filter(group -> group.findReplicaOnNode("a").isPresent() && group.findReplicaOnNode("b").isPresent())
                 .map(Group::id).toList();
-        assertThat(stopped).contains(GroupMap.ROOT).hasSizeBetween(2, 5);
+        assertThat(stopped).contains(GroupMap.ROOT_GROUP).hasSizeBetween(2, 5);
         for (var bucket : buckets.entrySet()) {
             ContainerName name = new ContainerName(bucket.getKey());
             for (Node node : List.of(storage, nodes.named("c"))) {

@@ -157,7 +157,7 @@ class MemberRecoveryTest {
         CompletableFuture<Boolean> deliver = new CompletableFuture<>();
         NodeCall.Service real = a.engine().service();
         a.serveWith(call -> {
-            if (!call.path().equals(DirectoryService.SNAPSHOT)) {
+            if (!call.path().equals(DirectoryService.SNAPSHOT_PATH)) {
                 real.serve(call);
                 return;
             }

@@ -160,7 +160,8 @@ final class NodesTogether implements AutoCloseable {
         /** What it gets when it copies the others' directory. */
         byte[] copyOfOthers() throws IOException {
             try (OtherMembers others = new OtherMembers(member);
-                    NodeClient.StreamedResponse copy = others.askLeader(opened(), DirectoryService.COPY, PATIENCE)) {
+                    NodeClient.StreamedResponse copy = others.askLeader(opened(), DirectoryService.COPY_PATH,
+                            PATIENCE)) {
                 return copy.body().readAllBytes();
             }
         }

@@ -35,7 +35,7 @@ class GroupPlannerTest {
         racks.put(node.id(), rack);
         map = map.with(node);
         if (map.groups().isEmpty()) {
-            map = map.with(new Group(GroupMap.ROOT, 0, List.of(), List.of(Replica.newOnNode(node))));
+            map = map.with(new Group(GroupMap.ROOT_GROUP, 0, List.of(), List.of(Replica.newOnNode(node))));
         }
         return node.id();
     }
@@ -87,8 +87,8 @@ class GroupPlannerTest {
         assertThat(copies).isLessThanOrEqualTo(5);
         assertThat(replicasByNode()).hasSize(50).doesNotContainKey(storage);
         assertThat(replicasByNode().values()).containsOnly(3L);
-        assertThat(map.group(GroupMap.ROOT).members()).hasSize(5);
-        leaders.remove(GroupMap.ROOT);
+        assertThat(map.group(GroupMap.ROOT_GROUP).members()).hasSize(5);
+        leaders.remove(GroupMap.ROOT_GROUP);
         assertThat(leaders.values()).extracting(Replica::node).doesNotHaveDuplicates();
         assertThat(GroupMap.parse(map.text())).isEqualTo(map);
         assertThat(2L * map.text().length() * GroupMap.MAX_NODES / 50)
@@ -117,7 +117,7 @@ class GroupPlannerTest {
             assertThat(replicasByNode()).hasSize(5 - i).doesNotContainKey(gone);
             map = map.withoutNode(gone);
             settle();
-            assertThat(map.group(GroupMap.ROOT).findReplicaOnNode(gone)).isEmpty();
+            assertThat(map.group(GroupMap.ROOT_GROUP).findReplicaOnNode(gone)).isEmpty();
         }
     }
 

@@ -46,8 +46,9 @@ public final class BulkBuckets {
                     Header.insert(file,
                             new FileCommand.CreateFile(ref, header.account, name, new ClusterId(new UUID(0, 0)),
                                     false, false),
-                            header.applied, header.time);
-                    root.add(new ContainerEntry(ref, header.account, name, 1, Instant.ofEpochMilli(header.time),
+                            header.appliedPosition, header.lastOperationMillis);
+                    root.add(new ContainerEntry(ref, header.account, name, 1,
+                            Instant.ofEpochMilli(header.lastOperationMillis),
                             Optional.empty(),
                             ContainerEntry.State.ACTIVE));
                 }

@@ -56,7 +56,7 @@ public final class BulkCommit {
                     for (int i = 0; i < TRANSACTION_SIZE && operations.hasNext(); i++) {
                         apply(database, header, operations.next());
                     }
-                    header.counted = header.lastChange;
+                    header.lastCountedChange = header.lastChange;
                     header.store(database);
                     return header;
                 });
@@ -85,12 +85,12 @@ public final class BulkCommit {
     }
 
     private static void apply(Database database, Header header, Operation operation) {
-        header.time = operation.time().toEpochMilli();
+        header.lastOperationMillis = operation.time().toEpochMilli();
         switch (operation.command()) {
             case CommitObject commit -> commit(database, header, commit);
-            case PlanIntents plans -> plan(new Transaction(database, header, header.time), plans);
+            case PlanIntents plans -> plan(new Transaction(database, header, header.lastOperationMillis), plans);
             case TieringCommand.CountReads reads ->
-                ReadTable.countReads(new Transaction(database, header, header.time), reads);
+                ReadTable.countReads(new Transaction(database, header, header.lastOperationMillis), reads);
             default -> throw new IllegalArgumentException("not to be written in bulk: " + operation);
         }
     }
@@ -103,7 +103,7 @@ public final class BulkCommit {
     }
 
     private static void commit(Database database, Header header, CommitObject commit) {
-        Transaction tx = new Transaction(database, header, header.time);
+        Transaction tx = new Transaction(database, header, header.lastOperationMillis);
         byte[] version = Ids.toBytes(commit.version());
         byte[] write = Ids.toBytes(commit.write());
         for (Metachunk metachunk : commit.metachunks()) {

@@ -98,7 +98,7 @@ class BulkCommitTest {
                         database.queryAll("SELECT " + columns + " FROM " + table, row -> table + " " + row.text(1)));
             }
             Header header = Header.load(database);
-            rows.add("%d %s".formatted(header.time, header.counts()));
+            rows.add("%d %s".formatted(header.lastOperationMillis, header.counts()));
             return rows;
         }
     }

@@ -32,13 +32,13 @@ import io.spillway.cluster.directory.sqlite.Database;
 /** Reads a bucket's metadata backup for salvage. Thread-safe. */
 public final class BackupContents implements AutoCloseable {
     private static final int PAGE_SIZE = 500;
-    private static final byte[] FIRST = new byte[0];
+    private static final byte[] LOWEST_KEY = new byte[0];
 
-    private final ContainerFile open;
+    private final ContainerFile openFile;
     private final Database file;
 
     public BackupContents(Path backup, ContainerRef bucket) {
-        open = ContainerFile.open(backup, bucket);
+        openFile = ContainerFile.open(backup, bucket);
         file = Database.openToRead(backup, ContainerSchema.FORMAT);
     }
 
@@ -58,12 +58,12 @@ public final class BackupContents implements AutoCloseable {
     }
 
     private static Stream<VersionRow> streamVersionRows(BiFunction<byte[], byte[], List<VersionRow>> after) {
-        return Stream.iterate(after.apply(FIRST, FIRST), page -> !page.isEmpty(),
+        return Stream.iterate(after.apply(LOWEST_KEY, LOWEST_KEY), page -> !page.isEmpty(),
                 page -> after.apply(page.getLast().keyBytes(), page.getLast().rawId())).flatMap(List::stream);
     }
 
     public synchronized <T> T read(Function<ContainerReads, T> reads) {
-        return open.read(reads);
+        return openFile.read(reads);
     }
 
     /** Returns the write ID of each metachunk of a version, in order. */
@@ -73,7 +73,7 @@ public final class BackupContents implements AutoCloseable {
     }
 
     public synchronized Optional<ObjectLock.Settings> locking() {
-        return open.locking();
+        return openFile.locking();
     }
 
     /**
@@ -101,6 +101,6 @@ public final class BackupContents implements AutoCloseable {
     @Override
     public synchronized void close() {
         file.close();
-        open.close();
+        openFile.close();
     }
 }

@@ -116,7 +116,7 @@ public final class BackupIncrement {
     /** The mark of a closed backup, full or incremental. */
     public static long markOf(Path backup) {
         try (Database file = Database.open(backup, ContainerSchema.FORMAT)) {
-            return Header.load(file).time;
+            return Header.load(file).lastOperationMillis;
         }
     }
 

@@ -36,7 +36,7 @@ public final class BackupJournal {
     private static final long MIN_ENTRIES_TO_STOP = 15_000;
 
     /** The table name in the last entry of a journal whose triggers are gone. */
-    private static final String STOPPED = "-";
+    private static final String STOPPED_MARKER = "-";
 
     private static final List<String> TABLES_OF_LEVEL_24 = List.of("attributes", "body", "brake", "carried", "cohort",
             "divergent", "epoch", "expired", "expiry", "file_time", "fill", "follower", "former", "garbage", "handoff",
@@ -50,7 +50,7 @@ public final class BackupJournal {
         Stream<String> drops = Stream.concat(TABLES_OF_LEVEL_24.stream(), Stream.of(tablesSinceLevel24))
                 .flatMap(table -> Stream.of("insert", "delete", "update", "rekey")
                         .map(event -> "DROP TRIGGER IF EXISTS journal_" + table + "_" + event));
-        return Stream.concat(drops, Stream.of("INSERT INTO journal SELECT NULL, log_time, '" + STOPPED
+        return Stream.concat(drops, Stream.of("INSERT INTO journal SELECT NULL, log_time, '" + STOPPED_MARKER
                 + "', 0, 0, 0 FROM container WHERE EXISTS (SELECT 1 FROM journal)")).toList();
     }
 
@@ -59,7 +59,9 @@ public final class BackupJournal {
     }
 
     static boolean isRunning(Database file) {
-        return file.queryFirst("SELECT tbl FROM journal ORDER BY id DESC LIMIT 1", row -> !row.text(1).equals(STOPPED))
+        return file
+                .queryFirst("SELECT tbl FROM journal ORDER BY id DESC LIMIT 1",
+                        row -> !row.text(1).equals(STOPPED_MARKER))
                 .orElse(false);
     }
 
@@ -122,7 +124,7 @@ public final class BackupJournal {
                 .queryAll("SELECT name FROM sqlite_schema WHERE type='trigger' AND name GLOB 'journal_*'",
                         row -> row.text(1))
                 .forEach(trigger -> tx.file().execute("DROP TRIGGER main." + trigger));
-        tx.file().update("INSERT INTO journal VALUES (?,?,?,0,0,0)", last + 1, tx.now(), STOPPED);
+        tx.file().update("INSERT INTO journal VALUES (?,?,?,0,0,0)", last + 1, tx.now(), STOPPED_MARKER);
     }
 
     /** The last entry that is older than the mark; empty if the journal does not cover it. Ids have no gaps. */

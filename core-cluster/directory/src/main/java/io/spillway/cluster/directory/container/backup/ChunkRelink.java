@@ -47,7 +47,7 @@ public final class ChunkRelink {
         try (Database file = Database.open(backup, ContainerSchema.FORMAT)) {
             file.update("BEGIN IMMEDIATE");
             Header header = Header.load(file);
-            Transaction tx = new Transaction(file, header, header.time);
+            Transaction tx = new Transaction(file, header, header.lastOperationMillis);
             Map<ChunkId, Long> garbage = garbageNoteIdsByChunk(file);
             Copies first = null;
             for (List<Copies> page = MetachunkTable.listReplicas(file, "", -1, PAGE_SIZE); !page

@@ -100,8 +100,9 @@ public final class ContainerImport {
             header.state = source.closed() ? Header.State.CLOSED : Header.State.OPEN;
             header.lastChange = source.lastChange();
             content.accept(
-                    new ContainerImport(new Transaction(file, header, Math.max(header.time, now.toEpochMilli()))));
-            header.counted = header.lastChange;
+                    new ContainerImport(
+                            new Transaction(file, header, Math.max(header.lastOperationMillis, now.toEpochMilli()))));
+            header.lastCountedChange = header.lastChange;
             header.store(file);
             if (use == Use.BACKUP) {
                 file.execute("DROP INDEX version_created");

@@ -61,7 +61,7 @@ import io.spillway.cluster.directory.sqlite.Database;
  */
 public final class ContainerRestore {
     private static final int PAGE_SIZE = 500;
-    private static final byte[] FIRST = new byte[0];
+    private static final byte[] LOWEST_KEY = new byte[0];
 
     private ContainerRestore() {}
 
@@ -96,13 +96,14 @@ public final class ContainerRestore {
             long earliest = file.queryFirst(
                     "SELECT min(coalesce((SELECT min(created) FROM version),?1), coalesce((SELECT min(created) FROM"
                             + " former),?1))",
-                    row -> row.number(1), header.time)
-                    .orElse(header.time);
+                    row -> row.number(1), header.lastOperationMillis)
+                    .orElse(header.lastOperationMillis);
             return new BackupSummary(header.ref, header.account, header.name, header.isInUse(),
-                    Instant.ofEpochMilli(earliest), Instant.ofEpochMilli(header.time), header.level,
+                    Instant.ofEpochMilli(earliest), Instant.ofEpochMilli(header.lastOperationMillis), header.level,
                     ReplicationProgressRow.progress(file, header),
-                    ChangeTable.followers(file).stream().anyMatch(follower -> follower.name().equals(Section.SITE)),
-                    ChangeTable.hasFrozenReplica(file, Section.SITE),
+                    ChangeTable.followers(file).stream()
+                            .anyMatch(follower -> follower.name().equals(Section.SITE_FOLLOWER)),
+                    ChangeTable.hasFrozenReplica(file, Section.SITE_FOLLOWER),
                     LifecycleTable.isSet(file));
         } catch (DamagedFileException e) {
             throw new UnusableBackupException(String.valueOf(e.getMessage()), e);
@@ -160,16 +161,16 @@ public final class ContainerRestore {
             // Policy checkpoints would miss the changes made below.
             ReviewTable.clear(file);
             Header header = Header.load(file);
-            header.applied = LogPosition.START;
+            header.appliedPosition = LogPosition.START;
             HandoffState.clear(file, header);
             // A restored node belongs to no pair of sites.
             boolean followed = header.state == Header.State.FOLLOWING;
             header.state = followed ? Header.State.OPEN : header.state;
-            header.time = Math.max(header.time, options.now().toEpochMilli());
+            header.lastOperationMillis = Math.max(header.lastOperationMillis, options.now().toEpochMilli());
             Backups.recordRestore(header, backup);
             // The restore logs its changes at the current time, since a fast clock may have dated the file's header.
             long now = options.now().toEpochMilli();
-            Transaction tx = new Transaction(file, header, header.time);
+            Transaction tx = new Transaction(file, header, header.lastOperationMillis);
             if (followed) {
                 ReplicatedHistory.promote(tx.withTrustedTime(now));
             }
@@ -190,7 +191,7 @@ public final class ContainerRestore {
             Optional<RebuildResult.Protected> protection = fate == Fate.STAYS
                     ? Fallback.apply(tx.withTrustedTime(now), options.volumes(), made, options.now())
                     : Optional.empty();
-            header.counted = header.lastChange;
+            header.lastCountedChange = header.lastChange;
             header.store(file);
             ContainerWork work = ContainerFile.readPendingWork(file, header, LifecycleTable.isSet(file));
             file.update("COMMIT");
@@ -278,8 +279,8 @@ public final class ContainerRestore {
         WriteTable.abandonOpen(tx);
         List<UploadId> uploads = UploadTable.listOpen(tx.file());
         uploads.forEach(upload -> UploadCommands.discard(tx, upload));
-        removeAll(tx, graces, () -> VersionTable.listAfter(tx.file(), FIRST, FIRST, PAGE_SIZE));
-        removeAll(tx, graces, () -> NoncurrentTable.listAfter(tx.file(), FIRST, PAGE_SIZE));
+        removeAll(tx, graces, () -> VersionTable.listAfter(tx.file(), LOWEST_KEY, LOWEST_KEY, PAGE_SIZE));
+        removeAll(tx, graces, () -> NoncurrentTable.listAfter(tx.file(), LOWEST_KEY, PAGE_SIZE));
         Backups.scheduleDeletion(tx, tx.timeAfter(graces.remote()));
         ChangeTable.deleteDroppedFollowers(tx);
         tx.header().state = Header.State.CLOSED;

@@ -34,7 +34,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 /** Scans a restored container file for its volumes, targets and lost objects. It needs exclusive access to the file. */
 public final class ContainerSurvey implements AutoCloseable {
     private static final int PAGE_SIZE = 500;
-    private static final byte[] FIRST = new byte[0];
+    private static final byte[] LOWEST_KEY = new byte[0];
 
     private final Database file;
 
@@ -72,7 +72,7 @@ public final class ContainerSurvey implements AutoCloseable {
     /** Volumes that pointers and garbage notes name. */
     public Set<VolumeId> volumes() {
         Set<VolumeId> volumes = new HashSet<>();
-        for (List<MetachunkTable.MetachunkRow> page = MetachunkTable.listWithChunkFiles(file, FIRST, -1,
+        for (List<MetachunkTable.MetachunkRow> page = MetachunkTable.listWithChunkFiles(file, LOWEST_KEY, -1,
                 PAGE_SIZE); !page
                         .isEmpty(); page = MetachunkTable.listWithChunkFiles(file, page.getLast().owner(),
                                 page.getLast().index(), PAGE_SIZE)) {
@@ -144,19 +144,19 @@ public final class ContainerSurvey implements AutoCloseable {
      */
     public void reportLostObjects(ContainerName container, AvailableVolumes volumes, LostObjectListener listener)
             throws IOException {
-        for (List<VersionRow> page = VersionTable.listAfter(file, FIRST, FIRST, PAGE_SIZE); !page
+        for (List<VersionRow> page = VersionTable.listAfter(file, LOWEST_KEY, LOWEST_KEY, PAGE_SIZE); !page
                 .isEmpty(); page = VersionTable
                         .listAfter(file, page.getLast().keyBytes(), page.getLast().rawId(), PAGE_SIZE)) {
             reportLostObjects(container, volumes, page, listener);
         }
-        for (List<VersionRow> page = NoncurrentTable.listAfter(file, FIRST, PAGE_SIZE); !page
+        for (List<VersionRow> page = NoncurrentTable.listAfter(file, LOWEST_KEY, PAGE_SIZE); !page
                 .isEmpty(); page = NoncurrentTable.listAfter(
                         file,
                         page.getLast().rawId(), PAGE_SIZE)) {
             reportLostObjects(container, volumes, page, listener);
         }
-        long now = Header.load(file).time;
-        for (List<VersionRow> page = ExpiredTable.listAfter(file, FIRST, PAGE_SIZE); !page
+        long now = Header.load(file).lastOperationMillis;
+        for (List<VersionRow> page = ExpiredTable.listAfter(file, LOWEST_KEY, PAGE_SIZE); !page
                 .isEmpty(); page = ExpiredTable
                         .listAfter(file, page.getLast().rawId(), PAGE_SIZE)) {
             // Of the history, only the versions from which this restore has fallen back are a loss that clients notice.

@@ -27,7 +27,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 /** Controls which bytes of inline objects a backup holds. Nobody else may have a backup open while it is edited. */
 public final class InlineBodies {
     private static final int PAGE_SIZE = 500;
-    private static final byte[] FIRST = new byte[0];
+    private static final byte[] LOWEST_KEY = new byte[0];
 
     private InlineBodies() {}
 
@@ -51,7 +51,7 @@ public final class InlineBodies {
                     "PRAGMA journal_mode=OFF; PRAGMA synchronous=OFF; PRAGMA secure_delete=FAST; PRAGMA"
                             + " cache_size=-8192");
             file.update("BEGIN");
-            for (List<MovedBody> page = listMoved(file, FIRST); !page.isEmpty(); page = listMoved(file,
+            for (List<MovedBody> page = listMoved(file, LOWEST_KEY); !page.isEmpty(); page = listMoved(file,
                     page.getLast().intent)) {
                 omitMovedBodies(file, page, target);
             }
@@ -135,7 +135,7 @@ public final class InlineBodies {
 
     private static void markExportable(Database file, InlineObjects.Unheld rule,
             BiFunction<byte[], byte[], List<VersionRow>> after) {
-        for (List<VersionRow> page = after.apply(FIRST, FIRST); !page.isEmpty(); page = after
+        for (List<VersionRow> page = after.apply(LOWEST_KEY, LOWEST_KEY); !page.isEmpty(); page = after
                 .apply(page.getLast().keyBytes(), page.getLast().rawId())) {
             for (VersionRow version : page) {
                 List<Long> bodies = file.queryAll(

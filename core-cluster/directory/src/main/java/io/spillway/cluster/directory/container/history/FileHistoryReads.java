@@ -50,7 +50,8 @@ public abstract class FileHistoryReads implements HistoryReads {
         boolean writing = header.state != Header.State.FOLLOWING;
         return new History.State(Duration.ofMillis(row.keep()),
                 Optional.of(Instant.ofEpochMilli(row.since())).filter(_ -> writing && row.retentionAt(passed) > 0),
-                Optional.ofNullable(row.target()), header.versioning != Versioning.OFF, writing, header.current,
+                Optional.ofNullable(row.target()), header.versioning != Versioning.OFF, writing,
+                header.currentVersionCount,
                 header.lastChange, (writing ? row : ProtectionRow.NONE).progress(file));
     }
 

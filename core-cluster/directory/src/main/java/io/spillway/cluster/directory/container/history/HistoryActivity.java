@@ -16,14 +16,14 @@ import io.spillway.cluster.directory.sqlite.Database;
 
 /** Counts overwrites and deletes by minute and access key, and remembers the wave of them that awaits an operator. */
 public final class HistoryActivity {
-    private static final long MINUTE = 60_000;
+    private static final long MINUTE_MILLIS = 60_000;
     private static final HistoryNotes<History.Waves> WAVES = new HistoryNotes<>("wave", History.Waves.class);
 
     private HistoryActivity() {}
 
     static void recordChanges(Transaction tx, int overwrites, int deletes) {
         long time = tx.commitTime();
-        add(tx, new Minute(time / MINUTE, tx.origin().by(), time, overwrites, deletes));
+        add(tx, new Minute(time / MINUTE_MILLIS, tx.origin().by(), time, overwrites, deletes));
     }
 
     private static void add(Transaction tx, Minute row) {
@@ -34,7 +34,7 @@ public final class HistoryActivity {
     }
 
     static void deleteBefore(Transaction tx, long before) {
-        tx.file().update("DELETE FROM history_activity WHERE minute<?", before / MINUTE);
+        tx.file().update("DELETE FROM history_activity WHERE minute<?", before / MINUTE_MILLIS);
     }
 
     /** Changes before and after the last settlement are summed separately, even within one period. */
@@ -43,9 +43,9 @@ public final class HistoryActivity {
                 SELECT minute/?1*?1, substr(origin, 1, instr(origin || char(10), char(10)) - 1), min(first),
                   sum(overwrites), sum(deletes)
                 FROM history_activity WHERE minute>=?2 GROUP BY 1, 2, first>?3 ORDER BY 1, 2, 3""",
-                row -> new History.Activity(Instant.ofEpochMilli(row.number(1) * MINUTE), row.text(2),
+                row -> new History.Activity(Instant.ofEpochMilli(row.number(1) * MINUTE_MILLIS), row.text(2),
                         Instant.ofEpochMilli(row.number(3)), row.number(4), row.number(5)),
-                Math.max(1, step.toMinutes()), from.toEpochMilli() / MINUTE,
+                Math.max(1, step.toMinutes()), from.toEpochMilli() / MINUTE_MILLIS,
                 loadChangeWaves(file).settled().toEpochMilli());
     }
 
@@ -55,7 +55,7 @@ public final class HistoryActivity {
                 SELECT * FROM history_activity WHERE minute BETWEEN ? AND ?
                 ORDER BY overwrites+deletes DESC, minute, origin LIMIT ?""",
                 row -> new Minute(row.number(1), row.text(2), row.number(3), row.number(4), row.number(5)),
-                from / MINUTE, to / MINUTE, limit);
+                from / MINUTE_MILLIS, to / MINUTE_MILLIS, limit);
     }
 
     /** Replaces counts and the state of waves by those of the primary site. */
@@ -70,10 +70,10 @@ public final class HistoryActivity {
 
     static void correctTimes(Transaction tx, ClockFault fault) {
         List<Minute> rows = busiestMinutes(tx.file(), fault.wrongFrom(), Long.MAX_VALUE, Integer.MAX_VALUE);
-        tx.file().update("DELETE FROM history_activity WHERE minute>=?", fault.wrongFrom() / MINUTE);
+        tx.file().update("DELETE FROM history_activity WHERE minute>=?", fault.wrongFrom() / MINUTE_MILLIS);
         rows.stream().sorted(Comparator.comparingLong(Minute::first)).forEach(row -> {
             long first = fault.correctTime(row.first());
-            add(tx, new Minute(first / MINUTE, row.origin(), first, row.overwrites(), row.deletes()));
+            add(tx, new Minute(first / MINUTE_MILLIS, row.origin(), first, row.overwrites(), row.deletes()));
         });
         UnaryOperator<Instant> correct = time -> Instant.ofEpochMilli(fault.correctTime(time.toEpochMilli()));
         History.Waves waves = loadChangeWaves(tx.file());
@@ -100,7 +100,7 @@ public final class HistoryActivity {
         // A suffix closes this minute's rows, so that a continuing attack is counted in new rows.
         tx.file().update("""
                 UPDATE OR IGNORE history_activity SET origin=origin || char(10) || first
-                WHERE minute>=? AND instr(origin, char(10))=0""", time / MINUTE);
+                WHERE minute>=? AND instr(origin, char(10))=0""", time / MINUTE_MILLIS);
         if (tx.header().isInUse()) {
             tx.recordSettings();
         }

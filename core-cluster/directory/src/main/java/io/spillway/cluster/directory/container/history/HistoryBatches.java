@@ -51,7 +51,7 @@ public final class HistoryBatches {
     private static final long RETRY_MILLIS = Duration.ofMinutes(10).toMillis();
     private static final int MAX_BATCHES_PER_PURGE = 500;
     /** The cut-off time of a replicated purge that is still in progress at this site. */
-    private static final HistoryNotes<Long> PURGING = new HistoryNotes<>("purging", Long.class);
+    private static final HistoryNotes<Long> PURGE_NOTES = new HistoryNotes<>("purging", Long.class);
 
     private HistoryBatches() {}
 
@@ -209,15 +209,15 @@ public final class HistoryBatches {
 
     /** Begins a purge that the primary site has made. The removal of each ended batch then ends another one. */
     public static void purgeReplica(Transaction tx, long before) {
-        PURGING.put(tx, 0, Math.max(before, PURGING.find(tx.file(), 0).orElse(before)));
+        PURGE_NOTES.put(tx, 0, Math.max(before, PURGE_NOTES.find(tx.file(), 0).orElse(before)));
         continuePurge(tx, MAX_BATCHES_PER_PURGE);
     }
 
     private static void continuePurge(Transaction tx, int batches) {
         if (HistoryNotes.tableExists(tx)
-                && PURGING.find(tx.file(), 0).filter(before -> expireBefore(tx, before, batches) < batches)
+                && PURGE_NOTES.find(tx.file(), 0).filter(before -> expireBefore(tx, before, batches) < batches)
                         .isPresent()) {
-            PURGING.removeFrom(tx, 0);
+            PURGE_NOTES.removeFrom(tx, 0);
         }
     }
 

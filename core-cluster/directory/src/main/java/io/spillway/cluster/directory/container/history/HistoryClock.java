@@ -29,7 +29,7 @@ public final class HistoryClock {
     private static final int MAX_FAULTS = 32;
     private static final int PAGE_SIZE = 500;
 
-    private static final HistoryNotes<Long> LAGS = new HistoryNotes<>("lag", Long.class);
+    private static final HistoryNotes<Long> LAG_NOTES = new HistoryNotes<>("lag", Long.class);
     private static final HistoryNotes<ClockFault> FAULTS = new HistoryNotes<>("clock", ClockFault.class);
 
     private HistoryClock() {}
@@ -48,7 +48,7 @@ public final class HistoryClock {
             noteClockBehind(tx, time);
         }
         if (Math.abs(time - tx.safeTime() - lagAt(tx, seq)) > LAG_PRECISION) {
-            LAGS.put(tx, seq, time - tx.safeTime());
+            LAG_NOTES.put(tx, seq, time - tx.safeTime());
         }
         return Math.max(last, time);
     }
@@ -69,7 +69,7 @@ public final class HistoryClock {
     }
 
     private static long lagAt(Transaction tx, long seq) {
-        return LAGS.findAtOrBefore(tx.file(), seq).orElse(0L);
+        return LAG_NOTES.findAtOrBefore(tx.file(), seq).orElse(0L);
     }
 
     private static void correctClockFault(Transaction tx) {
@@ -104,7 +104,7 @@ public final class HistoryClock {
             page.forEach(event -> event.withTime(fault.correctTime(event.time())).store(tx));
             page = HistoryLog.listAfter(tx.file(), page.getLast().seq(), PAGE_SIZE);
         }
-        LAGS.removeFrom(tx, sound + 1);
+        LAG_NOTES.removeFrom(tx, sound + 1);
         ProtectionRow.of(tx).withCorrectedTimes(fault).store(tx);
         HistoryActivity.correctTimes(tx, fault);
         HistoryBatches.correctTimes(tx, fault);
@@ -150,7 +150,7 @@ public final class HistoryClock {
     /** Deletes the recorded lags of the events before this sequence number. */
     static void trimLagNotes(Transaction tx, long seq) {
         if (HistoryNotes.tableExists(tx)) {
-            LAGS.trim(tx, seq, 1);
+            LAG_NOTES.trim(tx, seq, 1);
         }
     }
 }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class GarbageTable {
     /** A generous bound on how far a collector's clock may be ahead of log time. */
     private static final long MAX_CLOCK_SKEW_MILLIS = 60_000;
-    private static final String SELECT = "SELECT id, due, ends, write, pack, position, note, crc FROM garbage ";
+    private static final String SELECT_SQL = "SELECT id, due, ends, write, pack, position, note, crc FROM garbage ";
 
     private static final byte[] NO_WRITE = {};
     private static final RowWrite INSERT = RowWrite.insertInto("INSERT", "garbage", 8);
@@ -198,8 +198,8 @@ public final class GarbageTable {
     private static void settleGarbage(Transaction tx, long id, GarbageRow note, Optional<Instant> deadUntil) {
         if (note.write != null) {
             List<byte[]> writes = new ArrayList<>();
-            for (int at = 0; at < note.write.length; at += Ids.BYTES) {
-                writes.add(Arrays.copyOfRange(note.write, at, at + Ids.BYTES));
+            for (int at = 0; at < note.write.length; at += Ids.ID_BYTES) {
+                writes.add(Arrays.copyOfRange(note.write, at, at + Ids.ID_BYTES));
             }
             WriteTable.releaseReferences(tx, writes);
         }
@@ -275,7 +275,7 @@ public final class GarbageTable {
     }
 
     private static Optional<GarbageRow> find(Database file, long id) {
-        return file.queryFirst(SELECT + "WHERE id=?", GarbageTable::read, id);
+        return file.queryFirst(SELECT_SQL + "WHERE id=?", GarbageTable::read, id);
     }
 
     /**
@@ -321,14 +321,15 @@ public final class GarbageTable {
     private static List<GarbageNote> listDue(Database file, String which, long now, long passed,
             Optional<GarbageNote> after, int limit) {
         return decodeNotes(file.queryAll(
-                SELECT + "WHERE due<=? AND ends<=? AND (due, id)>(?,?) " + which + " ORDER BY due, id LIMIT ?",
+                SELECT_SQL + "WHERE due<=? AND ends<=? AND (due, id)>(?,?) " + which + " ORDER BY due, id LIMIT ?",
                 GarbageTable::read, now, passed, after.map(note -> note.due().toEpochMilli()).orElse(Long.MIN_VALUE),
                 after.map(GarbageNote::id).orElse(0L), limit));
     }
 
     /** Lists notes in ID order, whether due or not. */
     public static List<GarbageNote> listAfter(Database file, long after, int limit) {
-        return decodeNotes(file.queryAll(SELECT + "WHERE id>? ORDER BY id LIMIT ?", GarbageTable::read, after, limit));
+        return decodeNotes(
+                file.queryAll(SELECT_SQL + "WHERE id>? ORDER BY id LIMIT ?", GarbageTable::read, after, limit));
     }
 
     private static List<GarbageNote> decodeNotes(List<GarbageRow> rows) {

@@ -43,7 +43,7 @@ public final class MetachunkTable {
     private static final String COLUMNS = """
             SELECT m.owner, m.idx, m.position, m.length, m.write, m.local, m.pack, m.place, m.stored, m.blocks,
               m.body, m.policy, m.crc""";
-    private static final String SELECT = COLUMNS + " FROM metachunk m ";
+    private static final String SELECT_SQL = COLUMNS + " FROM metachunk m ";
     private static final String SELECT_WITH_LOCATIONS = COLUMNS + ", b.bytes, " + PackTable.COLUMNS
             + " FROM metachunk m LEFT JOIN body b ON b.id=m.body LEFT JOIN pack p ON p.id=m.pack ";
 
@@ -224,11 +224,11 @@ public final class MetachunkTable {
     }
 
     public static List<MetachunkRow> firstRows(Database file, List<byte[]> owners) {
-        return file.allIn(SELECT + "WHERE m.idx=0 AND m.owner IN", MetachunkRow::read, owners);
+        return file.allIn(SELECT_SQL + "WHERE m.idx=0 AND m.owner IN", MetachunkRow::read, owners);
     }
 
     public static List<MetachunkRow> rowsOfOwner(Database file, byte[] owner) {
-        return file.queryAll(SELECT + "WHERE m.owner=? ORDER BY m.idx", MetachunkRow::read, owner);
+        return file.queryAll(SELECT_SQL + "WHERE m.owner=? ORDER BY m.idx", MetachunkRow::read, owner);
     }
 
     /** Lists an owner's metachunks that end after {@code offset}. */
@@ -251,7 +251,7 @@ public final class MetachunkTable {
     }
 
     static List<MetachunkRow> listAfter(Database file, byte[] owner, int index, int limit) {
-        return file.queryAll(SELECT + "WHERE (m.owner, m.idx)>(?,?) ORDER BY m.owner, m.idx LIMIT ?",
+        return file.queryAll(SELECT_SQL + "WHERE (m.owner, m.idx)>(?,?) ORDER BY m.owner, m.idx LIMIT ?",
                 MetachunkRow::read,
                 owner,
                 index, limit);
@@ -260,7 +260,7 @@ public final class MetachunkTable {
     /** Lists the rows that have chunk files, after the given owner and index. */
     public static List<MetachunkRow> listWithChunkFiles(Database file, byte[] owner, int index, int limit) {
         return file.queryAll(
-                SELECT + "WHERE (m.owner, m.idx)>(?,?) AND m.local IS NOT NULL ORDER BY m.owner, m.idx LIMIT ?",
+                SELECT_SQL + "WHERE (m.owner, m.idx)>(?,?) AND m.local IS NOT NULL ORDER BY m.owner, m.idx LIMIT ?",
                 MetachunkRow::read, owner, index, limit);
     }
 
@@ -367,7 +367,7 @@ public final class MetachunkTable {
     }
 
     private static List<MetachunkRow> rowsOfOwner(Database file, byte[] owner, int index) {
-        return file.queryAll(SELECT + "WHERE m.owner=? AND m.idx=?", MetachunkRow::read, owner, index);
+        return file.queryAll(SELECT_SQL + "WHERE m.owner=? AND m.idx=?", MetachunkRow::read, owner, index);
     }
 
     /**

@@ -15,7 +15,7 @@ public final class PackCommit {
     private final RemoteObject remote;
     private final Optional<PackTable.PackRow> existingPack;
     private final long id;
-    private PackTable.Share live = PackTable.Share.NONE;
+    private PackTable.Share liveShare = PackTable.Share.NONE;
 
     private PackCommit(Transaction tx, long garbageNote, RemoteObject remote,
             Optional<PackTable.PackRow> existingPack) {
@@ -40,16 +40,16 @@ public final class PackCommit {
     }
 
     public void addVersion(PackEntry entry) {
-        live = live.plus(new PackTable.Share(1, entry.length()));
+        liveShare = liveShare.plus(new PackTable.Share(1, entry.length()));
     }
 
     /** Stores the pack's row. Entries that no command has committed yet count as dead. */
     public void store(Evidence evidence, int entryCount, long filled, Instant compactionDue) {
         if (existingPack.isPresent()) {
-            PackTable.addVersions(tx, existingPack.get(), live, entryCount, filled);
-        } else if (live.versions() > 0) {
-            PackTable.insert(tx, id, remote, evidence, live, filled,
-                    Optional.of(compactionDue).filter(_ -> live.versions() < entryCount));
+            PackTable.addVersions(tx, existingPack.get(), liveShare, entryCount, filled);
+        } else if (liveShare.versions() > 0) {
+            PackTable.insert(tx, id, remote, evidence, liveShare, filled,
+                    Optional.of(compactionDue).filter(_ -> liveShare.versions() < entryCount));
             GarbageTable.deleteNote(tx, garbageNote);
         }
     }

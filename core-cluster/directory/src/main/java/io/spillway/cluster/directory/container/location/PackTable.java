@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PackTable {
     static final String COLUMNS = "p.id, p.object, p.versions, p.live, p.filled, p.notes, p.worn, p.crc";
-    private static final String SELECT = "SELECT " + COLUMNS + " FROM pack p ";
+    private static final String SELECT_SQL = "SELECT " + COLUMNS + " FROM pack p ";
 
     private PackTable() {}
 
@@ -162,13 +162,13 @@ public final class PackTable {
     }
 
     static Optional<PackRow> find(Database file, RemoteObject object) {
-        return file.queryFirst(SELECT + "WHERE substr(p.object, -16)=substr(?1, -16) AND p.object=?1",
+        return file.queryFirst(SELECT_SQL + "WHERE substr(p.object, -16)=substr(?1, -16) AND p.object=?1",
                 row -> read(row, 1),
                 IntentCodec.encode(object));
     }
 
     public static Optional<PackRow> find(Database file, long id) {
-        return file.queryFirst(SELECT + "WHERE p.id=?", row -> read(row, 1), id);
+        return file.queryFirst(SELECT_SQL + "WHERE p.id=?", row -> read(row, 1), id);
     }
 
     public static PackRow get(Database file, long id) {
@@ -187,7 +187,7 @@ public final class PackTable {
 
     /** Lists packs after an ID, in ID order. */
     public static List<PackRow> listAfter(Database file, long id, int limit) {
-        return file.queryAll(SELECT + "WHERE p.id>? ORDER BY p.id LIMIT ?", row -> read(row, 1), id, limit);
+        return file.queryAll(SELECT_SQL + "WHERE p.id>? ORDER BY p.id LIMIT ?", row -> read(row, 1), id, limit);
     }
 
     /** Replaces the references of some versions by that of a garbage note. */

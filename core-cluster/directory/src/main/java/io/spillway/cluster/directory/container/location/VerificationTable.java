@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * not need it.
  */
 public final class VerificationTable {
-    private static final String SELECT = "SELECT " + PackTable.COLUMNS
+    private static final String SELECT_SQL = "SELECT " + PackTable.COLUMNS
             + ", f.pack, f.kind, f.value, f.first, f.grade, f.at, f.doubt, f.since, f.crc"
             + " FROM pack p JOIN proof f ON f.pack=p.id ";
     /** The index of this table's first column in the joined query. */
@@ -84,22 +84,22 @@ public final class VerificationTable {
     }
 
     public static List<Held> listAfter(Database file, long id, int limit) {
-        return file.queryAll(SELECT + "WHERE p.id>? ORDER BY p.id LIMIT ?", VerificationTable::read, id, limit);
+        return file.queryAll(SELECT_SQL + "WHERE p.id>? ORDER BY p.id LIMIT ?", VerificationTable::read, id, limit);
     }
 
     public static List<Held> listSuspect(Database file, long id, int limit) {
-        return file.queryAll(SELECT + "WHERE f.doubt IS NOT NULL AND f.pack>? ORDER BY f.pack LIMIT ?",
+        return file.queryAll(SELECT_SQL + "WHERE f.doubt IS NOT NULL AND f.pack>? ORDER BY f.pack LIMIT ?",
                 VerificationTable::read, id,
                 limit);
     }
 
     public static Optional<Held> find(Database file, long id) {
-        return file.queryFirst(SELECT + "WHERE p.id=?", VerificationTable::read, id);
+        return file.queryFirst(SELECT_SQL + "WHERE p.id=?", VerificationTable::read, id);
     }
 
     /** Finds the single remote object that holds a version. */
     public static Optional<Held> findByVersion(Database file, byte[] version) {
-        return file.queryFirst(SELECT + "WHERE p.id=(SELECT pack FROM metachunk WHERE owner=? AND idx=0)",
+        return file.queryFirst(SELECT_SQL + "WHERE p.id=(SELECT pack FROM metachunk WHERE owner=? AND idx=0)",
                 VerificationTable::read,
                 version);
     }

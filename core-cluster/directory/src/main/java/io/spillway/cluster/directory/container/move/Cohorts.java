@@ -27,11 +27,11 @@ public final class Cohorts {
     public static final List<String> OPEN_SCHEMA = List.of("CREATE TABLE open_cohort (id INTEGER PRIMARY KEY) STRICT",
             "INSERT INTO open_cohort SELECT DISTINCT cohort FROM intent WHERE open = 1");
 
-    private static final String SELECT = "SELECT id, course, intents, bytes, crc FROM cohort ";
+    private static final String SELECT_SQL = "SELECT id, course, intents, bytes, crc FROM cohort ";
 
     private final Database file;
     private final Map<Long, Cohort> loadedCohorts = new HashMap<>();
-    private final NavigableMap<Long, Cohort> changed = new TreeMap<>();
+    private final NavigableMap<Long, Cohort> changedCohorts = new TreeMap<>();
     private @Nullable Cohort lastJoined;
 
     Cohorts(Database file) {
@@ -39,14 +39,15 @@ public final class Cohorts {
     }
 
     public static List<Cohort> listAfter(Database file, long number, int limit) {
-        return file.queryAll(SELECT + "WHERE id>? ORDER BY id LIMIT ?", Cohorts::read, number, limit);
+        return file.queryAll(SELECT_SQL + "WHERE id>? ORDER BY id LIMIT ?", Cohorts::read, number, limit);
     }
 
     /** Returns cohorts of open intents, or all cohorts in a file that is not at level 26 yet. */
     public static List<Cohort> listOpen(Database file, long after, int limit) {
         return file.hasTable("open_cohort")
                 ? file.queryAll(
-                        SELECT + "WHERE id IN (SELECT id FROM open_cohort WHERE id>? ORDER BY id LIMIT ?) ORDER BY id",
+                        SELECT_SQL
+                                + "WHERE id IN (SELECT id FROM open_cohort WHERE id>? ORDER BY id LIMIT ?) ORDER BY id",
                         Cohorts::read, after, limit)
                 : listAfter(file, after, limit);
     }
@@ -63,7 +64,7 @@ public final class Cohorts {
 
     Cohort get(long number) {
         return loadedCohorts.computeIfAbsent(number,
-                _ -> file.queryFirst(SELECT + "WHERE id=?", Cohorts::read, number).orElseThrow(
+                _ -> file.queryFirst(SELECT_SQL + "WHERE id=?", Cohorts::read, number).orElseThrow(
                         () -> new DamagedRowException(file.file() + " is damaged: cohort " + number + " is missing")));
     }
 
@@ -71,8 +72,10 @@ public final class Cohorts {
     long addIntent(Intent intent) {
         Course course = Course.of(intent);
         if (lastJoined == null || !lastJoined.course().equals(course)) {
-            lastJoined = file.queryFirst(SELECT + "WHERE id=(SELECT max(id) FROM cohort) AND course=?", Cohorts::read,
-                    IntentCodec.encode(course)).orElseGet(() -> new Cohort(nextNumber(), course, 0, 0));
+            lastJoined = file
+                    .queryFirst(SELECT_SQL + "WHERE id=(SELECT max(id) FROM cohort) AND course=?", Cohorts::read,
+                            IntentCodec.encode(course))
+                    .orElseGet(() -> new Cohort(nextNumber(), course, 0, 0));
             loadedCohorts.putIfAbsent(lastJoined.number(), lastJoined);
         }
         adjustCounts(lastJoined.number(), 1, intent);
@@ -81,7 +84,7 @@ public final class Cohorts {
 
     private long nextNumber() {
         long stored = file.queryFirst("SELECT coalesce(max(id), 0) FROM cohort", row -> row.number(1)).orElseThrow();
-        return Math.max(stored, changed.isEmpty() ? 0 : changed.lastKey()) + 1;
+        return Math.max(stored, changedCohorts.isEmpty() ? 0 : changedCohorts.lastKey()) + 1;
     }
 
     void removeIntent(long number, Intent intent) {
@@ -89,13 +92,13 @@ public final class Cohorts {
     }
 
     private void adjustCounts(long number, int intents, Intent intent) {
-        Cohort was = Objects.requireNonNullElseGet(changed.get(number), () -> get(number));
-        changed.put(number, new Cohort(number, was.course(), was.intents() + intents,
+        Cohort was = Objects.requireNonNullElseGet(changedCohorts.get(number), () -> get(number));
+        changedCohorts.put(number, new Cohort(number, was.course(), was.intents() + intents,
                 was.bytes() + intents * intent.generation().length()));
     }
 
     void store(FormatLevel level) {
-        for (Cohort cohort : changed.values()) {
+        for (Cohort cohort : changedCohorts.values()) {
             if (level.isAtLeast(FormatLevel.V26)) {
                 Cohort before = get(cohort.number());
                 if (!before.equals(cohort)) {

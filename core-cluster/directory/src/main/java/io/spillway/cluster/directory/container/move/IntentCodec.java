@@ -34,10 +34,10 @@ public final class IntentCodec {
     private static final HexFormat HEX = HexFormat.of();
     private static final int CBOR_TAG = 0;
     private static final int BY_RULE = 1;
-    private static final int TIER = 1;
-    private static final int PLANNED = 1;
-    private static final int COMMITTED = 2;
-    private static final int RELEASED = 3;
+    private static final int TIER_CODE = 1;
+    private static final int PLANNED_CODE = 1;
+    private static final int COMMITTED_CODE = 2;
+    private static final int RELEASED_CODE = 3;
 
     /** The length of a SHA-256 digest, and so of a container reference. */
     private static final int DIGEST_BYTES = 32;
@@ -100,7 +100,7 @@ public final class IntentCodec {
 
     private static void writeMovement(DataOutputStream out, Movement movement) throws IOException {
         if (movement instanceof Movement.Tier(var target, var fingerprint, var storageClass, var kept, var from)) {
-            out.writeByte(TIER);
+            out.writeByte(TIER_CODE);
             out.writeUTF(target);
             out.writeUTF(fingerprint);
             out.writeUTF(storageClass);
@@ -113,7 +113,7 @@ public final class IntentCodec {
     }
 
     private static Movement readMovement(DataInputStream in) throws IOException {
-        return in.readByte() == TIER
+        return in.readByte() == TIER_CODE
                 ? new Movement.Tier(in.readUTF(), in.readUTF(), in.readUTF(),
                         Duration.ofSeconds(in.readLong(), in.readInt()), readOptional(in))
                 : Cbor.decode(readCbor(in), Movement.class);
@@ -121,16 +121,16 @@ public final class IntentCodec {
 
     private static void writeState(DataOutputStream out, TransitionState state) throws IOException {
         switch (state) {
-            case TransitionState.Planned _ -> out.writeByte(PLANNED);
+            case TransitionState.Planned _ -> out.writeByte(PLANNED_CODE);
             case TransitionState.Committed(var remote, var evidence, var releaseDue, var former) when former
                     .isEmpty() -> {
-                out.writeByte(COMMITTED);
+                out.writeByte(COMMITTED_CODE);
                 writeRemote(out, remote);
                 writeEvidence(out, evidence);
                 writeInstant(out, releaseDue);
             }
             case TransitionState.Released(RemoteObject remote, Evidence evidence) -> {
-                out.writeByte(RELEASED);
+                out.writeByte(RELEASED_CODE);
                 writeRemote(out, remote);
                 writeEvidence(out, evidence);
             }
@@ -145,9 +145,9 @@ public final class IntentCodec {
 
     private static TransitionState readState(DataInputStream in) throws IOException {
         return switch (in.readByte()) {
-            case PLANNED -> new TransitionState.Planned();
-            case COMMITTED -> new TransitionState.Committed(readRemote(in), readEvidence(in), readInstant(in));
-            case RELEASED -> new TransitionState.Released(readRemote(in), readEvidence(in));
+            case PLANNED_CODE -> new TransitionState.Planned();
+            case COMMITTED_CODE -> new TransitionState.Committed(readRemote(in), readEvidence(in), readInstant(in));
+            case RELEASED_CODE -> new TransitionState.Released(readRemote(in), readEvidence(in));
             default -> Cbor.decode(readCbor(in), TransitionState.class);
         };
     }

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * stored in their cohorts.
  */
 public final class IntentTable {
-    private static final String SELECT = """
+    private static final String SELECT_SQL = """
             SELECT id, version, open, planned, change_sequence, cohort, body, crc FROM intent
             """;
     private static final String COLUMNS = "id version open planned change_sequence cohort body crc";
@@ -220,11 +220,11 @@ public final class IntentTable {
 
     private static List<IntentRow> selectRows(Database file, Cohorts cohorts, String condition,
             @Nullable Object... values) {
-        return file.queryAll(SELECT + condition, row -> IntentRow.read(row, cohorts), values);
+        return file.queryAll(SELECT_SQL + condition, row -> IntentRow.read(row, cohorts), values);
     }
 
     private static List<IntentRow> rowsIn(Database file, Cohorts cohorts, String condition, List<byte[]> keys) {
-        return file.allIn(SELECT + condition, row -> IntentRow.read(row, cohorts), keys);
+        return file.allIn(SELECT_SQL + condition, row -> IntentRow.read(row, cohorts), keys);
     }
 
     /** Returns those of the versions that have no open intent. */

@@ -39,7 +39,7 @@ public final class RecallCommit {
     private final Transaction tx;
     private final IntentTable.Writer intents;
     private final BatchRows rows;
-    private final GarbageTable.ChunkBatch replaced = new GarbageTable.ChunkBatch();
+    private final GarbageTable.ChunkBatch replacedChunks = new GarbageTable.ChunkBatch();
     private final Map<Long, List<WayBack>> leavingByPack = new TreeMap<>();
 
     private RecallCommit(Transaction tx, IntentTable.Writer intents, List<IntentId> ids) {
@@ -111,7 +111,7 @@ public final class RecallCommit {
                     List.of(place.entry())));
         }
         if (row.local() != null) {
-            replaced.add(tx, row.replicas(), row.write(), row.length());
+            replacedChunks.add(tx, row.replicas(), row.write(), row.length());
         }
         byte[] write = Ids.toBytes(recalled.write());
         var near = (Location.Near) recalled.metachunk().location();
@@ -122,7 +122,7 @@ public final class RecallCommit {
     }
 
     private void noteGarbage(long remoteDue) {
-        replaced.flush(tx);
+        replacedChunks.flush(tx);
         leavingByPack.forEach((pack, versions) -> {
             List<List<WayBack>> groups = new ArrayList<>();
             int from = 0;

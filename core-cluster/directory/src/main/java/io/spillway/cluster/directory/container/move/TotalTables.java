@@ -29,7 +29,7 @@ public final class TotalTables {
               WHERE EXISTS (SELECT 1 FROM cohort) OR EXISTS (SELECT 1 FROM pack)""");
 
     /** One command adds at most this many cohorts, and as many packs. Writers wait for it. */
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
     /** Bounds one answer. Only abandoned moves with many different reasons make more groups. */
     private static final int MAX_GROUPS = 2000;
 
@@ -80,10 +80,10 @@ public final class TotalTables {
     public static Outcome backfill(Transaction tx) {
         Database file = tx.file();
         backfillPosition(file).ifPresent(after -> {
-            List<Cohort> cohorts = Cohorts.listAfter(file, after, PAGE);
-            List<PackTable.PackRow> packs = PackTable.listAfter(file, after, PAGE);
-            long end = Math.min(cohorts.size() < PAGE ? Long.MAX_VALUE : cohorts.getLast().number(),
-                    packs.size() < PAGE ? Long.MAX_VALUE : packs.getLast().id());
+            List<Cohort> cohorts = Cohorts.listAfter(file, after, PAGE_SIZE);
+            List<PackTable.PackRow> packs = PackTable.listAfter(file, after, PAGE_SIZE);
+            long end = Math.min(cohorts.size() < PAGE_SIZE ? Long.MAX_VALUE : cohorts.getLast().number(),
+                    packs.size() < PAGE_SIZE ? Long.MAX_VALUE : packs.getLast().id());
             if (end == Long.MAX_VALUE) {
                 file.update("DELETE FROM fill WHERE name='totals'");
             } else {

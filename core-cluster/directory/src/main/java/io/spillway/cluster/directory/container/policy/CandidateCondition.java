@@ -28,8 +28,8 @@ final class CandidateCondition implements PredicateVisitor<String> {
      * A condition with more bind values is filtered by key range only, because such long SQL costs more than it saves.
      */
     private static final int MAX_BIND_VALUES = 2_000;
-    private static final String NEVER = "0";
-    private static final String ALWAYS = "1";
+    private static final String FALSE_SQL = "0";
+    private static final String TRUE_SQL = "1";
 
     private final Instant now;
     private final boolean fileTimes;
@@ -52,7 +52,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
         String sql = candidates.accept(condition);
         return condition.boundValues.size() <= MAX_BIND_VALUES
                 ? new Text(sql, List.copyOf(condition.boundValues))
-                : new Text(ALWAYS, List.of());
+                : new Text(TRUE_SQL, List.of());
     }
 
     /** Returns the instant minus the duration, rounded down to milliseconds. */
@@ -62,7 +62,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
 
     @Override
     public String constant(Predicate.Constant node) {
-        return node.value() ? ALWAYS : NEVER;
+        return node.value() ? TRUE_SQL : FALSE_SQL;
     }
 
     @Override
@@ -89,7 +89,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
      */
     private String binarySearchSql(List<byte[]> bounds, int from, int to) {
         if (from == to) {
-            return from % 2 == 1 ? ALWAYS : NEVER;
+            return from % 2 == 1 ? TRUE_SQL : FALSE_SQL;
         }
         int middle = (from + to) / 2;
         boundValues.add(bounds.get(middle));
@@ -115,10 +115,10 @@ final class CandidateCondition implements PredicateVisitor<String> {
     @Override
     public String elapsed(Predicate.ElapsedIs node) {
         if (node.fact() == ElapsedFact.FILE_AGE && !fileTimes) {
-            return ALWAYS;
+            return TRUE_SQL;
         }
         String start = switch (node.fact()) {
-            case FILE_AGE -> FileTimeTable.TIME;
+            case FILE_AGE -> FileTimeTable.FILE_TIME_SQL;
             case AGE -> "v.created";
             case IDLE -> "coalesce(v.last_read, v.created)";
             case NONCURRENT_AGE -> throw unsupportedPredicate(node);
@@ -151,8 +151,8 @@ final class CandidateCondition implements PredicateVisitor<String> {
         return switch (relation) {
             case LESS, LESS_OR_EQUAL -> comparisonSql(column, Relation.LESS_OR_EQUAL, below);
             case GREATER, GREATER_OR_EQUAL -> comparisonSql(column, Relation.GREATER, below);
-            case EQUAL -> NEVER;
-            case NOT_EQUAL -> ALWAYS;
+            case EQUAL -> FALSE_SQL;
+            case NOT_EQUAL -> TRUE_SQL;
         };
     }
 
@@ -177,7 +177,9 @@ final class CandidateCondition implements PredicateVisitor<String> {
 
     @Override
     public String mtime(Predicate.MtimeIs node) {
-        return fileTimes ? timeComparison(FileTimeTable.TIME, node.relation(), toNanos(node.instant())) : ALWAYS;
+        return fileTimes
+                ? timeComparison(FileTimeTable.FILE_TIME_SQL, node.relation(), toNanos(node.instant()))
+                : TRUE_SQL;
     }
 
     @Override

@@ -34,13 +34,14 @@ public final class CandidatePage {
     private static final String COLUMNS = "SELECT " + VersionTable.COLUMNS
             + ", i.id, (SELECT value FROM attributes WHERE version=v.version),"
             + " v.last_read IS NOT NULL AND EXISTS (SELECT 1 FROM heat WHERE version=v.version) ";
-    private static final String INTENT = " LEFT JOIN intent i ON i.version=v.version AND i.open=1 ";
-    private static final String QUERY = COLUMNS + "FROM version v" + INTENT;
+    private static final String INTENT_JOIN = " LEFT JOIN intent i ON i.version=v.version AND i.open=1 ";
+    private static final String SELECT_CURRENT = COLUMNS + "FROM version v" + INTENT_JOIN;
 
-    private static final String FORMER = "SELECT " + NoncurrentTable.COLUMNS + ", i.id FROM former v" + INTENT;
+    private static final String SELECT_NONCURRENT = "SELECT " + NoncurrentTable.COLUMNS + ", i.id FROM former v"
+            + INTENT_JOIN;
 
     /** The header that marks a manifest, which the encoded attributes contain verbatim. */
-    private static final byte[] MANIFEST = Ids.utf8(ObjectAttributes.NONE
+    private static final byte[] MANIFEST_HEADER = Ids.utf8(ObjectAttributes.NONE
             .withSystem(ObjectFilters.MANIFEST, Optional.of("")).headers().keySet().iterator().next());
     private static final int MANIFEST_PAGE = 200;
 
@@ -51,7 +52,7 @@ public final class CandidatePage {
             Optional<Instant> since) {
         byte[] low = Ids.utf8(prefix);
         List<Object> values = new ArrayList<>(List.of(after.map(key -> Ids.successor(key.utf8())).orElse(low),
-                Ids.prefixEnd(low).orElse(KeyRange.afterAllKeys()), MANIFEST, MANIFEST_PAGE));
+                Ids.prefixEnd(low).orElse(KeyRange.afterAllKeys()), MANIFEST_HEADER, MANIFEST_PAGE));
         since.ifPresent(time -> values.add(time.toEpochMilli()));
         String range = since.isEmpty() ? "v.key>=?1 AND v.key<?2" : """
                 +v.key>=?1 AND +v.key<?2 AND v.key IN (SELECT key FROM version WHERE created>=?5
@@ -61,7 +62,8 @@ public final class CandidatePage {
     }
 
     public static List<Candidate> listAfter(Database file, byte[] after, int limit) {
-        return file.queryAll(ReadTable.missingTablePrefix(file) + QUERY + "WHERE v.key>? ORDER BY v.key LIMIT ?",
+        return file.queryAll(
+                ReadTable.missingTablePrefix(file) + SELECT_CURRENT + "WHERE v.key>? ORDER BY v.key LIMIT ?",
                 row -> read(file, row), after, limit);
     }
 
@@ -75,27 +77,27 @@ public final class CandidatePage {
         bound.addAll(values);
         bound.add(limit);
         return file.allUncached(
-                ReadTable.missingTablePrefix(file) + QUERY + "WHERE v.key>=? AND v.key<? AND +(" + condition
+                ReadTable.missingTablePrefix(file) + SELECT_CURRENT + "WHERE v.key>=? AND v.key<? AND +(" + condition
                         + ") ORDER BY v.key LIMIT ?",
                 row -> read(file, row), bound);
     }
 
     /** Selects candidates with a FROM clause that names the index and aliases versions as {@code v}. */
     static List<Candidate> select(Database file, String from, String condition, List<Object> values) {
-        return file.allUncached(ReadTable.missingTablePrefix(file) + COLUMNS + from + INTENT + condition,
+        return file.allUncached(ReadTable.missingTablePrefix(file) + COLUMNS + from + INTENT_JOIN + condition,
                 row -> read(file, row),
                 values);
     }
 
     public static Optional<Candidate> findCurrent(Database file, ObjectKey key) {
         return file.queryFirst(
-                ReadTable.missingTablePrefix(file) + QUERY + "WHERE v.key=? ORDER BY v.version DESC LIMIT 1",
+                ReadTable.missingTablePrefix(file) + SELECT_CURRENT + "WHERE v.key=? ORDER BY v.version DESC LIMIT 1",
                 row -> read(file, row), key.utf8());
     }
 
     public static List<Optional<Candidate>> findCurrent(Database file, List<ObjectKey> keys) {
         Map<ObjectKey, Candidate> found = new HashMap<>();
-        file.allIn(ReadTable.missingTablePrefix(file) + QUERY + "WHERE v.key IN", row -> read(file, row),
+        file.allIn(ReadTable.missingTablePrefix(file) + SELECT_CURRENT + "WHERE v.key IN", row -> read(file, row),
                 keys.stream().map(ObjectKey::utf8).toList())
                 .forEach(candidate -> found.put(candidate.generation().key(), candidate));
         return keys.stream().map(key -> Optional.ofNullable(found.get(key))).toList();
@@ -110,7 +112,7 @@ public final class CandidatePage {
     /** Lists noncurrent and expired versions after an ID. Delete markers are skipped because they have no data. */
     public static List<Candidate> listNoncurrent(Database file, byte[] after, int limit) {
         List<Candidate> found = new ArrayList<>(
-                file.queryAll(FORMER + "WHERE v.version>? AND v.size>0 ORDER BY v.version"
+                file.queryAll(SELECT_NONCURRENT + "WHERE v.version>? AND v.size>0 ORDER BY v.version"
                         + " LIMIT ?", row -> readFormer(file, row), after, limit));
         ExpiredTable.listAfter(file, after, limit).forEach(version -> found.add(toCandidate(file, version,
                 IntentTable.hasOpen(file, version.version()))));

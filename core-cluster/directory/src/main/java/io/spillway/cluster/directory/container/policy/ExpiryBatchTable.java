@@ -17,7 +17,8 @@ public final class ExpiryBatchTable {
     /** The pseudo rule name of divergent versions. */
     private static final String DIVERGENT_RULE = "left behind";
     /** An SQL condition that matches the {@code expiry} rows of divergent versions. */
-    public static final String IS_DIVERGENT = "policy='" + Section.SITE + "' AND rule IN ('" + DIVERGENT_RULE + "','"
+    public static final String IS_DIVERGENT = "policy='" + Section.SITE_FOLLOWER + "' AND rule IN ('" + DIVERGENT_RULE
+            + "','"
             + Section.EARLIER_DIVERGENCE_RULE
             + "')";
     private static final String SELECT_EXPIRY = "SELECT id, time, until, policy, rule, current, old, bytes, crc"
@@ -28,7 +29,8 @@ public final class ExpiryBatchTable {
     /** Records a batch of divergent versions, which do not count against any policy. */
     static void recordDivergentBatch(Transaction tx, long batch, List<VersionRow> versions) {
         tx.file().updateChecked("INSERT INTO expiry VALUES (?,?,?,?,?,?,?,?,?)", batch,
-                tx.date().toEpochMilli(), tx.date().plus(Section.DIVERGENT_RETENTION).toEpochMilli(), Section.SITE,
+                tx.date().toEpochMilli(), tx.date().plus(Section.DIVERGENT_RETENTION).toEpochMilli(),
+                Section.SITE_FOLLOWER,
                 DIVERGENT_RULE, 0, versions.size(),
                 versions.stream().mapToLong(VersionRow::size).sum());
     }

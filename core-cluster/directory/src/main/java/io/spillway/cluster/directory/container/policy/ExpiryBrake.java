@@ -48,7 +48,7 @@ public final class ExpiryBrake {
         before = lately.current + lately.old;
         Header header = tx.header();
         int part = command.rule().brake();
-        currentLeft = (header.current + lately.current) * part / 100 - lately.current;
+        currentLeft = (header.currentVersionCount + lately.current) * part / 100 - lately.current;
         oldLeft = (header.objects + before) * part / 100 - lately.old;
         long whole = header.bytes + lately.bytes;
         // Integer arithmetic keeps 100% exact, and this order avoids overflow.

@@ -54,7 +54,7 @@ public final class ChangeTable {
     private static final int NAMED_SLOT = 2;
     private static final String SELECT_FOLLOWER = "SELECT name, position, dropped, points, crc FROM follower ";
     /** This value of the {@code dropped} column marks a frozen site replica instead of a log position. */
-    private static final int FROZEN = 2;
+    private static final int FROZEN_REPLICA_CODE = 2;
     private static final String FROZEN_PREFIX = "copy of ";
 
     private ChangeTable() {}
@@ -266,7 +266,7 @@ public final class ChangeTable {
     private static void trim(Transaction tx) {
         List<Follower> all = followers(tx.file());
         tx.header().followers = all.stream().filter(follower -> !follower.dropped).count();
-        tx.header().dropped = all.size() - tx.header().followers;
+        tx.header().droppedFollowers = all.size() - tx.header().followers;
         tx.file().update("DELETE FROM change WHERE position<=?", slowestPosition(tx.file(), tx.header()));
     }
 
@@ -280,7 +280,7 @@ public final class ChangeTable {
 
     /** Returns whether any follower has unread changes, or has yet to learn that it was dropped. */
     public static boolean hasUnreadChanges(Database file, Header header) {
-        return header.dropped > 0 || slowestPosition(file, header) < header.lastChange;
+        return header.droppedFollowers > 0 || slowestPosition(file, header) < header.lastChange;
     }
 
     public static boolean hasUnreadChanges(Database file, String name) {
@@ -291,14 +291,14 @@ public final class ChangeTable {
     /** Returns whether a follower's replica is frozen, so that no change, such as a delete, may reach it. */
     public static boolean hasFrozenReplica(Database file, String name) {
         return file
-                .queryFirst(SELECT_FOLLOWER + "WHERE name=? AND dropped=" + FROZEN, ChangeTable::read,
+                .queryFirst(SELECT_FOLLOWER + "WHERE name=? AND dropped=" + FROZEN_REPLICA_CODE, ChangeTable::read,
                         FROZEN_PREFIX + name)
                 .isPresent();
     }
 
     public static void freezeReplica(Transaction tx, String name) {
         tx.file().updateChecked("INSERT OR REPLACE INTO follower VALUES (?,?,?,?,?)", FROZEN_PREFIX + name,
-                tx.header().lastChange, FROZEN, 0);
+                tx.header().lastChange, FROZEN_REPLICA_CODE, 0);
     }
 
     public static void unfreezeReplica(Transaction tx, String name) {
@@ -307,7 +307,7 @@ public final class ChangeTable {
 
     /** Deletes all records of frozen replicas, because a restored node cannot know whether they still exist. */
     public static void unfreezeAllReplicas(Database file) {
-        file.update("DELETE FROM follower WHERE dropped=" + FROZEN);
+        file.update("DELETE FROM follower WHERE dropped=" + FROZEN_REPLICA_CODE);
     }
 
     private static Optional<Follower> findFollower(Database file, String name) {
@@ -315,7 +315,7 @@ public final class ChangeTable {
     }
 
     public static List<Follower> followers(Database file) {
-        return file.queryAll(SELECT_FOLLOWER + "WHERE dropped<>" + FROZEN, ChangeTable::read);
+        return file.queryAll(SELECT_FOLLOWER + "WHERE dropped<>" + FROZEN_REPLICA_CODE, ChangeTable::read);
     }
 
     private static Follower read(Row row) throws SQLException {

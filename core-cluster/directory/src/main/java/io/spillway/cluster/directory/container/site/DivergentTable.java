@@ -39,7 +39,7 @@ import io.spillway.cluster.directory.sqlite.Row;
 
 /** The metadata changes that a former primary rolled back when it rejoined. A file below level 24 has none. */
 public final class DivergentTable {
-    private static final String SELECT = "SELECT id, unmerged, value, crc FROM divergent ";
+    private static final String SELECT_SQL = "SELECT id, unmerged, value, crc FROM divergent ";
 
     private record Subject(Kind kind, VersionId version) {}
 
@@ -166,7 +166,7 @@ public final class DivergentTable {
      */
     static boolean setAsideIfLocked(Transaction tx, VersionRow row) {
         List<DivergentChange> locks = tableExists(tx.file())
-                ? tx.file().queryAll(SELECT + "WHERE unmerged=? ORDER BY id", DivergentTable::read, row.rawId())
+                ? tx.file().queryAll(SELECT_SQL + "WHERE unmerged=? ORDER BY id", DivergentTable::read, row.rawId())
                 : List.of();
         VersionLock lock = VersionLock.NONE;
         for (DivergentChange change : locks) {
@@ -186,7 +186,7 @@ public final class DivergentTable {
         for (long id : command.ids()) {
             switch (command.scope()) {
                 case ALL -> delete(tx, id);
-                case LOCKS -> tx.file().queryFirst(SELECT + "WHERE id=?", DivergentTable::read, id)
+                case LOCKS -> tx.file().queryFirst(SELECT_SQL + "WHERE id=?", DivergentTable::read, id)
                         .ifPresent(change -> {
                             if (change.stays().isPresent()) {
                                 // A merged exemption needs no decision by an operator.
@@ -202,7 +202,7 @@ public final class DivergentTable {
 
     public static List<DivergentChange> listAfter(Database file, long after, int limit) {
         return tableExists(file)
-                ? file.queryAll(SELECT + "WHERE id>? ORDER BY id LIMIT ?", DivergentTable::read, after, limit)
+                ? file.queryAll(SELECT_SQL + "WHERE id>? ORDER BY id LIMIT ?", DivergentTable::read, after, limit)
                 : List.of();
     }
 

@@ -34,7 +34,7 @@ public final class Exemptions {
     public static void replicate(Transaction tx, VersionRow row) {
         if (tx.header().followers > 0 && tx.header().state == Header.State.OPEN && areReplicated(tx.file())
                 && ChangeTable.followers(tx.file()).stream()
-                        .anyMatch(follower -> follower.name().equals(Section.SITE))) {
+                        .anyMatch(follower -> follower.name().equals(Section.SITE_FOLLOWER))) {
             tx.recordChange(Change.Kind.STORED, row);
         }
     }

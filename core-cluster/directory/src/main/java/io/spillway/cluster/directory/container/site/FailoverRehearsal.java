@@ -44,7 +44,7 @@ public final class FailoverRehearsal {
         try (Database file = Database.open(copy, ContainerSchema.FORMAT)) {
             file.update("BEGIN IMMEDIATE");
             Header header = Header.load(file);
-            Transaction tx = new Transaction(file, header, header.time);
+            Transaction tx = new Transaction(file, header, header.lastOperationMillis);
             require(ReplicationCommands.promote(tx, new StartWriting(header.ref, 0, site, Optional.empty())));
             require(ContainerApplier.apply(tx,
                     new CommitObject(header.ref, WriteId.of(version), version, head, List.of(),

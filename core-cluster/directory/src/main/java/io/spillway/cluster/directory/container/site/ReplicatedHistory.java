@@ -58,7 +58,9 @@ public final class ReplicatedHistory {
             this.header = header;
             this.from = from;
             this.protection = ProtectionRow.load(file, header);
-            this.keep = header.level.isAtLeast(FormatLevel.V26) ? protection.historyLengthAt(header.time) : 0;
+            this.keep = header.level.isAtLeast(FormatLevel.V26)
+                    ? protection.historyLengthAt(header.lastOperationMillis)
+                    : 0;
         }
 
         /** Adds the events of the next change, and returns the bytes that they take. */

@@ -80,16 +80,16 @@ public final class ReplicationCommands {
     private final Graces graces;
     private final Map<VersionId, Arrived> arrivedVersions;
     private final Set<ObjectKey> changedKeys = new LinkedHashSet<>();
-    private ReplicationProgressRow stream;
+    private ReplicationProgressRow replicationProgress;
     /** Present while applying a section whose replaced versions go into the history. */
     private Optional<SectionHistory> history = Optional.empty();
 
     private ReplicationCommands(Transaction tx, List<Arrived> arrivedVersions, Graces graces,
-            ReplicationProgressRow stream) {
+            ReplicationProgressRow replicationProgress) {
         this.tx = tx;
         this.graces = graces;
         this.arrivedVersions = arrivedVersions.stream().collect(Collectors.toMap(Arrived::version, each -> each));
-        this.stream = stream;
+        this.replicationProgress = replicationProgress;
     }
 
     /** Applies a section if it matches the container's position. It always returns the replication progress. */
@@ -118,7 +118,7 @@ public final class ReplicationCommands {
      * timed-out section may still arrive; checking in log order keeps it from changing a verified replica.
      */
     private static boolean isFrozen(Transaction tx) {
-        return ChangeTable.hasFrozenReplica(tx.file(), Section.SITE);
+        return ChangeTable.hasFrozenReplica(tx.file(), Section.SITE_FOLLOWER);
     }
 
     /** Applies a version whose data arrived only after this site's promotion. The slot is then replicated again. */
@@ -145,8 +145,9 @@ public final class ReplicationCommands {
     private void applyReplicated(Section section) {
         EpochTable.replaceEpochs(tx.file(), section.epochs());
         section.settings().ifPresent(this::applySettings);
-        boolean lists = !stream.initialSyncDone() || section.stretch().filter(stretch -> stretch.after().isEmpty())
-                .isPresent();
+        boolean lists = !replicationProgress.initialSyncDone()
+                || section.stretch().filter(stretch -> stretch.after().isEmpty())
+                        .isPresent();
         history = ReplicatedHistory.applySection(tx, section, lists) ? section.history() : Optional.empty();
         ReplicatedRenames.apply(tx, section, this::removeOrSetAside, changedKeys::add);
         section.renamed().orElse(List.of()).forEach(renamed -> noteStamp(renamed.stamp()));
@@ -157,22 +158,26 @@ public final class ReplicationCommands {
         resolveCurrent();
         history.flatMap(SectionHistory::purgedBefore)
                 .ifPresent(before -> HistoryBatches.purgeReplica(tx, before));
-        boolean isRepair = stream.initialSyncDone() && section.stretch().flatMap(Stretch::after).isPresent();
+        boolean isRepair = replicationProgress.initialSyncDone()
+                && section.stretch().flatMap(Stretch::after).isPresent();
         boolean whole = isRepair
-                || section.stretch().map(stretch -> stretch.last().isEmpty()).orElse(stream.initialSyncDone());
-        if (stream.initialSyncDone() && !whole) {
+                || section.stretch().map(stretch -> stretch.last().isEmpty())
+                        .orElse(replicationProgress.initialSyncDone());
+        if (replicationProgress.initialSyncDone() && !whole) {
             // The peer's change log was truncated, and no promotion can close the current divergence before the resync
             // finishes.
             ExpiryBatchTable.markEarlierDivergence(tx);
         }
         Mark seeded = whole
                 ? null
-                : section.stretch().isPresent() ? section.stretch().get().last().orElse(null) : stream.seeded();
+                : section.stretch().isPresent()
+                        ? section.stretch().get().last().orElse(null)
+                        : replicationProgress.seeded();
         tx.header().lastChange = section.to();
-        tx.header().counted = Math.min(tx.header().counted, section.to() - 1);
-        new ReplicationProgressRow(Math.max(stream.highestStamp(), section.to()), whole, seeded,
+        tx.header().lastCountedChange = Math.min(tx.header().lastCountedChange, section.to() - 1);
+        new ReplicationProgressRow(Math.max(replicationProgress.highestStamp(), section.to()), whole, seeded,
                 ReplicationProgressRow.countLate(tx.file()),
-                Math.max(stream.complete(), section.complete().toEpochMilli())).store(tx);
+                Math.max(replicationProgress.complete(), section.complete().toEpochMilli())).store(tx);
     }
 
     private void applySettings(Settings settings) {
@@ -208,7 +213,7 @@ public final class ReplicationCommands {
                 yield false;
             }
         };
-        if (taken && stream.late() > 0) {
+        if (taken && replicationProgress.late() > 0) {
             ReplicationProgressRow.clearLate(tx, item.key(), item.slot());
         }
         noteStamp(switch (item) {
@@ -219,9 +224,10 @@ public final class ReplicationCommands {
     }
 
     private void noteStamp(long stamp) {
-        stream = new ReplicationProgressRow(Math.max(stream.highestStamp(), stamp), stream.initialSyncDone(),
-                stream.seeded(), stream.late(),
-                stream.complete());
+        replicationProgress = new ReplicationProgressRow(Math.max(replicationProgress.highestStamp(), stamp),
+                replicationProgress.initialSyncDone(),
+                replicationProgress.seeded(), replicationProgress.late(),
+                replicationProgress.complete());
     }
 
     private boolean applyReplicated(Item.Version version, Optional<VersionRow> held) {
@@ -489,7 +495,7 @@ public final class ReplicationCommands {
             PeerProgressTable.clear(tx);
             ChangeTable.removeFollower(tx, Section.SINCE_FAILOVER_FOLLOWER);
             // The other site may have been the primary for days, so only its sections tell how complete this one is.
-            long complete = header.level.isAtLeast(FormatLevel.V25) ? 0 : header.time;
+            long complete = header.level.isAtLeast(FormatLevel.V25) ? 0 : header.lastOperationMillis;
             new ReplicationProgressRow(header.lastChange, true, null, 0, complete).store(tx);
         }
         return new Outcome.Stands(ReplicationProgressRow.progress(tx.file(), header));
@@ -536,7 +542,7 @@ public final class ReplicationCommands {
         places.forEach(place -> resolveCurrent(tx, place.key));
         ReplicatedHistory.rewind(tx, to);
         header.lastChange = to;
-        header.counted = Math.min(header.counted, to - 1);
+        header.lastCountedChange = Math.min(header.lastCountedChange, to - 1);
         EpochTable.replaceEpochs(tx.file(),
                 EpochTable.allEpochs(tx.file()).stream().filter(epoch -> epoch.first() <= Math.max(to, 1)).toList());
         ChangeTable.truncateAfter(tx, to);

@@ -78,7 +78,7 @@ public final class SectionBuilder {
     private final Map<VersionId, Section.Renamed> renamed = new LinkedHashMap<>();
     private final boolean hasRenames;
     /** Whether some slots lack their data here too, because this site was promoted before it arrived. */
-    private final boolean late;
+    private final boolean hasSlotsWithoutData;
     /** Whether remote objects are retained while the follower references them. If not, it is sent no pointers. */
     private final boolean sendsPointers;
     private int bytes;
@@ -95,7 +95,7 @@ public final class SectionBuilder {
         this.request = request;
         this.history = new ReplicatedHistory.Outgoing(file, header, request.there().position());
         this.hasRenames = Renames.hasRenames(file);
-        this.late = ReplicationProgressRow.countLate(file) > 0;
+        this.hasSlotsWithoutData = ReplicationProgressRow.countLate(file) > 0;
         this.sendsPointers = !request.readable().isEmpty() && ChangeTable.followers(file).stream()
                 .anyMatch(each -> each.name().equals(request.follower()) && each.points() && !each.dropped());
     }
@@ -207,7 +207,8 @@ public final class SectionBuilder {
 
     private Section assembleSection(long to, Optional<Settings> settings, Optional<Stretch> stretch) {
         // Nothing has happened between the last change and now.
-        Instant complete = Instant.ofEpochMilli(to == header.lastChange ? header.time : ChangeTable.timeOf(file, to));
+        Instant complete = Instant
+                .ofEpochMilli(to == header.lastChange ? header.lastOperationMillis : ChangeTable.timeOf(file, to));
         List<Epoch> epochs = EpochTable.allEpochs(file);
         // A former primary may have changed its settings alone.
         boolean rejoins = !request.there().epochs().equals(epochs) && DivergentTable.tableExists(file);
@@ -223,7 +224,7 @@ public final class SectionBuilder {
      */
     private Stretch addRange(Optional<Mark> after) {
         Stretch stretch = new Stretch(after, addRows(after));
-        if (late) {
+        if (hasSlotsWithoutData) {
             ReplicationProgressRow.listLate(file, Optional.empty(), Integer.MAX_VALUE).stream()
                     .filter(slot -> after.map(mark -> compareKeys(slot.key(), mark.key()) >= 0).orElse(true)
                             && stretch.last().map(mark -> compareKeys(slot.key(), mark.key()) <= 0).orElse(true))
@@ -266,7 +267,7 @@ public final class SectionBuilder {
 
     private void addSlot(ObjectKey key, VersionId slot, Optional<VersionRow> row) {
         if (addedSlots.add(new SlotKey(key, slot))) {
-            Item item = late && ReplicationProgressRow.isLate(file, key, slot)
+            Item item = hasSlotsWithoutData && ReplicationProgressRow.isLate(file, key, slot)
                     ? new Item.Late(key, slot,
                             "neither site has the complete object: the primary never received its data")
                     : row.map(this::toItem).orElseGet(() -> new Item.Gone(key, slot));

@@ -20,7 +20,7 @@ import io.spillway.cluster.directory.container.version.VersionTable.Extras;
 /** Encodes a version's attributes. From level 26, those of an imported file take less than half the bytes of CBOR. */
 public final class ExtrasCodec {
     /** No CBOR map begins with this byte. */
-    private static final byte COMPACT = 1;
+    private static final byte COMPACT_FORMAT_MARKER = 1;
     /**
      * These strings are stored as their index, so changing the list needs a format level. System headers stay verbatim
      * because queries search for them.
@@ -29,7 +29,7 @@ public final class ExtrasCodec {
             "application/x-directory", "text/plain", "mtime", "atime", "mode", "uid", "gid", "file-mtime", "file-atime",
             "file-permissions", "file-owner", "file-group", "link-target", "100644", "100755", "40755", "FULL_OBJECT",
             "CRC32", "CRC32C", "CRC64NVME");
-    private static final Map<String, Integer> POSITIONS = DICTIONARY.stream()
+    private static final Map<String, Integer> DICTIONARY_INDEXES = DICTIONARY.stream()
             .collect(Collectors.toMap(word -> word, DICTIONARY::indexOf));
 
     private ExtrasCodec() {}
@@ -39,7 +39,7 @@ public final class ExtrasCodec {
             return Cbor.encode(extras);
         }
         var out = new ByteArrayOutputStream(256);
-        out.write(COMPACT);
+        out.write(COMPACT_FORMAT_MARKER);
         writePairs(out, extras.attributes().headers());
         writePairs(out, extras.attributes().metadata());
         writeNumber(out, extras.partSizes().size());
@@ -54,12 +54,12 @@ public final class ExtrasCodec {
 
     /** Returns the CBOR form of stored attributes, which is the same at every format level. */
     public static byte[] toCanonicalEncoding(byte[] stored) {
-        return stored[0] == COMPACT ? Cbor.encode(decode(stored)) : stored;
+        return stored[0] == COMPACT_FORMAT_MARKER ? Cbor.encode(decode(stored)) : stored;
     }
 
     public static Extras decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        if (in.get() != COMPACT) {
+        if (in.get() != COMPACT_FORMAT_MARKER) {
             return Cbor.decode(bytes, Extras.class);
         }
         var attributes = new ObjectAttributes(readPairs(in), readPairs(in));
@@ -92,7 +92,7 @@ public final class ExtrasCodec {
     }
 
     private static void writeText(ByteArrayOutputStream out, String text) {
-        Integer word = POSITIONS.get(text);
+        Integer word = DICTIONARY_INDEXES.get(text);
         if (word != null) {
             writeNumber(out, -1L - word);
         } else {

@@ -31,7 +31,7 @@ import io.spillway.cluster.directory.container.history.VersionGaps;
 public record VersionLock(ObjectLock terms, long ends) {
     public static final VersionLock NONE = new VersionLock(ObjectLock.NONE, Long.MIN_VALUE);
     /** The encoded size of a lock in a version's row. */
-    static final int BYTES = 2 + 2 * Long.BYTES;
+    static final int ENCODED_BYTES = 2 + 2 * Long.BYTES;
     private static final List<Mode> MODES = List.of(Mode.GOVERNANCE, Mode.COMPLIANCE);
     private static final List<LegalHold> HOLDS = List.of(LegalHold.OFF, LegalHold.ON);
 

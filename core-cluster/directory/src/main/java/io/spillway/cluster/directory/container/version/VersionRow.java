@@ -36,15 +36,16 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
         @Nullable Long exemptUntil,
         @Nullable Long touched, Value value, RowTable table) {
     private static final String COLUMNS = "key version size created last_read stays touched value ";
-    private static final String MUTABLE = "last_read stays touched value crc";
+    private static final String MUTABLE_COLUMNS = "last_read stays touched value crc";
     private static final RowWrite INSERT_CURRENT = RowWrite.insertInto("INSERT", "version", 9);
     private static final RowWrite INSERT_FORMER = RowWrite.insertInto("INSERT", "former", 11);
     private static final RowWrite INSERT_EXPIRED = RowWrite.insertInto("INSERT", "expired", 11);
-    private static final RowWrite UPDATE_CURRENT = RowWrite.update("version", COLUMNS + "crc", "key version", MUTABLE);
+    private static final RowWrite UPDATE_CURRENT = RowWrite.update("version", COLUMNS + "crc", "key version",
+            MUTABLE_COLUMNS);
     private static final RowWrite UPDATE_FORMER = RowWrite.update("former", COLUMNS + "stamp named crc", "key stamp",
-            MUTABLE);
+            MUTABLE_COLUMNS);
     private static final RowWrite UPDATE_EXPIRED = RowWrite.update("expired", COLUMNS + "batch marked crc", "version",
-            MUTABLE);
+            MUTABLE_COLUMNS);
 
     /** Where a version's bytes are, as the column keeps it; a delete marker has none. */
     public enum Placement {
@@ -230,7 +231,7 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
         tx.header().objects += rows;
         tx.header().bytes += rows * size;
         if (isCurrent()) {
-            tx.header().current += rows;
+            tx.header().currentVersionCount += rows;
             tx.header().currentBytes += rows * size;
         }
     }
@@ -322,7 +323,7 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
             }
             boolean locked = !lock.terms().equals(ObjectLock.NONE);
             ByteBuffer value = ByteBuffer.allocate(PLACEMENT_OFFSET + 1 + DIGEST_BYTES + (locked
-                    ? VersionLock.BYTES
+                    ? VersionLock.ENCODED_BYTES
                     : 0)
                     + textBytes);
             value.putLong(modifiedMillis).putLong(stamp).putInt(metachunks).putInt(attributes)
@@ -381,7 +382,7 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
         /** Returns a buffer positioned after the given number of strings. */
         private static ByteBuffer skipStrings(byte[] value, int texts) {
             ByteBuffer at = ByteBuffer.wrap(value).position(PLACEMENT_OFFSET + 1 + DIGEST_BYTES
-                    + ((value[PLACEMENT_OFFSET - 1] & LOCKED_FLAG) == 0 ? 0 : VersionLock.BYTES));
+                    + ((value[PLACEMENT_OFFSET - 1] & LOCKED_FLAG) == 0 ? 0 : VersionLock.ENCODED_BYTES));
             for (int left = texts; left > 0; left--) {
                 at.position(at.position() + Short.BYTES + at.getShort(at.position()));
             }

@@ -28,13 +28,13 @@ import io.spillway.cluster.directory.sqlite.RowWrite;
  * files, so that the orphan sweep spares them. An inline write has no row.
  */
 public final class WriteTable {
-    private static final int OPEN = 0;
-    private static final int COMMITTED = 1;
-    private static final int ABANDONED = 2;
+    private static final int STATE_OPEN = 0;
+    private static final int STATE_COMMITTED = 1;
+    private static final int STATE_ABANDONED = 2;
     /** Any delayed commit of an aborted write arrives long before this. */
     private static final Duration ABANDONED_RETENTION = Duration.ofDays(7);
 
-    private static final String SELECT = "SELECT id, state, live, time, crc FROM write ";
+    private static final String SELECT_SQL = "SELECT id, state, live, time, crc FROM write ";
     private static final RowWrite REPLACE = RowWrite.insertInto("REPLACE", "write", 5);
     private static final RowWrite DELETE = RowWrite.delete("write", "id");
 
@@ -42,9 +42,9 @@ public final class WriteTable {
 
     public static void insert(Transaction tx, WriteId write, WriteState state, long live) {
         int code = switch (state) {
-            case OPEN -> OPEN;
-            case COMMITTED -> COMMITTED;
-            case ABANDONED -> ABANDONED;
+            case OPEN -> STATE_OPEN;
+            case COMMITTED -> STATE_COMMITTED;
+            case ABANDONED -> STATE_ABANDONED;
             case UNKNOWN -> throw new IllegalArgumentException("an unknown write has no row");
         };
         tx.file().updateChecked("INSERT INTO write VALUES (?,?,?,?,?)", Ids.toBytes(write), code, live, tx.now());
@@ -57,7 +57,7 @@ public final class WriteTable {
     /** Returns the states of those writes that have a row. */
     public static Map<WriteId, WriteState> states(Database file, List<WriteId> writes) {
         Map<WriteId, WriteState> states = new HashMap<>();
-        file.allIn(SELECT + "WHERE id IN", WriteTable::read, writes.stream().map(Ids::toBytes).toList())
+        file.allIn(SELECT_SQL + "WHERE id IN", WriteTable::read, writes.stream().map(Ids::toBytes).toList())
                 .forEach(stored -> states.put(new WriteId(stored.id), stored.writeState()));
         return states;
     }
@@ -65,15 +65,15 @@ public final class WriteTable {
     private record WriteRow(String id, int state, long live, long time) {
         WriteState writeState() {
             return switch (state) {
-                case OPEN -> WriteState.OPEN;
-                case COMMITTED -> WriteState.COMMITTED;
+                case STATE_OPEN -> WriteState.OPEN;
+                case STATE_COMMITTED -> WriteState.COMMITTED;
                 default -> WriteState.ABANDONED;
             };
         }
     }
 
     private static Optional<WriteRow> find(Database file, byte[] write) {
-        return file.queryFirst(SELECT + "WHERE id=?", WriteTable::read, write);
+        return file.queryFirst(SELECT_SQL + "WHERE id=?", WriteTable::read, write);
     }
 
     private static WriteRow read(Row row) throws SQLException {
@@ -85,8 +85,8 @@ public final class WriteTable {
 
     /** Verifies that damage is not hiding a write's row, because the files of an unknown write are deleted. */
     private static void requireUnknown(Database file, byte[] write) {
-        file.queryFirst(SELECT + "WHERE id<? ORDER BY id DESC LIMIT 1", WriteTable::read, write);
-        file.queryFirst(SELECT + "WHERE id>? ORDER BY id LIMIT 1", WriteTable::read, write);
+        file.queryFirst(SELECT_SQL + "WHERE id<? ORDER BY id DESC LIMIT 1", WriteTable::read, write);
+        file.queryFirst(SELECT_SQL + "WHERE id>? ORDER BY id LIMIT 1", WriteTable::read, write);
     }
 
     private static void store(Transaction tx, byte[] write, int state, long live, long time) {
@@ -94,7 +94,7 @@ public final class WriteTable {
     }
 
     public static Outcome begin(Transaction tx, BeginWrite command) {
-        tx.file().updateChecked("INSERT INTO write VALUES (?,?,?,?,?)", Ids.toBytes(command.write()), OPEN, 0,
+        tx.file().updateChecked("INSERT INTO write VALUES (?,?,?,?,?)", Ids.toBytes(command.write()), STATE_OPEN, 0,
                 tx.now());
         return new Outcome.Done();
     }
@@ -141,12 +141,12 @@ public final class WriteTable {
             tx.file().update("DELETE FROM write WHERE id=? AND live=0", write);
             return;
         }
-        store(tx, write, COMMITTED, referenceCount(tx, write) + metachunks, tx.now());
+        store(tx, write, STATE_COMMITTED, referenceCount(tx, write) + metachunks, tx.now());
     }
 
     /** Commits a write that is known to have no row yet. */
     public static void commitNew(Transaction tx, byte[] write, int metachunks) {
-        store(tx, write, COMMITTED, metachunks, tx.now());
+        store(tx, write, STATE_COMMITTED, metachunks, tx.now());
     }
 
     private static long referenceCount(Transaction tx, byte[] write) {
@@ -175,7 +175,7 @@ public final class WriteTable {
     public static void abandon(Transaction tx, WriteId write) {
         byte[] id = Ids.toBytes(write);
         int staged = state(tx.file(), write) == WriteState.OPEN ? MetachunkTable.dropAll(tx, id) : 0;
-        store(tx, id, ABANDONED, referenceCount(tx, id) + staged, tx.now());
+        store(tx, id, STATE_ABANDONED, referenceCount(tx, id) + staged, tx.now());
     }
 
     /**
@@ -183,7 +183,7 @@ public final class WriteTable {
      */
     public static void abandonOpen(Transaction tx) {
         for (byte[] write : tx.file().queryAll("SELECT id FROM write WHERE state=? ORDER BY id", row -> row.bytes(1),
-                OPEN)) {
+                STATE_OPEN)) {
             abandon(tx, new WriteId(Ids.toHex(write)));
         }
     }
@@ -193,13 +193,13 @@ public final class WriteTable {
      * chunks may be an acknowledged object's only data.
      */
     public static void abortKeepingChunks(Transaction tx) {
-        tx.file().queryAll("SELECT id FROM write WHERE state=? ORDER BY id", row -> row.bytes(1), OPEN)
+        tx.file().queryAll("SELECT id FROM write WHERE state=? ORDER BY id", row -> row.bytes(1), STATE_OPEN)
                 .forEach(write -> abortKeepingChunks(tx, write));
     }
 
     static void abortKeepingChunks(Transaction tx, byte[] write) {
         MetachunkTable.delete(tx, write);
-        find(tx.file(), write).ifPresent(stored -> store(tx, write, ABANDONED, stored.live, tx.now()));
+        find(tx.file(), write).ifPresent(stored -> store(tx, write, STATE_ABANDONED, stored.live, tx.now()));
     }
 
     public static void addReferences(Transaction tx, byte[] write, int chunks) {
@@ -212,12 +212,12 @@ public final class WriteTable {
     /** Counts one chunk of each write as gone for good. A committed write's row goes with its last chunk. */
     public static void releaseReferences(Transaction tx, List<byte[]> writes) {
         Map<String, WriteRow> rows = new HashMap<>();
-        tx.file().allIn(SELECT + "WHERE id IN", WriteTable::read, writes).forEach(row -> rows.put(row.id, row));
+        tx.file().allIn(SELECT_SQL + "WHERE id IN", WriteTable::read, writes).forEach(row -> rows.put(row.id, row));
         for (byte[] write : writes) {
             WriteRow row = rows.remove(Ids.toHex(write));
             if (row != null) {
                 tx.file().write(DELETE, write);
-                if (row.live > 1 || row.state != COMMITTED) {
+                if (row.live > 1 || row.state != STATE_COMMITTED) {
                     store(tx, write, row.state, row.live - 1, row.time);
                     rows.put(row.id, new WriteRow(row.id, row.state, row.live - 1, row.time));
                 }

@@ -17,7 +17,7 @@ import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 
 /** Settings documents in the containers' files. */
 public final class DirectoryDocuments implements ContainerDocuments {
-    private static final Pattern KIND = Pattern.compile("[a-z0-9-]{1,64}");
+    private static final Pattern KIND_PATTERN = Pattern.compile("[a-z0-9-]{1,64}");
 
     private final DirectoryRouter router;
 
@@ -34,8 +34,8 @@ public final class DirectoryDocuments implements ContainerDocuments {
     @Override
     public void setDocument(ContainerRef container, String kind, Optional<String> document)
             throws ObjectStoreException {
-        if (!KIND.matcher(kind).matches()) {
-            throw new IllegalArgumentException("the kind of a document must match " + KIND + ": " + kind);
+        if (!KIND_PATTERN.matcher(kind).matches()) {
+            throw new IllegalArgumentException("the kind of a document must match " + KIND_PATTERN + ": " + kind);
         }
         if (document.map(text -> text.getBytes(StandardCharsets.UTF_8).length).orElse(0) > MAX_DOCUMENT_BYTES) {
             throw new ObjectStoreException.TooLarge("the " + kind + " document", MAX_DOCUMENT_BYTES);

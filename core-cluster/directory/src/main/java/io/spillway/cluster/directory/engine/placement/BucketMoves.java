@@ -93,7 +93,8 @@ public final class BucketMoves {
 
     /** Queues a move, in place of an earlier request. Naming the bucket's own group cancels that one. */
     public void requestMove(ContainerRef bucket, int to) throws ObjectStoreException {
-        if (root.map().group(to).id() == GroupMap.ROOT && root.bucketHomeOf(bucket).group() != GroupMap.ROOT) {
+        if (root.map().group(to).id() == GroupMap.ROOT_GROUP
+                && root.bucketHomeOf(bucket).group() != GroupMap.ROOT_GROUP) {
             throw new IllegalArgumentException("the root group accepts no new buckets; specify another group");
         }
         boolean cancels = root.bucketHomeOf(bucket).group() == to

@@ -60,7 +60,8 @@ public final class GroupBalancer {
         Set<String> lost = findLostReplicas(surveyed, survey);
         try {
             GroupMap planned = new GroupPlanner(surveyed, survey, conditions.get(), lost).planNextMap(
-                    () -> !root.namespace().groups().listBucketsOfGroup(GroupMap.ROOT, Optional.empty(), 1).isEmpty());
+                    () -> !root.namespace().groups().listBucketsOfGroup(GroupMap.ROOT_GROUP, Optional.empty(), 1)
+                            .isEmpty());
             // The members of a group with a change in flight may no longer be those of the survey.
             GroupMap next = new GroupMap(planned.nodes(), planned.groups().stream()
                     .map(group -> busy.contains(group.id()) ? surveyed.group(group.id()) : group).toList());

@@ -85,7 +85,7 @@ public final class Groups {
             List<Replica> members = peers.stream().map(GroupMember::toReplica).toList();
             return new GroupMap(
                     members.stream().map(member -> new Node(member.name(), member.address(), false)).toList(),
-                    List.of(new Group(GroupMap.ROOT, 0, members, members)));
+                    List.of(new Group(GroupMap.ROOT_GROUP, 0, members, members)));
         }).orElseGet(root::map);
     }
 
@@ -156,7 +156,7 @@ public final class Groups {
     /** One leader's time in charge of a bucket. Buckets that never moved share their group's. */
     public record Tenure(int group, long term, Optional<ContainerRef> moved, long moves) {
         /** Without a group map, the root's term covers all buckets. */
-        public static final Tenure OF_ROOT = new Tenure(GroupMap.ROOT, -1, Optional.empty(), 0);
+        public static final Tenure OF_ROOT = new Tenure(GroupMap.ROOT_GROUP, -1, Optional.empty(), 0);
     }
 
     /** Returns this node's tenure as the bucket's leader, or empty if another node is responsible for it. */
@@ -303,7 +303,7 @@ public final class Groups {
         GroupMap map = root.map();
         Group group = map.group(id);
         GroupSurvey survey = survey();
-        if (id == GroupMap.ROOT || survey.tolerableNodeFailures(group) >= 0 || survey.leader(group).isPresent()) {
+        if (id == GroupMap.ROOT_GROUP || survey.tolerableNodeFailures(group) >= 0 || survey.leader(group).isPresent()) {
             throw new IllegalArgumentException("group " + id + " has a quorum, and needs no recovery");
         }
         for (Replica replica : group.replicas()) {
@@ -354,7 +354,7 @@ public final class Groups {
 
     private void storeGroupMap(GroupMap stored, GroupMap next) throws IOException {
         if (!next.equals(stored)) {
-            swapSetting(GroupMap.SETTING, stored.text(), next.text());
+            swapSetting(GroupMap.MAP_ROW_NAME, stored.text(), next.text());
         }
     }
 

@@ -43,7 +43,7 @@ public final class IncomingBucket {
 
     private final Move move;
     private final DirectoryGroup destination;
-    private final LeaderCalls source;
+    private final LeaderCalls leaderCalls;
     private final CopySources sources;
     private final Path file;
     private CompletableFuture<Boolean> round = CompletableFuture.completedFuture(false);
@@ -52,11 +52,11 @@ public final class IncomingBucket {
 
     public record Move(ContainerRef bucket, long number, int source) {}
 
-    public IncomingBucket(Move move, DirectoryGroup destination, RemoteGroup source) throws IOException {
+    public IncomingBucket(Move move, DirectoryGroup destination, RemoteGroup leaderCalls) throws IOException {
         this.move = move;
         this.destination = destination;
-        this.source = source.leaderCalls();
-        this.sources = source.copySources("move-" + UUID.randomUUID(),
+        this.leaderCalls = leaderCalls.leaderCalls();
+        this.sources = leaderCalls.copySources("move-" + UUID.randomUUID(),
                 () -> !cancelled && !destination.isClosed() && destination.diskSpace().hasSpaceForInline());
         this.file = FileTransfer.newScratchFile(destination.settings().folder());
     }
@@ -118,7 +118,7 @@ public final class IncomingBucket {
     }
 
     private void fetch() throws IOException {
-        long base = source.applied();
+        long base = leaderCalls.applied();
         sources.fetch(move.bucket.value(), base, OptionalLong.empty(), file);
         try (ContainerFile copy = ContainerFile.open(file, move.bucket)) {
             if (!copy.handoff().isServing()) {
@@ -132,7 +132,7 @@ public final class IncomingBucket {
         try (ContainerFile copy = ContainerFile.open(file, move.bucket)) {
             LeaderCalls.Entries next;
             do {
-                next = source.entries(move.bucket, reachedIndex);
+                next = leaderCalls.entries(move.bucket, reachedIndex);
                 for (RootFeed.Entry entry : next.entries()) {
                     ContainerFile.Applied _ = copy.apply(entry.position(), entry.decoded());
                     if (copy.handoff().equals(new HandoffState(move.number, Step.FREEZE))) {

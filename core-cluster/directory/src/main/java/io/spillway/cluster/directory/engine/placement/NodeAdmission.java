@@ -31,7 +31,7 @@ public final class NodeAdmission {
             throws IOException {
         try (OtherMembers others = new OtherMembers(joining)) {
             LeaderCalls leader = RemoteCalls.createProxy(LeaderCalls.class, request -> {
-                try (NodeClient.StreamedResponse answer = others.askLeader(nodes, GroupService.LEADER, request,
+                try (NodeClient.StreamedResponse answer = others.askLeader(nodes, GroupService.LEADER_PATH, request,
                         Directory.PROPOSAL_TIMEOUT)) {
                     return answer.body().readAllBytes();
                 }
@@ -63,7 +63,7 @@ public final class NodeAdmission {
             throw new IOException(OtherMembers.REMOVED_MESSAGE);
         }
         if (listed.filter(node -> node.storageOnly() != self.storageOnly()).isPresent()) {
-            boolean _ = root.remoteGroup(GroupMap.ROOT).leaderCalls(Directory.PROPOSAL_TIMEOUT).admit(self, "");
+            boolean _ = root.remoteGroup(GroupMap.ROOT_GROUP).leaderCalls(Directory.PROPOSAL_TIMEOUT).admit(self, "");
         }
     }
 

@@ -134,7 +134,7 @@ public final class CatchUp {
     /** Waits at most until the lease expires. A later copy takes the lease over, since it has the same holder. */
     private void releaseOnceCurrent(CopySources sources) {
         long copied = fileGeneration;
-        long expiry = System.nanoTime() + DirectoryService.LEASE.toNanos();
+        long expiry = System.nanoTime() + DirectoryService.LOG_RETENTION_LEASE.toNanos();
         boolean current = false;
         while (!group.isClosed() && !copying.get() && fileGeneration == copied && expiry - System.nanoTime() > 0) {
             if (current) {
@@ -169,8 +169,10 @@ public final class CatchUp {
             long before = group.appliedIndex();
             sources.renewLease();
             try {
-                sources.askLeader(DirectoryService.JOIN + "?name=" + joining.name() + "&address=" + joining.address()
-                        + "&replaces=" + replaced).close();
+                sources.askLeader(
+                        DirectoryService.JOIN_PATH + "?name=" + joining.name() + "&address=" + joining.address()
+                                + "&replaces=" + replaced)
+                        .close();
             } finally {
                 if (copying.get() || group.appliedIndex() > before) {
                     sources.recordProgress();

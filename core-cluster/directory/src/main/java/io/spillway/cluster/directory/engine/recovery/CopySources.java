@@ -27,24 +27,24 @@ public final class CopySources {
     private static final Logger LOG = LoggerFactory.getLogger(CopySources.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration RENEW_EVERY = DirectoryService.LEASE.dividedBy(10);
+    private static final Duration RENEW_EVERY = DirectoryService.LOG_RETENTION_LEASE.dividedBy(10);
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
 
     /** Failures in a row without progress; an election or the restart of a node takes fewer. */
     private static final int MAX_ATTEMPTS = 30;
 
     private final OtherMembers others;
-    private final BooleanSupplier wanted;
+    private final BooleanSupplier isCopyWanted;
 
     /** The last one that sent a file comes first. */
     private final LinkedHashSet<NodeAddress> members;
     private OptionalLong leasedAt = OptionalLong.empty();
     private int failures;
 
-    /** @param wanted polled as bytes arrive; false cancels the transfer */
-    public CopySources(OtherMembers others, List<NodeAddress> members, BooleanSupplier wanted) {
+    /** @param isCopyWanted polled as bytes arrive; false cancels the transfer */
+    public CopySources(OtherMembers others, List<NodeAddress> members, BooleanSupplier isCopyWanted) {
         this.others = others;
-        this.wanted = wanted;
+        this.isCopyWanted = isCopyWanted;
         this.members = new LinkedHashSet<>(members);
         this.members.removeIf(others::isSelf);
     }
@@ -60,7 +60,7 @@ public final class CopySources {
                 step.run();
                 return;
             } catch (IOException e) {
-                if (++failures >= MAX_ATTEMPTS || isRefusal(e, RefusedCall.FORBIDDEN) || !wanted.getAsBoolean()
+                if (++failures >= MAX_ATTEMPTS || isRefusal(e, RefusedCall.FORBIDDEN) || !isCopyWanted.getAsBoolean()
                         || !Waits.sleep(RETRY_PAUSE)) {
                     throw new IOException(what + " failed: " + e.getMessage()
                             + ". Check the other nodes, then repeat the command; it resumes", e);
@@ -77,7 +77,7 @@ public final class CopySources {
     /** Takes or renews the lease, and learns of new members. */
     void renewLease() {
         leasedAt = OptionalLong.of(System.nanoTime());
-        List<NodeAddress> _ = callMembers(List.copyOf(members), DirectoryService.HOLD);
+        List<NodeAddress> _ = callMembers(List.copyOf(members), DirectoryService.HOLD_PATH);
     }
 
     String holder() {
@@ -86,8 +86,8 @@ public final class CopySources {
 
     /** A member that misses both attempts keeps its log and dropped files until the lease expires. */
     public void release() {
-        List<NodeAddress> missed = callMembers(List.copyOf(members), DirectoryService.RELEASE);
-        List<NodeAddress> _ = callMembers(missed, DirectoryService.RELEASE);
+        List<NodeAddress> missed = callMembers(List.copyOf(members), DirectoryService.RELEASE_PATH);
+        List<NodeAddress> _ = callMembers(missed, DirectoryService.RELEASE_PATH);
     }
 
     /** Returns the members that did not answer. */
@@ -122,7 +122,7 @@ public final class CopySources {
      * @throws RefusedCall with GONE if the leader has no usable file either, with NOT_FOUND if it runs format 23
      */
     public void fetch(String name, long applied, OptionalLong have, Path file) throws IOException {
-        String path = DirectoryService.SNAPSHOT + "?file=" + name + "&applied=" + applied
+        String path = DirectoryService.SNAPSHOT_PATH + "?file=" + name + "&applied=" + applied
                 + (have.isPresent() ? "&have=" + have.getAsLong() : "");
         IOException failure = new ConnectException("there is no other node");
         for (NodeAddress member : List.copyOf(members)) {
@@ -140,7 +140,7 @@ public final class CopySources {
     }
 
     private void onBytesReceived() throws IOException {
-        if (!wanted.getAsBoolean()) {
+        if (!isCopyWanted.getAsBoolean()) {
             throw new InterruptedIOException("this node is stopping");
         }
         if (leasedAt.isPresent()) {

@@ -91,7 +91,7 @@ public final class DirectoryCopy {
             if (e.status() != RefusedCall.NOT_FOUND) {
                 throw e;
             }
-            try (NodeClient.StreamedResponse copy = sources.askLeader(DirectoryService.COPY)) {
+            try (NodeClient.StreamedResponse copy = sources.askLeader(DirectoryService.COPY_PATH)) {
                 Format23Copy.receive(copy.body(), folder);
             }
         }
@@ -103,14 +103,16 @@ public final class DirectoryCopy {
                 .filter(last -> last.base.index() >= leader.durable);
         Checkpoint from = resumed.orElse(new Checkpoint(leader.applied, ""));
         long base = from.base.index();
-        if (resumed.isEmpty() || !Files.exists(staging.resolve(FileTransfer.INDEX))) {
-            sources.fetch(FileTransfer.INDEX, base, OptionalLong.empty(), staging.resolve(FileTransfer.INDEX));
+        if (resumed.isEmpty() || !Files.exists(staging.resolve(FileTransfer.WORK_INDEX_FILE))) {
+            sources.fetch(FileTransfer.WORK_INDEX_FILE, base, OptionalLong.empty(),
+                    staging.resolve(FileTransfer.WORK_INDEX_FILE));
             from.write(staging.resolve(CHECKPOINT));
         }
         fetchBuckets(from);
-        sources.fetch(FileTransfer.NAMESPACE, base, OptionalLong.empty(), staging.resolve(FileTransfer.NAMESPACE));
-        boolean _ = fetchIfPresent(FileTransfer.RESTORED, base, OptionalLong.empty(),
-                staging.resolve(FileTransfer.RESTORED));
+        sources.fetch(FileTransfer.NAMESPACE_FILE, base, OptionalLong.empty(),
+                staging.resolve(FileTransfer.NAMESPACE_FILE));
+        boolean _ = fetchIfPresent(FileTransfer.RESTORED_MARK_FILE, base, OptionalLong.empty(),
+                staging.resolve(FileTransfer.RESTORED_MARK_FILE));
         if (leaderLog().durable > base) {
             throw new IOException(
                     "the leader has not kept the Raft log since the copy began; if this repeats, give it more disk"
@@ -120,7 +122,7 @@ public final class DirectoryCopy {
     }
 
     private LeaderLog leaderLog() throws IOException {
-        try (NodeClient.StreamedResponse answer = sources.askLeader(DirectoryService.POSITION + "?name="
+        try (NodeClient.StreamedResponse answer = sources.askLeader(DirectoryService.POSITION_PATH + "?name="
                 + sources.holder())) {
             ByteBuffer numbers = ByteBuffer.wrap(answer.body().readAllBytes());
             return new LeaderLog(new LogPosition(numbers.getLong(), numbers.getLong()), numbers.getLong());
@@ -130,7 +132,7 @@ public final class DirectoryCopy {
     /** The log creates the buckets that the work index does not list yet. */
     private void fetchBuckets(Checkpoint from) throws IOException {
         List<ContainerRef> buckets;
-        try (WorkIndex index = WorkIndex.open(staging.resolve(FileTransfer.INDEX), false)) {
+        try (WorkIndex index = WorkIndex.open(staging.resolve(FileTransfer.WORK_INDEX_FILE), false)) {
             buckets = index.containersWithFiles();
         }
         Path containers = Files.createDirectories(staging.resolve("containers"));
@@ -211,7 +213,7 @@ public final class DirectoryCopy {
             Database.syncFolderOf(folder);
             Files.delete(folder.resolve(COMPLETE_MARKER));
         }
-        FileTrees.delete(folder.resolve(FileTransfer.SCRATCH));
+        FileTrees.delete(folder.resolve(FileTransfer.SCRATCH_FOLDER));
         FileTrees.delete(former);
     }
 

@@ -31,20 +31,20 @@ import io.spillway.cluster.link.RefusedCall;
 public final class DirectoryService implements NodeCall.Service {
     public static final String PATH = "/directory/";
     public static final String READ_INDEX = PATH + "read-index";
-    public static final String PROPOSE = PATH + "propose";
-    public static final String CONTAINER = PATH + "container";
-    public static final String COPY = PATH + "copy";
-    static final String FILE = PATH + "file";
-    static final String JOIN = PATH + "join";
-    public static final String MEMBER = PATH + "member";
-    static final String HOLD = PATH + "hold";
-    static final String RELEASE = PATH + "release";
-    static final String POSITION = PATH + "position";
-    public static final String SNAPSHOT = PATH + "snapshot";
-    static final String INTACT = PATH + "intact";
+    public static final String PROPOSE_PATH = PATH + "propose";
+    public static final String CONTAINER_PATH = PATH + "container";
+    public static final String COPY_PATH = PATH + "copy";
+    static final String FILE_PATH = PATH + "file";
+    static final String JOIN_PATH = PATH + "join";
+    public static final String MEMBER_PATH = PATH + "member";
+    static final String HOLD_PATH = PATH + "hold";
+    static final String RELEASE_PATH = PATH + "release";
+    static final String POSITION_PATH = PATH + "position";
+    public static final String SNAPSHOT_PATH = PATH + "snapshot";
+    static final String INTACT_PATH = PATH + "intact";
 
     /** How long the log is retained for a stalled copy: long enough to restart its node. */
-    static final Duration LEASE = Duration.ofMinutes(10);
+    static final Duration LOG_RETENTION_LEASE = Duration.ofMinutes(10);
 
     /** This lease duration is for holders on this node, which release their lease explicitly. */
     static final Duration UNTIL_RELEASED = Duration.ofDays(365);
@@ -64,21 +64,21 @@ public final class DirectoryService implements NodeCall.Service {
     @Override
     public void serve(NodeCall call) throws IOException {
         switch (call.path()) {
-            case HOLD -> {
-                LogPosition _ = group.flusher().leaseLog(leaseHolderOf(call), LEASE);
+            case HOLD_PATH -> {
+                LogPosition _ = group.flusher().leaseLog(leaseHolderOf(call), LOG_RETENTION_LEASE);
                 call.respond(200, group.members().stream().map(member -> GroupMember.addressOf(member) + "\n")
                         .collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
             }
-            case RELEASE -> {
+            case RELEASE_PATH -> {
                 group.flusher().releaseLease(leaseHolderOf(call));
                 call.respond(200, new byte[0]);
             }
-            case INTACT -> {
+            case INTACT_PATH -> {
                 requireApplied(call);
                 call.respond(200, FileRepairs.encodeLocalState(group, new ContainerRef(call.parameter("file")
                         .orElse(""))));
             }
-            case SNAPSHOT -> sendSnapshot(call);
+            case SNAPSHOT_PATH -> sendSnapshot(call);
             default -> serveAsLeader(call);
         }
     }
@@ -93,22 +93,23 @@ public final class DirectoryService implements NodeCall.Service {
         }
         switch (call.path()) {
             case READ_INDEX -> call.respond(200, group.readIndex().encode());
-            case PROPOSE -> {
+            case PROPOSE_PATH -> {
                 Operation operation = readOperation(call);
                 call.respond(200, CommandCodec.encode(group.proposals().propose(operation.id(),
                         operation.origin().orElse(Origin.APPLIANCE),
                         operation.command(), requestedTimeout(call))));
             }
-            case CONTAINER -> call.respond(200, CommandCodec.encode(containers.begin(readOperation(call).command())));
-            case POSITION -> {
-                LogPosition applied = group.flusher().leaseLog(leaseHolderOf(call), LEASE);
+            case CONTAINER_PATH ->
+                call.respond(200, CommandCodec.encode(containers.begin(readOperation(call).command())));
+            case POSITION_PATH -> {
+                LogPosition applied = group.flusher().leaseLog(leaseHolderOf(call), LOG_RETENTION_LEASE);
                 call.respond(200, ByteBuffer.allocate(3 * Long.BYTES).putLong(applied.term()).putLong(applied.index())
                         .putLong(group.log().durable().index()).array());
             }
-            case COPY -> sendFormat23Copy(call);
-            case FILE -> sendFormat23File(call);
-            case JOIN -> join(call);
-            case MEMBER -> call.respond(200, Boolean.toString(groups.isListed(leaseHolderOf(call)))
+            case COPY_PATH -> sendFormat23Copy(call);
+            case FILE_PATH -> sendFormat23File(call);
+            case JOIN_PATH -> join(call);
+            case MEMBER_PATH -> call.respond(200, Boolean.toString(groups.isListed(leaseHolderOf(call)))
                     .getBytes(StandardCharsets.US_ASCII));
             default -> throw new RefusedCall(RefusedCall.NOT_FOUND, "the directory has no " + call.path());
         }
@@ -135,9 +136,9 @@ public final class DirectoryService implements NodeCall.Service {
         GroupFiles files = group.files();
         FileTransfer.Snapshot snapshot;
         switch (name) {
-            case FileTransfer.INDEX -> snapshot = files.index().logged()::copyTo;
-            case FileTransfer.NAMESPACE -> snapshot = files.namespace().logged()::copyTo;
-            case FileTransfer.RESTORED -> {
+            case FileTransfer.WORK_INDEX_FILE -> snapshot = files.index().logged()::copyTo;
+            case FileTransfer.NAMESPACE_FILE -> snapshot = files.namespace().logged()::copyTo;
+            case FileTransfer.RESTORED_MARK_FILE -> {
                 if (!Files.exists(folder.resolve(name))) {
                     throw missingFileError(name);
                 }
@@ -190,7 +191,7 @@ public final class DirectoryService implements NodeCall.Service {
             Format23Copy.send(group.settings().folder(), group.files(), flusher.leaseLog(holder, UNTIL_RELEASED),
                     call.respond());
         } finally {
-            LogPosition _ = flusher.leaseLog(holder, LEASE);
+            LogPosition _ = flusher.leaseLog(holder, LOG_RETENTION_LEASE);
         }
     }
 

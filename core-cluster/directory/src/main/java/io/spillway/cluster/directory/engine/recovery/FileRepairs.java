@@ -216,7 +216,8 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
             }
             try {
                 byte[] answer = others.client(member).call("GET",
-                        others.withGroupParameter(DirectoryService.INTACT + "?file=" + ref + "&applied=" + applied),
+                        others.withGroupParameter(
+                                DirectoryService.INTACT_PATH + "?file=" + ref + "&applied=" + applied),
                         new byte[0],
                         REQUEST_TIMEOUT);
                 FileAvailability theirs = FileAvailability.values()[answer[0]];
@@ -248,7 +249,9 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
                 works.put(ref, new ContainerWork(0, 0, OptionalLong.empty(), 0, 0, false, false, false, true, drops));
             }
             outcomes.add(CommandCodec.encode(
-                    applies ? new Outcome.Done() : new Outcome.Refused(new Refusal.Damaged(ContainerFiles.ABANDONED))));
+                    applies
+                            ? new Outcome.Done()
+                            : new Outcome.Refused(new Refusal.Damaged(ContainerFiles.LOST_BUCKET_MESSAGE))));
         }
         return outcomes;
     }

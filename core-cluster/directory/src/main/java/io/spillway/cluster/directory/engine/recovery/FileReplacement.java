@@ -76,7 +76,7 @@ final class FileReplacement {
                 throw e;
             }
             try (NodeClient.StreamedResponse copy = sources
-                    .askLeader(DirectoryService.FILE + "?ref=" + ref + "&patience=5000&applied=" + reachedIndex)) {
+                    .askLeader(DirectoryService.FILE_PATH + "?ref=" + ref + "&patience=5000&applied=" + reachedIndex)) {
                 Files.copy(copy.body(), file);
             }
         }

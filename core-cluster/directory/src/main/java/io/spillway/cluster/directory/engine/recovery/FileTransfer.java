@@ -37,17 +37,17 @@ import io.spillway.cluster.directory.sqlite.Database;
  * </pre>
  */
 public final class FileTransfer {
-    public static final String INDEX = "group.db";
-    public static final String NAMESPACE = "directory.db";
-    static final String RESTORED = "restored";
+    public static final String WORK_INDEX_FILE = "group.db";
+    public static final String NAMESPACE_FILE = "directory.db";
+    static final String RESTORED_MARK_FILE = "restored";
 
     /** A folder in the directory, emptied at each start. */
-    public static final String SCRATCH = "copying";
+    public static final String SCRATCH_FOLDER = "copying";
 
-    private static final int KEEPALIVE = 0;
-    private static final int UNCHANGED = 1;
-    private static final int FAILED = 2;
-    private static final int CONTENT = 3;
+    private static final int KEEPALIVE_CODE = 0;
+    private static final int UNCHANGED_CODE = 1;
+    private static final int FAILED_CODE = 2;
+    private static final int CONTENT_CODE = 3;
     private static final int BUFFER_BYTES = 64 << 10;
     private static final Duration KEEPALIVE_EVERY = Duration.ofSeconds(1);
 
@@ -65,11 +65,11 @@ public final class FileTransfer {
 
     /** A path that no other transfer uses. */
     public static Path newScratchFile(Path directory) throws IOException {
-        return Files.createDirectories(directory.resolve(SCRATCH)).resolve(UUID.randomUUID().toString());
+        return Files.createDirectories(directory.resolve(SCRATCH_FOLDER)).resolve(UUID.randomUUID().toString());
     }
 
     static byte[] unchanged() {
-        return new byte[]{UNCHANGED};
+        return new byte[]{UNCHANGED_CODE};
     }
 
     public static void send(String name, Snapshot snapshot, Path directory, OutputStream to) throws IOException {
@@ -77,13 +77,13 @@ public final class FileTransfer {
         Path copy = newScratchFile(directory);
         try {
             takeSnapshot(snapshot, copy, out);
-            out.write(CONTENT);
+            out.write(CONTENT_CODE);
             out.writeLong(Files.size(copy));
             CRC32C checksum = checksumSeededWithName(name);
             Files.copy(copy, new CheckedOutputStream(out, checksum));
             out.writeInt((int) checksum.getValue());
         } catch (ExecutionException e) {
-            out.write(FAILED);
+            out.write(FAILED_CODE);
             out.writeUTF(String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
         } finally {
             Database.deleteWithCompanions(copy);
@@ -103,7 +103,7 @@ public final class FileTransfer {
             });
             try {
                 while (!awaitUntilKeepAlive(taken)) {
-                    out.write(KEEPALIVE);
+                    out.write(KEEPALIVE_CODE);
                     out.flush();
                 }
             } finally {
@@ -131,12 +131,12 @@ public final class FileTransfer {
         do {
             kind = in.read();
             progress.onProgress();
-        } while (kind == KEEPALIVE);
+        } while (kind == KEEPALIVE_CODE);
         switch (kind) {
-            case UNCHANGED -> {
+            case UNCHANGED_CODE -> {
             }
-            case CONTENT -> store(name, in, file, progress);
-            case FAILED -> throw new IOException("the other node cannot copy " + name + ": " + in.readUTF());
+            case CONTENT_CODE -> store(name, in, file, progress);
+            case FAILED_CODE -> throw new IOException("the other node cannot copy " + name + ": " + in.readUTF());
             default -> throw new IOException("the transfer of " + name + " was interrupted");
         }
         // The connection is reused only after the end of the answer.

@@ -51,12 +51,12 @@ public final class ForcedQuorum {
     private static final int PAGE_SIZE = 1000;
 
     private final DirectorySettings settings;
-    private final Path raft;
+    private final Path raftFolder;
     private final Clock clock;
 
     public ForcedQuorum(Path directory, Clock clock) {
         this.settings = DirectorySettings.defaultsForFolder(directory);
-        this.raft = directory.resolve("raft");
+        this.raftFolder = directory.resolve("raft");
         this.clock = clock;
     }
 
@@ -72,7 +72,7 @@ public final class ForcedQuorum {
             List<String> targets) {}
 
     public List<Peer> members() throws IOException {
-        return ReplicatedLog.members(raft);
+        return ReplicatedLog.members(raftFolder);
     }
 
     /** Reads the log and the location of every chunk, and changes no row. */
@@ -80,7 +80,7 @@ public final class ForcedQuorum {
         DirectoryCopy.finishInstall(settings.folder());
         try (GroupFiles files = GroupFiles.open(settings, clock)) {
             LongAccumulator time = new LongAccumulator(Math::max, files.index().time());
-            LogEntries.recover(raft,
+            LogEntries.recover(raftFolder,
                     (operation, _) -> time.accumulate(CommandCodec.decodeOperation(operation).time().toEpochMilli()));
             long unreadable = 0;
             int damaged = 0;
@@ -119,7 +119,7 @@ public final class ForcedQuorum {
      * Applies every entry in the member's log, since any may have been acknowledged, and begins a new log after them.
      */
     public void force(GroupMember self, RandomGenerator random) throws IOException {
-        long term = LogEntries.loadDurablePosition(raft).term();
+        long term = LogEntries.loadDurablePosition(raftFolder).term();
         LogPosition end;
         GroupMember founder = self;
         try (GroupFiles files = GroupFiles.open(settings, clock)) {
@@ -138,14 +138,16 @@ public final class ForcedQuorum {
                         commands.add(new NamespaceCommand.SwapSetting(name, own.getOrDefault(name, ""), value));
                     }
                 });
-                map = GroupMap.parse(newest.getOrDefault(GroupMap.SETTING, map.text()));
+                map = GroupMap.parse(newest.getOrDefault(GroupMap.MAP_ROW_NAME, map.text()));
                 // The other nodes stay. Former members cannot reach the new name, and drop their replicas for the new
                 // generation.
-                GroupMap.Group root = map.group(GroupMap.ROOT).recoveredBy(GroupMap.Replica.newOnNode(self.node()));
+                GroupMap.Group root = map.group(GroupMap.ROOT_GROUP)
+                        .recoveredBy(GroupMap.Replica.newOnNode(self.node()));
                 founder = self.withReplicaName(root.wanted().getFirst().name());
-                new GroupFolders(settings.folder()).writeLabel(GroupMap.ROOT,
+                new GroupFolders(settings.folder()).writeLabel(GroupMap.ROOT_GROUP,
                         new GroupFolders.Label(founder.name(), root.generation()));
-                commands.add(new NamespaceCommand.SwapSetting(GroupMap.SETTING, map.text(), map.with(root).text()));
+                commands.add(
+                        new NamespaceCommand.SwapSetting(GroupMap.MAP_ROW_NAME, map.text(), map.with(root).text()));
             }
             List<byte[]> _ = applier.apply(end, commands.stream().map(command -> CommandCodec.encode(
                     time.newTimestampedOperation(new OperationId(HexId.timeOrdered(clock.millis(), random)),
@@ -158,7 +160,7 @@ public final class ForcedQuorum {
             files.namespace().logged().flush();
         }
 
-        ReplicatedLog.bootstrap(raft, end, founder.membership());
+        ReplicatedLog.bootstrap(raftFolder, end, founder.membership());
     }
 
     /**
@@ -167,7 +169,7 @@ public final class ForcedQuorum {
      */
     private static Map<String, String> newestGroupSettings(GroupMember self, GroupMap map, long applied,
             Map<String, String> own) {
-        var fallback = new NodeCalls.GroupSettings(map.group(GroupMap.ROOT).generation(), applied, own);
+        var fallback = new NodeCalls.GroupSettings(map.group(GroupMap.ROOT_GROUP).generation(), applied, own);
         try (OtherMembers others = new OtherMembers(self)) {
             return map.nodes().stream().map(node -> {
                 try {
@@ -199,7 +201,7 @@ public final class ForcedQuorum {
             pending.forEach((index, operations) -> applier.apply(new LogPosition(term, index), operations));
             pending.clear();
         };
-        LogEntries.recover(raft, (operation, index) -> {
+        LogEntries.recover(raftFolder, (operation, index) -> {
             if (!pending.containsKey(index)) {
                 apply.run();
             }
@@ -210,7 +212,7 @@ public final class ForcedQuorum {
 
     /** A file that was copied from another member can be ahead of the log, and would skip new entries up to its own. */
     private long newestIndex(GroupFiles files) throws IOException {
-        long newest = Math.max(LogEntries.loadDurablePosition(raft).index(),
+        long newest = Math.max(LogEntries.loadDurablePosition(raftFolder).index(),
                 NamespaceFile.appliedIndexOf(files.namespace().logged().path()));
         for (ContainerRef ref : files.containers().refs()) {
             try {

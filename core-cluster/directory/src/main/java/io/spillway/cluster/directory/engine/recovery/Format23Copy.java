@@ -27,18 +27,18 @@ import org.slf4j.LoggerFactory;
  */
 public final class Format23Copy {
     private static final Logger LOG = LoggerFactory.getLogger(Format23Copy.class);
-    private static final int FORMAT = 1;
+    private static final int FORMAT_VERSION = 1;
 
     private Format23Copy() {}
 
     /** Sends everything. Nothing may be dropped or purged meanwhile. */
     static void send(Path folder, GroupFiles files, LogPosition applied, OutputStream to) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to));
-        out.writeInt(FORMAT);
+        out.writeInt(FORMAT_VERSION);
         out.writeLong(applied.term());
         out.writeLong(applied.index());
         // The index first: a container that it lists has a file by now, and one that it does not is made by the log.
-        send(folder, files.index().logged()::copyTo, FileTransfer.INDEX, out);
+        send(folder, files.index().logged()::copyTo, FileTransfer.WORK_INDEX_FILE, out);
         for (ContainerRef ref : files.containers().refs()) {
             try {
                 send(folder, files.snapshot(ref), folder.relativize(files.containers().pathOf(ref)).toString(), out);
@@ -46,10 +46,10 @@ public final class Format23Copy {
                 LOG.warn("bucket {} is damaged here and not copied: {}", ref, e.getMessage());
             }
         }
-        send(folder, files.namespace().logged()::copyTo, FileTransfer.NAMESPACE, out);
-        Path restored = folder.resolve(FileTransfer.RESTORED);
+        send(folder, files.namespace().logged()::copyTo, FileTransfer.NAMESPACE_FILE, out);
+        Path restored = folder.resolve(FileTransfer.RESTORED_MARK_FILE);
         if (Files.exists(restored)) {
-            send(folder, (copy, _) -> Files.copy(restored, copy), FileTransfer.RESTORED, out);
+            send(folder, (copy, _) -> Files.copy(restored, copy), FileTransfer.RESTORED_MARK_FILE, out);
         }
         out.writeUTF("");
         out.close();
@@ -85,8 +85,8 @@ public final class Format23Copy {
         FileTrees.delete(staging);
         DataInputStream in = new DataInputStream(from);
         int format = in.readInt();
-        if (format != FORMAT) {
-            throw new IOException("the other node sends format " + format + " and this one reads " + FORMAT
+        if (format != FORMAT_VERSION) {
+            throw new IOException("the other node sends format " + format + " and this one reads " + FORMAT_VERSION
                     + "; run the same release on both");
         }
         LogPosition applied = new LogPosition(in.readLong(), in.readLong());

@@ -38,7 +38,7 @@ public final class OtherMembers implements AutoCloseable {
     private final boolean member;
 
     public OtherMembers(GroupMember self) {
-        this(self, GroupMap.ROOT, true, new ConcurrentHashMap<>());
+        this(self, GroupMap.ROOT_GROUP, true, new ConcurrentHashMap<>());
     }
 
     private OtherMembers(GroupMember self, int group, boolean member, Map<NodeAddress, NodeClient> clients) {
@@ -64,7 +64,7 @@ public final class OtherMembers implements AutoCloseable {
 
     /** Addresses a path to this group. Format 23 knows only the root, and no parameter for it. */
     public String withGroupParameter(String path) {
-        return group == GroupMap.ROOT ? path : path + (path.contains("?") ? "&" : "?") + "group=" + group;
+        return group == GroupMap.ROOT_GROUP ? path : path + (path.contains("?") ? "&" : "?") + "group=" + group;
     }
 
     public NodeCalls nodeCallsTo(String address, Duration timeout) {
@@ -169,7 +169,7 @@ public final class OtherMembers implements AutoCloseable {
 
     public boolean isRemoved(List<NodeAddress> nodes) {
         try (NodeClient.StreamedResponse answer = askLeader(nodes,
-                DirectoryService.MEMBER + "?name=" + self.name(), TIMEOUT_MARGIN)) {
+                DirectoryService.MEMBER_PATH + "?name=" + self.name(), TIMEOUT_MARGIN)) {
             return new String(answer.body().readAllBytes(), StandardCharsets.US_ASCII).equals("false");
         } catch (IOException _) {
             return false;

@@ -66,7 +66,7 @@ public final class DirectoryGroup implements AutoCloseable {
      */
     private final Optional<RootView> root;
     private final Clock clock;
-    private final LongSupplier ticks;
+    private final LongSupplier monotonicClock;
     private final RandomGenerator random;
     private final DirectoryDiskSpace diskSpace;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -82,7 +82,7 @@ public final class DirectoryGroup implements AutoCloseable {
             GroupTime time) {}
 
     private DirectoryGroup(DirectorySettings settings, Optional<OtherMembers> member, Optional<RootView> root,
-            Clock clock, LongSupplier ticks,
+            Clock clock, LongSupplier monotonicClock,
             RandomGenerator random) throws IOException {
         this.settings = settings;
         this.root = root;
@@ -92,7 +92,7 @@ public final class DirectoryGroup implements AutoCloseable {
                 : Optional.empty();
         this.others = unfinished.isPresent() ? Optional.empty() : member;
         this.clock = clock;
-        this.ticks = ticks;
+        this.monotonicClock = monotonicClock;
         this.random = random;
         this.diskSpace = new DirectoryDiskSpace(settings);
         diskSpace.requireForStart();
@@ -131,7 +131,7 @@ public final class DirectoryGroup implements AutoCloseable {
                     others.<Membership>map(all -> all.self().membership()).orElseGet(Membership.Alone::new),
                     catchUp::onFallenBehind);
             applier.finishReplay();
-            GroupTime time = new GroupTime(clock, ticks, applier::time, files.index().safeTime());
+            GroupTime time = new GroupTime(clock, monotonicClock, applier::time, files.index().safeTime());
             Flusher flusher = new Flusher(files, diskSpace, applier, log, time, settings);
             flusher.start();
             return new Running(files, applier, log, flusher, time);

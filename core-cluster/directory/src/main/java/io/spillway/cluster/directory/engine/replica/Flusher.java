@@ -42,7 +42,7 @@ public final class Flusher implements AutoCloseable {
     private final ReentrantLock flushLock = new ReentrantLock();
     private final Semaphore wakeUp = new Semaphore(0);
     /** When each lease on the log expires, by holder: one for each copy in progress. */
-    private final Map<String, Long> leases = new ConcurrentHashMap<>();
+    private final Map<String, Long> logLeaseExpiries = new ConcurrentHashMap<>();
     private final Thread thread;
     private volatile boolean stopped;
 
@@ -97,7 +97,7 @@ public final class Flusher implements AutoCloseable {
      */
     public LogPosition leaseLog(String holder, Duration lease) {
         // Before the lock: a caller that times out during a long flush may release the lease meanwhile.
-        leases.put(holder, System.nanoTime() + lease.toNanos());
+        logLeaseExpiries.put(holder, System.nanoTime() + lease.toNanos());
         flushLock.lock();
         try {
             LogPosition applied = applier.applied();
@@ -108,13 +108,13 @@ public final class Flusher implements AutoCloseable {
     }
 
     public void releaseLease(String holder) {
-        leases.remove(holder);
+        logLeaseExpiries.remove(holder);
     }
 
     /** Leases are ignored if the log would fill the disk or heap, so a copy starts over but no write fails. */
     private boolean isLogLeased() throws IOException {
-        leases.values().removeIf(until -> until - System.nanoTime() < 0);
-        return !leases.isEmpty() && log.mayGrow();
+        logLeaseExpiries.values().removeIf(until -> until - System.nanoTime() < 0);
+        return !logLeaseExpiries.isEmpty() && log.mayGrow();
     }
 
     /** Starts the next round now, because a caller waits for the space that it frees. */

@@ -63,14 +63,14 @@ public final class GroupApplier implements BatchApplier {
     private final DirectoryDiskSpace diskSpace;
     private final FileWorkers workers;
     /** Maps the first index of each term since startup to that term. There is one entry per election. */
-    private final NavigableMap<Long, Long> terms = new ConcurrentSkipListMap<>();
+    private final NavigableMap<Long, Long> termsByFirstIndex = new ConcurrentSkipListMap<>();
     private final Object appliedMonitor = new Object();
     private final DamageHandler damageHandler;
     private final RootFeed feed;
     private final RecentUsage usage = new RecentUsage();
     /** Held while an entry is applied or a file is replaced. */
     private final ReentrantLock applyLock = new ReentrantLock();
-    private volatile LogPosition applied = LogPosition.START;
+    private volatile LogPosition appliedPosition = LogPosition.START;
     private volatile @Nullable RuntimeException fatalFailure;
     private volatile boolean replaying = true;
     /** The first entry that each damaged container lacks. */
@@ -149,14 +149,15 @@ public final class GroupApplier implements BatchApplier {
 
     /** The last entry whose effects are in the files. */
     public LogPosition applied() {
-        return applied;
+        return appliedPosition;
     }
 
     /** Waits up to the timeout until an entry after the given index is applied. */
     public void awaitAppliedAfter(long index, Duration timeout) throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
         synchronized (appliedMonitor) {
-            for (long left = timeout.toNanos(); left > 0 && applied.index() <= index; left = end - System.nanoTime()) {
+            for (long left = timeout.toNanos(); left > 0
+                    && appliedPosition.index() <= index; left = end - System.nanoTime()) {
                 TimeUnit.NANOSECONDS.timedWait(appliedMonitor, left);
             }
         }
@@ -164,7 +165,7 @@ public final class GroupApplier implements BatchApplier {
 
     /** The position at this index, which must not lie before the first entry applied since the start. */
     LogPosition positionOf(long index) {
-        Map.Entry<Long, Long> term = terms.floorEntry(index);
+        Map.Entry<Long, Long> term = termsByFirstIndex.floorEntry(index);
         return term == null ? LogPosition.START : new LogPosition(term.getValue(), index);
     }
 
@@ -242,9 +243,10 @@ public final class GroupApplier implements BatchApplier {
     public void repair(ContainerRef ref, Repair repair) throws IOException {
         applyLock.lock();
         try {
-            files.containers().replace(ref, repair.catchUp(applied.index()));
+            files.containers().replace(ref, repair.catchUp(appliedPosition.index()));
             usage.remove(ref);
-            files.index().update(applied, Map.of(ref, files.containers().withOpenFile(ref, ContainerFile::work)));
+            files.index().update(appliedPosition,
+                    Map.of(ref, files.containers().withOpenFile(ref, ContainerFile::work)));
             gaps.remove(ref);
         } finally {
             applyLock.unlock();
@@ -253,8 +255,8 @@ public final class GroupApplier implements BatchApplier {
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // entries are applied by one thread at a time
     private List<byte[]> applyAll(LogPosition position, List<byte[]> encoded) {
-        if (terms.isEmpty() || !terms.lastEntry().getValue().equals(position.term())) {
-            terms.put(position.index(), position.term());
+        if (termsByFirstIndex.isEmpty() || !termsByFirstIndex.lastEntry().getValue().equals(position.term())) {
+            termsByFirstIndex.put(position.index(), position.term());
         }
         List<Operation> operations = encoded.stream().map(CommandCodec::decodeOperation).toList();
         DirectoryCounters.countCommands(operations.size());
@@ -297,7 +299,7 @@ public final class GroupApplier implements BatchApplier {
         files.index().update(position, works);
         synchronized (appliedMonitor) {
             // A reopened log replays entries that the files already contain.
-            applied = position.compareTo(applied) > 0 ? position : applied;
+            appliedPosition = position.compareTo(appliedPosition) > 0 ? position : appliedPosition;
             appliedMonitor.notifyAll();
         }
         return Arrays.asList(outcomes);

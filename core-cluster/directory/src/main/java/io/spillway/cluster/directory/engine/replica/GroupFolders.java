@@ -23,7 +23,7 @@ import io.spillway.cluster.link.NodeAddress;
  * with a file that names the member and its generation.
  */
 public record GroupFolders(Path root) {
-    private static final Pattern LABEL = Pattern.compile("(\\d+)[.]member");
+    private static final Pattern LABEL_PATTERN = Pattern.compile("(\\d+)[.]member");
 
     public record Label(String name, int generation) {}
 
@@ -32,7 +32,7 @@ public record GroupFolders(Path root) {
     }
 
     public Path of(int group) {
-        return group == GroupMap.ROOT ? root : groups().resolve(Integer.toString(group));
+        return group == GroupMap.ROOT_GROUP ? root : groups().resolve(Integer.toString(group));
     }
 
     public Path cache() {
@@ -60,7 +60,7 @@ public record GroupFolders(Path root) {
 
     List<Integer> labelled() throws IOException {
         try (Stream<Path> files = Files.list(Files.createDirectories(groups()))) {
-            return files.map(file -> LABEL.matcher(String.valueOf(file.getFileName()))).filter(Matcher::matches)
+            return files.map(file -> LABEL_PATTERN.matcher(String.valueOf(file.getFileName()))).filter(Matcher::matches)
                     .map(name -> Integer.valueOf(name.group(1))).toList();
         }
     }

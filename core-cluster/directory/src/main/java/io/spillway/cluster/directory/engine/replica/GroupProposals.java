@@ -78,7 +78,7 @@ public record GroupProposals(DirectoryGroup group) {
             try {
                 Optional<Outcome> answer = isHere
                         ? Optional.of(CommandCodec.decodeOutcome(group.log().propose(operation, left)))
-                        : group.others().orElseThrow().propose(group.log(), DirectoryService.PROPOSE, stamped,
+                        : group.others().orElseThrow().propose(group.log(), DirectoryService.PROPOSE_PATH, stamped,
                                 left.compareTo(ATTEMPT_TIMEOUT) > 0 ? ATTEMPT_TIMEOUT : left);
                 if (answer.isPresent() && !(answer.get() instanceof Outcome.Unknown)) {
                     return answer.get();

@@ -30,10 +30,10 @@ public final class GroupTime {
     private static final long MICROS_PER_MILLI = 1000;
 
     private final InstantSource clock;
-    private final LongSupplier ticks;
+    private final LongSupplier monotonicClock;
     private final LongSupplier applied;
     /** The latest time returned, and the monotonic clock's reading at that moment. */
-    private long latest;
+    private long latestReturned;
     private long latestTick;
     private long lastClock;
     /** The wall clock's reading when it last jumped back. */
@@ -43,17 +43,17 @@ public final class GroupTime {
     private long safeTime;
 
     /**
-     * @param ticks a monotonic clock, in nanoseconds
+     * @param monotonicClock a monotonic clock, in nanoseconds
      * @param applied the latest time of any applied operation
      * @param safeTime the last stored value of {@link #advanceSafeTime}, or 0
      */
-    public GroupTime(InstantSource clock, LongSupplier ticks, LongSupplier applied, long safeTime) {
+    public GroupTime(InstantSource clock, LongSupplier monotonicClock, LongSupplier applied, long safeTime) {
         this.clock = clock;
-        this.ticks = ticks;
+        this.monotonicClock = monotonicClock;
         this.safeTime = safeTime == 0 ? Long.MAX_VALUE : safeTime * MICROS_PER_MILLI;
         this.applied = applied;
-        this.latest = applied.getAsLong();
-        this.latestTick = ticks.getAsLong();
+        this.latestReturned = applied.getAsLong();
+        this.latestTick = monotonicClock.getAsLong();
         this.lastTick = latestTick;
         this.lastClock = clock.millis();
         this.behindSince = lastClock;
@@ -61,25 +61,25 @@ public final class GroupTime {
 
     public synchronized long now() {
         long read = clock.millis();
-        long tick = ticks.getAsLong();
+        long tick = monotonicClock.getAsLong();
         if (read < lastClock) {
             behindSince = read;
         }
         lastClock = read;
         long others = applied.getAsLong();
-        if (others > latest) {
-            latest = others;
+        if (others > latestReturned) {
+            latestReturned = others;
             latestTick = tick;
         }
-        if (read >= latest) {
-            latest = read;
+        if (read >= latestReturned) {
+            latestReturned = read;
             latestTick = tick;
         } else {
             long half = TimeUnit.NANOSECONDS.toMillis(tick - latestTick) / 2;
-            latest += half;
+            latestReturned += half;
             latestTick += TimeUnit.MILLISECONDS.toNanos(2 * half);
         }
-        return latest;
+        return latestReturned;
     }
 
     /** The time that has certainly passed, in milliseconds; never later than {@link #now}. */
@@ -88,7 +88,7 @@ public final class GroupTime {
     }
 
     private synchronized long advanceSafeTime(long now) {
-        long micros = (ticks.getAsLong() - lastTick) / MICROS_PER_MILLI;
+        long micros = (monotonicClock.getAsLong() - lastTick) / MICROS_PER_MILLI;
         lastTick += micros * MICROS_PER_MILLI;
         if (safeTime >= now * MICROS_PER_MILLI) {
             safeTime = now * MICROS_PER_MILLI;

@@ -60,29 +60,30 @@ public final class HostedGroups implements AutoCloseable {
     private final GroupFolders folders;
     private final RootView root;
     private final Clock clock;
-    private final LongSupplier ticks;
+    private final LongSupplier monotonicClock;
     private final RandomGenerator random;
     private final Map<Integer, DirectoryGroup> runningGroups = new ConcurrentSkipListMap<>();
     /** One worker thread per group, since a copy can take hours. */
     private final Map<Integer, Thread> workers = new ConcurrentHashMap<>();
     /** The members that keep their log until a new replica has joined. */
-    private final Map<Integer, CopySources> leases = new ConcurrentHashMap<>();
+    private final Map<Integer, CopySources> logLeasesByGroup = new ConcurrentHashMap<>();
     private final Map<String, Long> absent = new ConcurrentHashMap<>();
-    private final Map<Integer, Integer> failures = new ConcurrentHashMap<>();
+    private final Map<Integer, Integer> failuresByGroup = new ConcurrentHashMap<>();
     private final List<PeriodicTask> tasks;
     private volatile boolean closed;
 
-    public HostedGroups(DirectorySettings settings, Optional<GroupMember> member, Clock clock, LongSupplier ticks,
+    public HostedGroups(DirectorySettings settings, Optional<GroupMember> member, Clock clock,
+            LongSupplier monotonicClock,
             RandomGenerator random) throws IOException {
         this.settings = settings;
         this.folders = new GroupFolders(settings.folder());
         this.clock = clock;
-        this.ticks = ticks;
+        this.monotonicClock = monotonicClock;
         this.random = random;
-        this.root = new RootView(folders, member.map(OtherMembers::new), clock, ticks);
+        this.root = new RootView(folders, member.map(OtherMembers::new), clock, monotonicClock);
         this.tasks = List.of(
                 PeriodicTask.diskBound("directory-root", RECONCILE_INTERVAL,
-                        () -> root.refresh(replica(GroupMap.ROOT))),
+                        () -> root.refresh(replica(GroupMap.ROOT_GROUP))),
                 PeriodicTask.diskBound("directory-groups", RECONCILE_INTERVAL, this::reconcile));
         try {
             openRoot();
@@ -99,12 +100,12 @@ public final class HostedGroups implements AutoCloseable {
         DirectoryCopy.finishInstall(settings.folder());
         List<NodeAddress> seeds = root.isAlone() ? List.of() : folders.seeds();
         if (!seeds.isEmpty() && Files.exists(settings.folder())
-                && newestGeneration(seeds) > readLabelOrDefault(GroupMap.ROOT).generation()) {
+                && newestGeneration(seeds) > readLabelOrDefault(GroupMap.ROOT_GROUP).generation()) {
             LOG.warn("The root group was recovered without this node, which deletes its old replica");
-            folders.discard(GroupMap.ROOT);
+            folders.discard(GroupMap.ROOT_GROUP);
         }
         if (seeds.isEmpty() || Files.exists(settings.folder())) {
-            root.useReplica(open(GroupMap.ROOT));
+            root.useReplica(open(GroupMap.ROOT_GROUP));
         } else {
             root.awaitCache();
         }
@@ -129,11 +130,11 @@ public final class HostedGroups implements AutoCloseable {
                 root.isAlone()
                         ? Optional.empty()
                         : Optional.of(root.others().forReplica(group, readLabelOrDefault(group).name())),
-                Optional.of(root).filter(_ -> group != GroupMap.ROOT), clock, ticks, random);
+                Optional.of(root).filter(_ -> group != GroupMap.ROOT_GROUP), clock, monotonicClock, random);
         if (!root.isAlone()) {
             absent.remove(replica.name());
         }
-        failures.remove(group);
+        failuresByGroup.remove(group);
         runningGroups.put(group, replica);
         if (closed) {
             stop(group);
@@ -202,7 +203,7 @@ public final class HostedGroups implements AutoCloseable {
                         : Thread.ofPlatform().name("directory-group-" + id).daemon().start(() -> reconcileGroup(id,
                                 self)));
             } else if (!group.changing()) {
-                Optional.ofNullable(leases.remove(group.id())).ifPresent(CopySources::release);
+                Optional.ofNullable(logLeasesByGroup.remove(group.id())).ifPresent(CopySources::release);
             }
         }
     }
@@ -224,7 +225,7 @@ public final class HostedGroups implements AutoCloseable {
             if (!closed) {
                 LOG.warn("This node's replica of metadata group {} is not ready; retrying: {}", id, e.getMessage());
                 Group group = root.map().group(id);
-                if (failures.merge(id, 1, Integer::sum) % MAX_ATTEMPTS == 0) {
+                if (failuresByGroup.merge(id, 1, Integer::sum) % MAX_ATTEMPTS == 0) {
                     group.findReplicaOnNode(self).filter(own -> !group.members().contains(own))
                             .ifPresent(own -> absent.put(own.name(), System.nanoTime()));
                 }
@@ -237,13 +238,13 @@ public final class HostedGroups implements AutoCloseable {
         int id = group.id();
         Optional<Replica> own = group.findReplicaOnNode(self);
         boolean resumes = own.map(Replica::name).equals(Optional.of(readLabelOrDefault(id).name()));
-        if (id == GroupMap.ROOT && root.replica().isPresent() || resumes && Files.exists(folders.of(id))) {
+        if (id == GroupMap.ROOT_GROUP && root.replica().isPresent() || resumes && Files.exists(folders.of(id))) {
             return;
         }
         stop(id);
-        if (!resumes && (Files.exists(folders.of(id)) || leases.containsKey(id))) {
+        if (!resumes && (Files.exists(folders.of(id)) || logLeasesByGroup.containsKey(id))) {
             // The old replica may hold a lease, from joining or from a later copy.
-            leases.remove(id);
+            logLeasesByGroup.remove(id);
             new CopySources(root.others().forReplica(id, readLabelOrDefault(id).name()), memberAddresses(group),
                     () -> !closed).release();
         }
@@ -270,7 +271,7 @@ public final class HostedGroups implements AutoCloseable {
             try {
                 new DirectoryCopy(sources, folders.of(id)).run();
             } finally {
-                leases.put(id, sources);
+                logLeasesByGroup.put(id, sources);
             }
         }
         open(id).catchUp().setSeedMembers(memberAddresses(group));
@@ -288,7 +289,7 @@ public final class HostedGroups implements AutoCloseable {
             ReplicatedLog.bootstrap(Files.createDirectories(folder.resolve("raft")), new LogPosition(1, 0),
                     founder.membership());
         }
-        try (WorkIndex index = WorkIndex.open(folder.resolve(FileTransfer.INDEX), false)) {
+        try (WorkIndex index = WorkIndex.open(folder.resolve(FileTransfer.WORK_INDEX_FILE), false)) {
             for (ContainerRef bucket : root.namespace().groups().listBucketsOfGroup(id, Optional.empty(),
                     Integer.MAX_VALUE)) {
                 Path file = ContainerFiles.pathOf(folder.resolve("containers"), bucket);
@@ -320,7 +321,7 @@ public final class HostedGroups implements AutoCloseable {
         tasks.forEach(PeriodicTask::close);
         try (root; ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             workers.values().forEach(worker -> threads.execute(() -> joinWorker(worker)));
-            runningGroups.keySet().stream().filter(group -> group != GroupMap.ROOT)
+            runningGroups.keySet().stream().filter(group -> group != GroupMap.ROOT_GROUP)
                     .forEach(group -> threads.execute(() -> {
                         try {
                             stop(group);
@@ -329,7 +330,7 @@ public final class HostedGroups implements AutoCloseable {
                                     e);
                         }
                     }));
-            stop(GroupMap.ROOT);
+            stop(GroupMap.ROOT_GROUP);
         }
     }
 

@@ -165,13 +165,13 @@ public final class DirectoryRouter {
 
     /** The replica on this node that takes a group's requests. */
     Optional<DirectoryGroup> localReplica(int group) {
-        return group == GroupMap.ROOT ? root.replica() : hosted.replica(group).filter(DirectoryGroup::leads);
+        return group == GroupMap.ROOT_GROUP ? root.replica() : hosted.replica(group).filter(DirectoryGroup::leads);
     }
 
     /** Proposes one of the appliance's own commands, and waits until its effect is visible on this node. */
     public Outcome propose(Command command) {
         Outcome outcome = propose(newOperation(), Origin.APPLIANCE, command, Directory.PROPOSAL_TIMEOUT);
-        if (!root.leads() && root.replica().isPresent() && bucketHomeOf(command).group() == GroupMap.ROOT) {
+        if (!root.leads() && root.replica().isPresent() && bucketHomeOf(command).group() == GroupMap.ROOT_GROUP) {
             boolean _ = root.catchUp();
         }
         return outcome;
@@ -216,7 +216,7 @@ public final class DirectoryRouter {
     }
 
     private boolean readsLocally(ContainerRef bucket) {
-        return root.bucketHomeOf(bucket).group() == GroupMap.ROOT && root.replica().isPresent();
+        return root.bucketHomeOf(bucket).group() == GroupMap.ROOT_GROUP && root.replica().isPresent();
     }
 
     public Optional<ContainerEntry> find(ContainerName name) {
@@ -244,13 +244,13 @@ public final class DirectoryRouter {
     /** Runs a query on a bucket's file. The function may run more than once. */
     public <T> T read(ContainerRef bucket, Function<ContainerReads, T> reads) throws ObjectStoreException {
         return routeRead(bucket, file -> file.read(reads),
-                group -> reads.apply(remoteReads(group, GroupService.READ, bucket, RemoteGroup.TIMEOUT)));
+                group -> reads.apply(remoteReads(group, GroupService.READ_PATH, bucket, RemoteGroup.TIMEOUT)));
     }
 
     /** Routes a query like {@link #read}, for queries that scan all rows. */
     public <T> T scan(ContainerRef bucket, Function<ContainerReads, T> reads) throws ObjectStoreException {
         return routeRead(bucket, file -> file.readOnNewConnection(reads),
-                group -> reads.apply(remoteReads(group, GroupService.SCAN, bucket, SCAN_TIMEOUT)));
+                group -> reads.apply(remoteReads(group, GroupService.SCAN_PATH, bucket, SCAN_TIMEOUT)));
     }
 
     private ContainerReads remoteReads(int group, String path, ContainerRef bucket, Duration timeout) {
@@ -296,7 +296,7 @@ public final class DirectoryRouter {
             IOException failure;
             try {
                 Optional<DirectoryGroup> local = localReplica(group);
-                if (local.isPresent() && group != GroupMap.ROOT) {
+                if (local.isPresent() && group != GroupMap.ROOT_GROUP) {
                     local.get().confirmLeadership();
                 }
                 return local.isPresent() ? local.get().buckets().useIfServed(bucket, here) : there.from(group);
@@ -305,7 +305,7 @@ public final class DirectoryRouter {
             } catch (UncheckedIOException e) {
                 failure = Objects.requireNonNull(e.getCause());
             }
-            if (CopySources.isRefusal(failure, GroupService.DAMAGED)) {
+            if (CopySources.isRefusal(failure, GroupService.DAMAGED_STATUS)) {
                 throw new ObjectStoreException.Damaged(String.valueOf(failure.getMessage()), failure);
             }
             if (CopySources.isRefusal(failure, RefusedCall.GONE) && root.catchUp()

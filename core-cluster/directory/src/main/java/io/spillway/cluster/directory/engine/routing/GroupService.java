@@ -41,12 +41,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupService implements NodeCall.Service, NodeCalls {
     public static final String NODE_PATH = DirectoryService.PATH + "node";
-    public static final String LEADER = DirectoryService.PATH + "leader";
-    static final String READ = DirectoryService.PATH + "read";
-    static final String SCAN = DirectoryService.PATH + "scan";
-    static final String WORK = DirectoryService.PATH + "work";
+    public static final String LEADER_PATH = DirectoryService.PATH + "leader";
+    static final String READ_PATH = DirectoryService.PATH + "read";
+    static final String SCAN_PATH = DirectoryService.PATH + "scan";
+    static final String WORK_PATH = DirectoryService.PATH + "work";
     /** The status of a query on a damaged bucket. */
-    static final int DAMAGED = 422;
+    static final int DAMAGED_STATUS = 422;
     /** A query with a thousand of the longest keys fits many times. */
     private static final int MAX_REQUEST_BYTES = 16 << 20;
     /** Limits one response with a moving bucket's log entries to some tens of milliseconds of work. */
@@ -72,11 +72,11 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
         if (!call.parameter("root-term").map(Long::parseLong).map(root::acceptsTerm).orElse(true)) {
             throw new RefusedCall(RefusedCall.FORBIDDEN, "the root group has a newer leader");
         }
-        int id = call.parameter("group").map(Integer::parseInt).orElse(GroupMap.ROOT);
+        int id = call.parameter("group").map(Integer::parseInt).orElse(GroupMap.ROOT_GROUP);
         try {
             switch (call.path()) {
                 case NODE_PATH -> answer(call, request -> RemoteCalls.serve(NodeCalls.class, this, request));
-                case LEADER, WORK, READ, SCAN ->
+                case LEADER_PATH, WORK_PATH, READ_PATH, SCAN_PATH ->
                     answer(call, request -> serveAsLeader(call, request, requireReplica(id)));
                 default -> new DirectoryService(requireReplica(id), containers, groups).serve(call);
             }
@@ -110,10 +110,10 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
         group.confirmLeadership();
         Function<ContainerReads, byte[]> query = reads -> RemoteCalls.serve(ContainerReads.class, reads, request);
         return switch (call.path()) {
-            case LEADER -> RemoteCalls.serve(LeaderCalls.class, new Leader(group, groups), request);
-            case WORK -> RemoteCalls.serve(WorkQueries.class, group.files().index(), request);
+            case LEADER_PATH -> RemoteCalls.serve(LeaderCalls.class, new Leader(group, groups), request);
+            case WORK_PATH -> RemoteCalls.serve(WorkQueries.class, group.files().index(), request);
             default -> withBucketFile(group, new ContainerRef(call.parameter("ref").orElse("")),
-                    file -> call.path().equals(SCAN) ? file.readOnNewConnection(query) : file.read(query));
+                    file -> call.path().equals(SCAN_PATH) ? file.readOnNewConnection(query) : file.read(query));
         };
     }
 
@@ -122,7 +122,8 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
         try {
             return group.buckets().useIfServed(bucket, query);
         } catch (ObjectStoreException e) {
-            throw new RefusedCall(e instanceof ObjectStoreException.Damaged ? DAMAGED : RefusedCall.INTERNAL_ERROR,
+            throw new RefusedCall(
+                    e instanceof ObjectStoreException.Damaged ? DAMAGED_STATUS : RefusedCall.INTERNAL_ERROR,
                     String.valueOf(e.getMessage()));
         }
     }
@@ -234,7 +235,8 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
             if (!map.exists()) {
                 throw new RefusedCall(RefusedCall.NOT_FOUND, "every node of this cluster is a member of the root");
             }
-            return new RootFeed.Update(group.name(), group.term(), map.group(GroupMap.ROOT).generation(), applied(),
+            return new RootFeed.Update(group.name(), group.term(), map.group(GroupMap.ROOT_GROUP).generation(),
+                    applied(),
                     group.applier().time(), group.time().passed(), group.applier().feed().entriesAfter(after, wait));
         }
 

@@ -88,7 +88,7 @@ public final class MergedWork implements WorkQueries {
         try {
             return Optional.of(query.apply(router.localReplica(group).<WorkQueries>map(local -> local.files().index())
                     .orElseGet(() -> RemoteCalls.createProxy(WorkQueries.class,
-                            request -> router.root().remoteGroup(group).call(GroupService.WORK, request,
+                            request -> router.root().remoteGroup(group).call(GroupService.WORK_PATH, request,
                                     RemoteGroup.TIMEOUT)))));
         } catch (UncheckedIOException _) {
             return Optional.empty();

@@ -58,7 +58,7 @@ public final class RemoteGroup {
     }
 
     public LeaderCalls leaderCalls(Duration timeout) {
-        return RemoteCalls.createProxy(LeaderCalls.class, request -> call(GroupService.LEADER, request, timeout));
+        return RemoteCalls.createProxy(LeaderCalls.class, request -> call(GroupService.LEADER_PATH, request, timeout));
     }
 
     CopySources copySources(BooleanSupplier wanted) {

@@ -45,10 +45,10 @@ final class RootCache implements AutoCloseable {
     private final CoalescedRead<Boolean> barrier = new CoalescedRead<>(
             () -> CompletableFuture.supplyAsync(() -> refresh(Duration.ZERO), Thread::startVirtualThread),
             LONG_POLL_TIMEOUT);
-    private final PeriodicTask follower = PeriodicTask.of("directory-cache", REFRESH_INTERVAL,
+    private final PeriodicTask followerTask = PeriodicTask.of("directory-cache", REFRESH_INTERVAL,
             () -> refresh(LONG_POLL_TIMEOUT));
     private volatile NamespaceFile file;
-    private volatile RootFeed.Update last;
+    private volatile RootFeed.Update lastUpdate;
     private volatile long confirmedAt = System.nanoTime();
     private volatile long registryStamp = REGISTRY_VERSION_COUNTER.decrementAndGet();
     private volatile boolean closed;
@@ -57,16 +57,17 @@ final class RootCache implements AutoCloseable {
         this.root = root;
         this.folder = folder;
         this.clock = clock;
-        this.last = root.leaderCalls().changes(Long.MAX_VALUE, Duration.ZERO);
+        this.lastUpdate = root.leaderCalls().changes(Long.MAX_VALUE, Duration.ZERO);
         FileTrees.delete(folder);
-        this.file = fetch(last);
-        this.time = new GroupTime(clock, ticks, () -> last.time(), last.passed());
-        follower.start();
+        this.file = fetch(lastUpdate);
+        this.time = new GroupTime(clock, ticks, () -> lastUpdate.time(), lastUpdate.passed());
+        followerTask.start();
     }
 
     private NamespaceFile fetch(RootFeed.Update update) throws IOException {
         Path copy = folder.resolve(UUID.randomUUID() + ".db");
-        root.copySources(() -> !closed).fetch(FileTransfer.NAMESPACE, update.applied(), OptionalLong.empty(), copy);
+        root.copySources(() -> !closed).fetch(FileTransfer.NAMESPACE_FILE, update.applied(), OptionalLong.empty(),
+                copy);
         return NamespaceFile.open(copy, false, clock);
     }
 
@@ -86,10 +87,10 @@ final class RootCache implements AutoCloseable {
 
     @SuppressWarnings("ReferenceEquality") // an answer is about the file for which it was requested
     private synchronized boolean apply(NamespaceFile asked, RootFeed.Update update) throws IOException {
-        if (closed || asked != file || update.generation() < last.generation()) {
+        if (closed || asked != file || update.generation() < lastUpdate.generation()) {
             return false;
         }
-        if (update.entries().isEmpty() || update.generation() > last.generation() || !file.damages().isEmpty()) {
+        if (update.entries().isEmpty() || update.generation() > lastUpdate.generation() || !file.damages().isEmpty()) {
             file = fetch(update);
             registryStamp = REGISTRY_VERSION_COUNTER.decrementAndGet();
             Thread.startVirtualThread(() -> discard(asked));
@@ -102,7 +103,7 @@ final class RootCache implements AutoCloseable {
                 }
             }
         }
-        last = update;
+        lastUpdate = update;
         return true;
     }
 
@@ -134,7 +135,7 @@ final class RootCache implements AutoCloseable {
     }
 
     RootFeed.Update lastUpdate() {
-        return last;
+        return lastUpdate;
     }
 
     GroupTime time() {
@@ -152,7 +153,7 @@ final class RootCache implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        follower.close();
+        followerTask.close();
         synchronized (this) {
             file.close();
         }

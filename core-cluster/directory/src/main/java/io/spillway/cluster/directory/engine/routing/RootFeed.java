@@ -20,7 +20,7 @@ public final class RootFeed {
     private final NavigableMap<Long, Entry> entries = new TreeMap<>();
     private long bytes;
     /** Every change after this index is kept. */
-    private long floor;
+    private long retainedAfterIndex;
 
     /** Some operations of one log entry, encoded. */
     public record Entry(LogPosition position, List<byte[]> operations) {
@@ -37,16 +37,16 @@ public final class RootFeed {
     public record Update(String leader, long term, int generation, long applied, long time, long passed,
             Optional<List<Entry>> entries) {}
 
-    public RootFeed(long floor) {
-        this.floor = floor;
+    public RootFeed(long retainedAfterIndex) {
+        this.retainedAfterIndex = retainedAfterIndex;
     }
 
     /** @param wanted false while no node has a cache */
     public synchronized void add(Entry entry, boolean wanted) {
-        if (entry.position.index() > floor && entries.putIfAbsent(entry.position.index(), entry) == null) {
+        if (entry.position.index() > retainedAfterIndex && entries.putIfAbsent(entry.position.index(), entry) == null) {
             bytes += entry.size();
             while (bytes > (wanted ? MAX_RETAINED_BYTES : 0)) {
-                floor = entries.firstKey();
+                retainedAfterIndex = entries.firstKey();
                 bytes -= entries.pollFirstEntry().getValue().size();
             }
             notifyAll();
@@ -56,13 +56,16 @@ public final class RootFeed {
     synchronized Optional<List<Entry>> entriesAfter(long index, Duration wait) throws InterruptedIOException {
         try {
             long deadline = System.nanoTime() + wait.toNanos();
-            while (index >= floor && entries.higherKey(index) == null && deadline - System.nanoTime() > 0) {
+            while (index >= retainedAfterIndex && entries.higherKey(index) == null
+                    && deadline - System.nanoTime() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("this node is stopping");
         }
-        return index < floor ? Optional.empty() : Optional.of(List.copyOf(entries.tailMap(index, false).values()));
+        return index < retainedAfterIndex
+                ? Optional.empty()
+                : Optional.of(List.copyOf(entries.tailMap(index, false).values()));
     }
 }

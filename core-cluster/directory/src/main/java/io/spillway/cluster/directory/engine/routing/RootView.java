@@ -47,7 +47,7 @@ public final class RootView implements AutoCloseable {
 
     private final GroupFolders folders;
     private final Clock clock;
-    private final LongSupplier ticks;
+    private final LongSupplier monotonicClock;
     private final Map<Integer, RemoteGroup> remoteGroups = new ConcurrentHashMap<>();
     private final Map<Integer, Long> highestTerms = new ConcurrentHashMap<>();
     private volatile Optional<OtherMembers> others;
@@ -62,12 +62,12 @@ public final class RootView implements AutoCloseable {
 
     private record Cached(RootCache cache) implements Source {}
 
-    public RootView(GroupFolders folders, Optional<OtherMembers> others, Clock clock, LongSupplier ticks)
+    public RootView(GroupFolders folders, Optional<OtherMembers> others, Clock clock, LongSupplier monotonicClock)
             throws IOException {
         this.folders = folders;
         this.others = others;
         this.clock = clock;
-        this.ticks = ticks;
+        this.monotonicClock = monotonicClock;
         this.seedAddresses = others.isPresent() ? folders.seeds() : List.of();
     }
 
@@ -96,7 +96,8 @@ public final class RootView implements AutoCloseable {
     /** Returns false if the root does not answer, or has no group map. */
     boolean useCache() {
         try {
-            replaceSource(new Cached(new RootCache(remoteGroup(GroupMap.ROOT), folders.cache(), clock, ticks)));
+            replaceSource(new Cached(
+                    new RootCache(remoteGroup(GroupMap.ROOT_GROUP), folders.cache(), clock, monotonicClock)));
             return true;
         } catch (IOException e) {
             LOG.debug("The root's metadata cannot be fetched", e);
@@ -134,7 +135,7 @@ public final class RootView implements AutoCloseable {
             return;
         }
         DirectoryGroup replica = hosted.get();
-        if (map.exists() && (replica.leads() || map.group(GroupMap.ROOT).wanted().stream()
+        if (map.exists() && (replica.leads() || map.group(GroupMap.ROOT_GROUP).wanted().stream()
                 .anyMatch(wanted -> wanted.name().equals(replica.name()))) && replica.isCurrent()) {
             useReplica(replica);
         } else if (replica().isPresent()) {
@@ -166,7 +167,7 @@ public final class RootView implements AutoCloseable {
         List<NodeAddress> found = new ArrayList<>();
         map().groups().stream().filter(known -> known.id() == group).flatMap(known -> known.replicas().stream())
                 .forEach(member -> found.add(NodeAddress.parse(member.address())));
-        if (group == GroupMap.ROOT) {
+        if (group == GroupMap.ROOT_GROUP) {
             replica().ifPresent(
                     replica -> replica.members().forEach(member -> found.add(GroupMember.addressOf(member))));
             List<NodeAddress> guesses = new ArrayList<>(seedAddresses);
@@ -216,7 +217,7 @@ public final class RootView implements AutoCloseable {
 
     /** Counts the root's recoveries. Terms of different generations cannot be compared. */
     int generation() {
-        return map().exists() ? map().group(GroupMap.ROOT).generation() : 0;
+        return map().exists() ? map().group(GroupMap.ROOT_GROUP).generation() : 0;
     }
 
     /** The name under which the leader's node joined. */
@@ -240,7 +241,7 @@ public final class RootView implements AutoCloseable {
         Source before = source();
         switch (before) {
             case Member(DirectoryGroup replica) -> {
-                if (map().exists() && replica.leader().isEmpty() && remoteGroup(GroupMap.ROOT).isDown()) {
+                if (map().exists() && replica.leader().isEmpty() && remoteGroup(GroupMap.ROOT_GROUP).isDown()) {
                     throw unreachable();
                 }
                 replica.awaitCurrent(scope);

@@ -88,9 +88,9 @@ public final class RoutedProposal {
         Optional<DirectoryGroup> local = router.localReplica(group);
         if (local.isPresent()) {
             return local.get().proposals().propose(id, origin, command, slice,
-                    group == GroupMap.ROOT ? rootTerm : OptionalLong.empty());
+                    group == GroupMap.ROOT_GROUP ? rootTerm : OptionalLong.empty());
         }
-        Outcome outcome = forward(group, DirectoryService.PROPOSE, slice);
+        Outcome outcome = forward(group, DirectoryService.PROPOSE_PATH, slice);
         if (command instanceof NamespaceCommand && outcome instanceof Outcome.Applied) {
             boolean _ = root.catchUp();
         }
