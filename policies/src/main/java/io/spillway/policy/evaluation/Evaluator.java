@@ -1,12 +1,9 @@
 package io.spillway.policy.evaluation;
 
 import java.time.Instant;
-import java.util.Comparator;
-import java.util.EnumMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
@@ -44,22 +41,30 @@ public final class Evaluator {
 
     private static Verdict decide(PolicyVersion version, List<Rule> rules, Facts facts, Instant instant) {
         MemoryEvaluation evaluation = new MemoryEvaluation(facts, instant);
-        Map<Truth, List<Rule>> byTruth = rules.stream().collect(Collectors.groupingBy(
-                rule -> rule.matches(evaluation), () -> new EnumMap<>(Truth.class), Collectors.toList()));
-        List<String> unknown = byTruth.getOrDefault(Truth.UNKNOWN, List.of()).stream().map(Rule::name).toList();
+        List<String> unknown = new ArrayList<>();
+        Rule deciding = null;
+        for (Rule rule : rules) {
+            Truth truth = rule.matches(evaluation);
+            // File order decides among rules of one kind.
+            boolean outranks = deciding == null || rule.precedence().compareTo(deciding.precedence()) < 0;
+            if (truth == Truth.UNKNOWN) {
+                unknown.add(rule.name());
+            } else if (truth == Truth.TRUE && outranks && mayDecide(rule, version, facts, instant)) {
+                deciding = rule;
+            }
+        }
         String policy = version.policy().name();
-        // min() returns the first of equal elements, so file order decides among rules of one kind.
-        Optional<Rule> deciding = byTruth.getOrDefault(Truth.TRUE, List.of()).stream()
-                .filter(rule -> switch (rule.precedence()) {
-                    case RETAIN -> false;
-                    case EXPIRE -> version.policy().retention(facts, instant).isEmpty()
-                            && !(facts.hasPartialFolders() && version.policy().expiryNeedsFolders(rule));
-                    case HOLD, PLACEMENT -> true;
-                }).min(
-                        Comparator.comparing(Rule::precedence));
-        return deciding.<Verdict>map(
-                rule -> new Verdict.Apply(policy, version.number(), unknown, rule.name(), rule.then())).orElseGet(
-                        () -> new Verdict.Stay(policy, version.number(), unknown));
+        return deciding == null
+                ? new Verdict.Stay(policy, version.number(), List.copyOf(unknown))
+                : new Verdict.Apply(policy, version.number(), List.copyOf(unknown), deciding.name(), deciding.then());
+    }
+
+    private static boolean mayDecide(Rule rule, PolicyVersion version, Facts facts, Instant instant) {
+        return switch (rule.precedence()) {
+            case RETAIN -> false;
+            case EXPIRE -> version.policy().retention(facts, instant).isEmpty();
+            case HOLD, PLACEMENT -> true;
+        };
     }
 
     /**
