@@ -31,6 +31,7 @@ import io.spillway.keys.MasterKey;
 import io.spillway.line.pace.Throttle;
 import io.spillway.line.pace.Ticker;
 import io.spillway.policy.DurationText;
+import io.spillway.transfer.Excludes;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.TransferRequest;
@@ -227,10 +228,16 @@ public final class TransferRequests {
         String folder = requireField("folder", wanted.folder());
         var route = new Route.ToFolder(
                 transfers.putBackDestinations().admit(folder, verifyFolderGrant(wanted.grant(), folder)));
+String path = normalizePath(Objects.requireNonNullElse(wanted.path(), ""));
+try {
+jobs.shares().requireMounted(route.folder().path() + "/" + path, new Excludes(validateExcludes(wanted.exclude())));
+} catch (TransferException e) {
+throw new Refused(String.valueOf(e.getMessage()));
+}
         return jobs.plan(
                 new TransferRequest(route, account, bucket, validatePrefix(wanted.prefix()),
                         validateExcludes(wanted.exclude()), Set.of(), Optional.empty(),
-                        Optional.of(normalizePath(Objects.requireNonNullElse(wanted.path(), "")))),
+                        Optional.of(path)),
                 Map.of(), validateRate(wanted.rate()));
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -154,6 +155,9 @@ class FreeSourceTest {
         assertThat(Files.getAttribute(share.resolve("single"), "unix:ino")).isEqualTo(inode);
         assertThat(endGrace(job).deleted().files()).isOne();
 
+        Path unmounted = Files.move(share, folder.resolve("unmounted"));
+        assertThat(run("bucket", "put-back", bucket, Files.createDirectory(share), "--yes", "--wait").err()).contains("is empty");
+        Files.move(unmounted, share, StandardCopyOption.ATOMIC_MOVE);
         succeed("bucket", "put-back", bucket, share, "--wait");
 
         assertThat(listFiles(share)).containsExactlyInAnyOrder("early/one", "early/two", "single", "late/file");
@@ -201,6 +205,11 @@ class FreeSourceTest {
         assertThat(kept(job)).containsOnly(Map.entry("one", "damaged"), Map.entry("two", "damaged"));
         assertThat(listFiles(share)).containsExactlyInAnyOrder("one", "two");
 
+        DisasterScenario.await(() -> run("status", "--json").out().contains("objects altered in target cold"));
+        flipByteKeepingTime(pack);
+        succeed("target", "audit", "cold");
+
+        flipByteKeepingTime(pack);
         job = free(ExitCode.PARTLY, "--grace", "0s");
         assertThat(job.outcomes()).flatMap(FreeJobAnswer.FileOutcome::examples)
                 .as("the read-back itself finds the damage")

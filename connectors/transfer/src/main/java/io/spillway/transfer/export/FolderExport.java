@@ -87,7 +87,8 @@ public final class FolderExport implements Transfer {
         }
         boolean empty = new ExportListing(bucket, request, "").nextPage().isEmpty();
         if (putBack.isPresent()) {
-            if (empty) {
+putBack.get().requireNonEmptyShare();
+if (empty) {
                 throw new TransferException.Refused(request.source() + " is neither a file nor a folder in the bucket;"
                         + " give the path from the root of the share, as it was spelled at the offload,"
                         + " or look among the bucket's deleted objects");

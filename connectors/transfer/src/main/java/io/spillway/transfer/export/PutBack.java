@@ -1,6 +1,7 @@
 package io.spillway.transfer.export;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -8,7 +9,10 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.free.Quarantine;
 import org.slf4j.Logger;
@@ -32,6 +36,17 @@ final class PutBack {
 
     Instant now() {
         return clock.instant();
+    }
+
+    /** A freed share keeps its folders, so an empty one is a bare mount point, where nobody would find the files. */
+    void requireNonEmptyShare() throws TransferException {
+        try (Stream<Path> entries = Files.list(root)) {
+            if (entries.findAny().isEmpty()) {
+                throw new TransferException.Refused(FileNames.text(root) + " is empty; mount the share, or fill a new one with spillway bucket export");
+            }
+        } catch (IOException e) {
+            throw new TransferException.Refused(FileNames.text(root) + " cannot be read: " + Posix.reason(e));
+        }
     }
 
     void recordCreated(Path folder) {

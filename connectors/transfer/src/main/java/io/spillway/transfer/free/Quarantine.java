@@ -91,7 +91,12 @@ public final class Quarantine implements Closeable {
         try (Descriptor from = share.openFolder(folder); Descriptor to = jobs.createFolder(job.id() + "/" + folder)) {
             var note = new FolderNote(from, jobs.status().uid());
             // The note comes first, so that no crash leaves a file missing without an explanation.
-            note.append(job.request(), folder, files, now);
+            try {
+note.append(job.request(), folder, files, now);
+} catch (IOException e) {
+removeOutdatedNote(folder);
+throw e;
+}
             for (CheckedFile file : files) {
                 try {
                     if (file.confirmUnused(from, origin)) {

@@ -17,6 +17,7 @@ import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.cluster.api.state.UnreadableRowException;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.transfer.Excludes;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.folder.Mounts;
@@ -103,6 +104,12 @@ public final class OffloadedShares {
         } else if (known.filter(share -> share.last().id().equals(job.id())).isPresent()) {
             rows.put(id, new OffloadedShare(job, every));
         }
+    }
+
+    /** Fails if a file system is missing that was mounted at, above or below this path during an offload. */
+    public void requireMounted(String path, Excludes excludes) throws TransferException {
+        Mounts.require(Mounts.of(path, excludes, list().stream().flatMap(share -> share.last().request().offload().stream())
+                .flatMap(terms -> terms.mounts().stream()).toList()));
     }
 
     /** Ends a share's schedule. A running offload continues. */

@@ -25,6 +25,7 @@ import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.state.TypedTable;
+import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
@@ -99,6 +100,11 @@ public final class Auditor {
     /** Records that a read on this node has found a version's remote copy corrupt. The next audit reads all of it. */
     public void noteCorruptRead(ContainerRef bucket, VersionId version, RemoteCopy copy) {
         reads.store(bucket, version, copy);
+    }
+
+    /** Records that a single target reports a wrong checksum for a pack, with the effect of a corrupt read. */
+    public void noteCorruptPack(ContainerRef bucket, RemoteObjects.Held pack) throws ObjectStoreException {
+        reads.store(bucket, pack, List.of(pack.object().target()));
     }
 
     /** Raises the alarms for what reads have found since the last call, even while an audit runs or is paused. */

@@ -591,7 +591,7 @@ public final class TieringEngine implements AutoCloseable {
     }
 
     public RestoreEvidence newRestoreEvidence() {
-        return new RestoreEvidence(readability.packs(), backups, backupCheck);
+        return new RestoreEvidence(readability.packs(), backups, backupCheck, auditor::noteCorruptPack);
     }
 
     public RecoveryClaims claims() {

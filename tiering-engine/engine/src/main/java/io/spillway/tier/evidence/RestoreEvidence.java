@@ -37,12 +37,19 @@ public final class RestoreEvidence {
     private final PackEvidence packs;
     private final BackupMaker backups;
     private final BackupCheck check;
+private final CorruptionListener listener;
     /** Holds, for each target, when the backup began that this pass relies on. */
     private final Map<String, Instant> backedUp = new HashMap<>();
     private final Cache<RemoteObject, Boolean> confirmedPacks = Caffeine.newBuilder().maximumSize(MAX_CACHED_PACKS)
             .expireAfterWrite(PACK_CHECK_LIFETIME).executor(Runnable::run).build();
 
-    public RestoreEvidence(PackEvidence packs, BackupMaker backups, BackupCheck check) {
+    /** Stores a finding, which raises the audit's alarm. */
+public interface CorruptionListener {
+void onCorruptPack(ContainerRef bucket, Held pack) throws ObjectStoreException;
+}
+
+public RestoreEvidence(PackEvidence packs, BackupMaker backups, BackupCheck check, CorruptionListener listener) {
+this.listener = listener;
         this.packs = packs;
         this.backups = backups;
         this.check = check;
@@ -74,7 +81,9 @@ public final class RestoreEvidence {
                             || cause instanceof CloudException.Archived)) {
                         throw cause;
                     }
-                    damaged.put(failure.getKey(), String.valueOf(cause.getMessage()));
+                    if (damaged.put(failure.getKey(), String.valueOf(cause.getMessage())) == null) {
+reportDamage(bucket, target, failure.getKey(), cause);
+}
                 }
             } catch (CloudException e) {
                 throw new IOException("target " + target.name() + " fails: " + e.getMessage(), e);
@@ -83,7 +92,18 @@ public final class RestoreEvidence {
         return damaged;
     }
 
-    private void requireBackup(ContainerRef bucket, Target target, List<Held> needed)
+    /** Only an audit can tell which mirror of a pair is at fault, and what else is missing. */
+private void reportDamage(ContainerRef bucket, Target target, Held pack, CloudException cause) throws ObjectStoreException {
+if (cause instanceof CloudException.Corrupt && target.members().size() == 1) {
+listener.onCorruptPack(bucket, pack);
+} else {
+for (Target member : target.members()) {
+check.markPacksSuspect(member.name());
+}
+}
+}
+
+private void requireBackup(ContainerRef bucket, Target target, List<Held> needed)
             throws CloudException, IOException, ObjectStoreException {
         Instant now = packs.clock().instant();
         Instant last = backedUp.get(target.name());
