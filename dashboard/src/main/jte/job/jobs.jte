@@ -13,7 +13,7 @@
 <tbody>
 @for(var job : jobs)
 !{var path = "/jobs/" + AdminClient.encode(job.id());}
-<tr><td class="key"><strong>${Words.capitalize(job.kind().equals("upkeep") ? job.id() : job.kind())}</strong> ${job.title()}<br><small>@if(job.kind().equals("import") || job.kind().equals("offload") || job.kind().equals("export"))<a href="/transfers/${job.id()}">${job.id()}</a>
+<tr><td class="key"><strong>${Words.capitalize(job.kind().equals("upkeep") ? job.id() : job.kind())}</strong> ${job.title()}<br><small>@if(job.kind().equals("import") || job.kind().equals("offload") || job.kind().equals("export") || job.kind().equals("put-back"))<a href="/transfers/${job.id()}">${job.id()}</a>
 @elseif(job.kind().equals("survey") && visit.hasRole("operator"))<a href="/offload/surveys/${job.id()}">${job.id()}</a>
 @elseif(job.kind().equals("free-source") && visit.hasRole("operator"))<a href="/offload/free-jobs/${job.id()}">${job.id()}</a>
 @else${job.id()}@endif</small></td>

@@ -28,7 +28,8 @@ public final class JobAlarms {
     /** A failed job cannot be resumed, so its alarm ends after a weekend, or when the job is repeated. */
     private static final Duration FAILURE_ALARM_DURATION = Duration.ofDays(3);
     /** These kinds raise alarms that say more. */
-    private static final Set<String> WITH_OWN_ALARMS = Set.of("import", "offload", "export", "backup", "salvage",
+    private static final Set<String> WITH_OWN_ALARMS = Set.of("import", "offload", "export", "put-back", "backup",
+            "salvage",
             "policy");
 
     private final List<JobSource> allSources;

@@ -17,7 +17,7 @@ import jakarta.inject.Singleton;
 record TransferSource(TransferRequests requests) implements JobSource {
     @Override
     public List<String> kinds() {
-        return List.of("import", "offload", "export");
+        return List.of("import", "offload", "export", "put-back");
     }
 
     @Override

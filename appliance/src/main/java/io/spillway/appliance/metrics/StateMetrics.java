@@ -235,7 +235,7 @@ public final class StateMetrics {
     }
 
     private void transfers() {
-        List.of("import", "export", "offload").forEach(kind -> {
+        List.of("import", "export", "offload", "put-back").forEach(kind -> {
             var copied = sources.transfers().copied(kind);
             setCounter("transfer.copied.objects", "Objects that imports and exports have copied on this node.",
                     Tags.of("kind", kind), copied.objects());

@@ -228,12 +228,13 @@ public final class TransferRequests {
         String folder = requireField("folder", wanted.folder());
         var route = new Route.ToFolder(
                 transfers.putBackDestinations().admit(folder, verifyFolderGrant(wanted.grant(), folder)));
-String path = normalizePath(Objects.requireNonNullElse(wanted.path(), ""));
-try {
-jobs.shares().requireMounted(route.folder().path() + "/" + path, new Excludes(validateExcludes(wanted.exclude())));
-} catch (TransferException e) {
-throw new Refused(String.valueOf(e.getMessage()));
-}
+        String path = normalizePath(Objects.requireNonNullElse(wanted.path(), ""));
+        try {
+            jobs.shares().requireMounted(route.folder().path() + "/" + path,
+                    new Excludes(validateExcludes(wanted.exclude())));
+        } catch (TransferException e) {
+            throw new Refused(String.valueOf(e.getMessage()));
+        }
         return jobs.plan(
                 new TransferRequest(route, account, bucket, validatePrefix(wanted.prefix()),
                         validateExcludes(wanted.exclude()), Set.of(), Optional.empty(),

@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,8 +31,11 @@ import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.wiring.Appliance;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cluster.api.account.CredentialsFile;
+import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.datadirectory.AdminToken;
 import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.folder.FileAcls;
+import io.spillway.transfer.folder.Xattrs;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -156,7 +161,8 @@ class FreeSourceTest {
         assertThat(endGrace(job).deleted().files()).isOne();
 
         Path unmounted = Files.move(share, folder.resolve("unmounted"));
-        assertThat(run("bucket", "put-back", bucket, Files.createDirectory(share), "--yes", "--wait").err()).contains("is empty");
+        assertThat(run("bucket", "put-back", bucket, Files.createDirectory(share), "--yes", "--wait").err())
+                .contains("is empty");
         Files.move(unmounted, share, StandardCopyOption.ATOMIC_MOVE);
         succeed("bucket", "put-back", bucket, share, "--wait");
 
@@ -171,6 +177,8 @@ class FreeSourceTest {
         share = Files.createDirectory(folder.resolve("not-granted"));
         write("file");
         offload();
+        assertThat(run("bucket", "offload", folder.resolve("shares"), bucket, "--plan").err()).as("a second share")
+                .contains("prefix");
         String former = receipt;
         assertThat(run("bucket", "free-source", share, bucket, "--yes", "--rehearsal", receipt).err())
                 .containsIgnoringWhitespaces("node folder add --free");
@@ -239,17 +247,20 @@ class FreeSourceTest {
     @Test
     @Tag("slow")
     void cancellingPutsFilesBackWithoutReplacingOrLeavingTheShare() throws Exception {
-        write("a/back", "b/taken", "c/behind-link");
+        write("a/back", "b/taken", "c/behind-link", "d/private");
         offload();
         FreeJobAnswer job = free(ExitCode.DONE, "--grace", "7d");
         Files.writeString(share.resolve("b/taken"), "newer work");
         Path outside = Files.move(share.resolve("c"), folder.resolve("outside"));
         Files.createSymbolicLink(share.resolve("c"), outside);
+        Files.move(share.resolve("d"), share.resolve("renamed"));
+        Files.createDirectory(share.resolve("d"));
 
         succeed("job", "cancel", job.id());
         job = awaitEnd(job);
         assertThat(job.state()).isEqualTo("failed");
-        assertThat(kept(job)).containsOnly(Map.entry("b/taken", "stranded"), Map.entry("c/behind-link", "stranded"));
+        assertThat(kept(job)).containsOnly(Map.entry("b/taken", "stranded"), Map.entry("c/behind-link", "stranded"),
+                Map.entry("d/private", "stranded"));
         assertThat(share.resolve("a").toFile().list()).containsExactly("back");
         assertThat(share.resolve("b/taken")).hasContent("newer work");
         assertThat(outside.toFile().list()).containsExactly(NOTE);
@@ -257,8 +268,9 @@ class FreeSourceTest {
         Files.delete(share.resolve("b/taken"));
         Files.delete(share.resolve("c"));
         Files.move(outside, share.resolve("c"));
+        Files.move(share.resolve("renamed"), share.resolve("d"), StandardCopyOption.ATOMIC_MOVE);
         assertThat(free(ExitCode.DONE, "--grace", "0s", "--exclude", "b").deleted().files())
-                .as("the next job takes over").isEqualTo(2);
+                .as("the next job takes over").isEqualTo(3);
         assertThat(share.resolve("b/taken")).hasBinaryContent(DisasterScenario.content("b/taken"));
     }
 
@@ -293,7 +305,26 @@ class FreeSourceTest {
             assertThat(share.resolve("b/" + NOTE)).exists();
             assertThat(s3.getObjectAsBytes(get -> get.bucket(bucket).key("b/reused").versionId("null")).asByteArray())
                     .isEqualTo(DisasterScenario.content("b/reused"));
+
+            s3.deleteObject(delete -> delete.bucket(bucket).key("b/reused").versionId("null"));
+            FileTrees.delete(share.resolve(ShareNames.QUARANTINE));
+            assertThat(run("bucket", "put-back", bucket, share, "b", "--wait").code()).isEqualTo(ExitCode.PARTLY);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void anExportOntoTheShareKeepsAnAclThatAFolderGotAfterItsOffload() throws Exception {
+        write("team/file");
+        offload();
+        var team = new Xattrs(share.resolve("team"));
+        // This is u::rwx,u:1000:---,g::r-x,m::r-x,o::r-x.
+        team.set(FileAcls.POSIX, Base64.getEncoder().encodeToString(HexFormat.of().parseHex(
+                "0200000001000700ffffffff02000000e803000004000500ffffffff10000500ffffffff20000500ffffffff")));
+        succeed("node", "folder", "add", "--export", share);
+        String report = succeed("bucket", "export", bucket, share, "--wait");
+        assertThat(team.readAll()).containsKey(FileAcls.POSIX);
+        assertThat(report).contains("--overwrite");
     }
 
     private CommandRun run(Object... words) {

@@ -16,7 +16,7 @@ public final class Excludes {
     private final List<Pattern> patterns;
 
     private final Set<Pattern> matched = new HashSet<>();
-    private boolean withoutSnapshots;
+    private boolean excludingSnapshotFolders;
 
     private record Pattern(String given, List<String> segments, boolean anchored) {
         static Pattern of(String given) {
@@ -31,14 +31,14 @@ public final class Excludes {
     }
 
     /** Makes a walk leave out and report the snapshot folders of a NAS, and returns this object. */
-    public Excludes withoutSnapshots() {
-        withoutSnapshots = true;
+    public Excludes excludingSnapshotFolders() {
+        excludingSnapshotFolders = true;
         return this;
     }
 
     /** Returns whether a folder of this name is left out as a snapshot. Any thread may ask. */
     public boolean isSnapshot(String segment) {
-        return withoutSnapshots && ShareNames.isSnapshotFolder(segment);
+        return excludingSnapshotFolders && ShareNames.isSnapshotFolder(segment);
     }
 
     /** A notice for each pattern that has matched no name so far. */

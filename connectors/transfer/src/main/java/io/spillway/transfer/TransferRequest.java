@@ -76,12 +76,15 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
 
     /** Returns the kind of job: import, export or offload. */
     public String kind() {
-        return isExport() ? "export" : offload.isPresent() ? "offload" : "import";
+        if (isExport()) {
+            return putBackPath.isPresent() ? "put-back" : "export";
+        }
+        return offload.isPresent() ? "offload" : "import";
     }
 
     public Excludes newExcludes() {
         Excludes patterns = new Excludes(excludes);
-        return offload.isPresent() && !has(Option.SNAPSHOTS) ? patterns.withoutSnapshots() : patterns;
+        return offload.isPresent() && !has(Option.SNAPSHOTS) ? patterns.excludingSnapshotFolders() : patterns;
     }
 
     /** The direction, and the end that is not the appliance. */

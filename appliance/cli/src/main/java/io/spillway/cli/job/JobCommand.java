@@ -1,6 +1,7 @@
 package io.spillway.cli.job;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -42,7 +43,7 @@ public final class JobCommand extends ConsoleCommand {
     int list(
             @Option(names = "--kind", paramLabel = "KIND",
                     description = "Only audit, backup, batch, cleanup, evacuation, export, free-source, import, move,"
-                            + " offload, policy, recall, refetch, rollback, salvage, survey or"
+                            + " offload, policy, put-back, recall, refetch, rollback, salvage, survey or"
                             + " upkeep.") Optional<String> kind,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, JobCalls.list(kind.map(one -> Map.of("kind", one)).orElse(Map.of())),
@@ -97,7 +98,7 @@ public final class JobCommand extends ConsoleCommand {
     }
 
     private static boolean isTransfer(BackgroundJobAnswer job) {
-        return job.kind().equals("import") || job.kind().equals("offload") || job.kind().equals("export");
+        return List.of("import", "offload", "export", "put-back").contains(job.kind());
     }
 
     @Command(description = "Lists what an import or export has skipped or changed, up to 5,000 names of each kind.",

@@ -107,7 +107,7 @@ public final class TransferText {
             if (report.extra().objects() > 0) {
                 appendRow(text, "extra", report.extra() + ", only in the bucket");
             }
-            if (!job.kind().equals("export") && job.progress().unchanged().objects() > 0) {
+            if (List.of("import", "offload").contains(job.kind()) && job.progress().unchanged().objects() > 0) {
                 text.append(Paragraph.of("Unchanged objects were compared by their metadata; their stored data was not"
                         + " read. If they are tiered, run spillway target audit before you delete the source."));
             }

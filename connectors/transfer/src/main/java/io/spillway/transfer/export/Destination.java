@@ -22,6 +22,7 @@ import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.Xattrs;
 
 /** The folder of an export, and the folders that the export creates in it. Thread-safe. */
@@ -163,7 +164,7 @@ final class Destination {
     private void initialize(Path folder, Optional<ExportedFile> stored, ExportedFile file) throws IOException {
         if (stored.isPresent()) {
             boolean _ = stored.get().setAttributes(folder, /* isNew= */ true);
-            if (!Files.isWritable(folder) || !Files.isExecutable(folder) || !Files.isReadable(folder)) {
+            if (!Posix.mayAccess(folder, Posix.R_OK | Posix.W_OK | Posix.X_OK)) {
                 // The comparison sets the final mode, after the folder is filled.
                 ExportedAttributes.setMode(folder, FileStatus.read(folder).mode() | 0700);
             }

@@ -123,10 +123,7 @@ final class ExportedAttributes {
         if (type != FileStatus.LINK) {
             setXattrs(file, ExportedAttributes::isUserXattr);
             Optional<String> descriptor = knowsAcls || (isNew && fromImport) ? removeAcls(file) : Optional.empty();
-            if (!hasGroup && !FileAcls.select(acls).isEmpty()) {
-                // The ACL's entry for the owning group would apply to another group.
-                mode &= ~077;
-            }
+            mode = hasGroup ? mode : narrowForOtherGroup(mode);
             setMode(file, mode & earlyBits);
             if (hasGroup && !acls.isEmpty() && tryApplyAcls(file, fullMode & earlyBits, mode & earlyBits)) {
                 mode = fullMode;
@@ -144,6 +141,23 @@ final class ExportedAttributes {
         }
         setXattrs(file, this::isTrustedXattr);
         return true;
+    }
+
+    /** The permissions of the file's own group must not pass to the group that the copy has instead. */
+    private int narrowForOtherGroup(int mode) {
+        int common = FileAcls.select(acls).isEmpty() ? mode & (mode >> 3) & 7 : 0;
+        return fromImport ? (mode & ~077) | (common << 3) | common : mode;
+    }
+
+    /** Returns whether a file has an ACL that the object lacks. */
+    boolean hasOtherAcl(Path file) throws IOException {
+        return hasOtherAcl(FileAcls.select(readXattrs(file)));
+    }
+
+    /** Every file on an SMB server has a descriptor, which counts only if one is stored. */
+    private boolean hasOtherAcl(Map<String, String> present) {
+        return knowsAcls && !present.equals(FileAcls.select(acls))
+                && present.keySet().stream().anyMatch(name -> !name.equals(FileAcls.SMB) || acls.containsKey(name));
     }
 
     private boolean isRestricted() {
@@ -230,10 +244,7 @@ final class ExportedAttributes {
         Map<String, String> present = readXattrs(file);
         Map<String, String> presentAcls = FileAcls.select(present);
         boolean hasAcls = presentAcls.equals(FileAcls.select(acls));
-        if (!acls.containsKey(FileAcls.SMB)) {
-            presentAcls.remove(FileAcls.SMB);
-        }
-        if (knowsAcls && !hasAcls && !presentAcls.isEmpty()) {
+        if (hasOtherAcl(presentAcls)) {
             return Optional.of("ACL");
         }
         if (xattrs.entrySet().stream().anyMatch(xattr -> (isUserXattr(xattr.getKey()) || isTrustedXattr(xattr.getKey()))
@@ -241,8 +252,8 @@ final class ExportedAttributes {
             return Optional.of("extended attributes");
         }
         int expected = hasAcls ? fullMode : narrowMode;
-        if (!hasAcls && !FileAcls.select(acls).isEmpty() && !metadata.gid().equals(Optional.of(status.gid()))) {
-            expected &= ~077;
+        if ((!hasAcls || FileAcls.select(acls).isEmpty()) && metadata.gid().orElse(status.gid()) != status.gid()) {
+            expected = narrowForOtherGroup(expected);
         }
         int compared = trusted && hasOwner(status) ? 07777 : PERMISSION_BITS;
         return type == FileStatus.LINK || metadata.mode().isEmpty() || ((status.mode() ^ expected) & compared) == 0

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectReader.VersionListing;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.pace.Throttle;
@@ -30,13 +31,14 @@ import io.spillway.transfer.free.Quarantine;
  * Compares the notes of a share with the bucket after a put-back. The bucket alone cannot tell that a freed file is
  * missing, since a client or a rule may have deleted or replaced its object.
  */
-record NoteComparison(Bucket bucket, Quarantine quarantine, Excludes excludes, Tally tally) {
+record NoteComparison(Bucket bucket, Path root, Excludes excludes, Tally tally) {
     /** A report lists no more names of one kind. */
     private static final int MAX_LISTED = 5000;
+    private static final int MAX_VERSIONS = 1000;
     private static final int MAX_MISSING_PER_FOLDER = 100_000;
 
     /** @param path a file or folder relative to the root; empty for the whole share */
-    void compare(Path root, String path, Set<Path> own, Throttle throttle) throws IOException, ObjectStoreException {
+    void compare(String path, Set<Path> own, Throttle throttle) throws IOException, ObjectStoreException {
         Path start = FileNames.path(FileNames.text(root) + "/" + path);
         if (!Files.isDirectory(start, LinkOption.NOFOLLOW_LINKS)) {
             compareFolder(path.substring(0, path.lastIndexOf('/') + 1), path::equals);
@@ -44,7 +46,7 @@ record NoteComparison(Bucket bucket, Quarantine quarantine, Excludes excludes, T
         }
         String top = path.isEmpty() || path.endsWith("/") ? path : path + "/";
         compareFolder(top, _ -> true);
-        var walk = new FolderWalk(start, "", new Excludes(List.of()).withoutSnapshots(), own, FolderWalk.BATCH);
+        var walk = new FolderWalk(start, "", new Excludes(List.of()).excludingSnapshotFolders(), own, FolderWalk.BATCH);
         for (Optional<FolderWalk.Entry> entry = walk.next(); entry.isPresent(); entry = walk.next()) {
             throttle.throwIfStopped();
             if (entry.get() instanceof FolderWalk.Entry.Found found && found.status().type() == FileStatus.FOLDER) {
@@ -55,7 +57,7 @@ record NoteComparison(Bucket bucket, Quarantine quarantine, Excludes excludes, T
 
     private void compareFolder(String folder, Predicate<String> wanted) throws ObjectStoreException {
         try {
-            for (FreedFile file : quarantine.findMissing(folder, MAX_MISSING_PER_FOLDER)) {
+            for (FreedFile file : Quarantine.findMissing(root, folder, MAX_MISSING_PER_FOLDER)) {
                 String name = folder + file.name();
                 if (wanted.test(name) && !excludes.matches(name)) {
                     compareFile(name, file);
@@ -71,10 +73,24 @@ record NoteComparison(Bucket bucket, Quarantine quarantine, Excludes excludes, T
         Optional<ObjectStat> object = key.isPresent() ? bucket.current(key.get()) : Optional.empty();
         if (object.isEmpty()) {
             report(Kind.NOT_IN_BUCKET, name, "modified " + file.modified());
-        } else if (FileMetadata.time(object.get().attributes().metadata(), "mtime").filter(file::wasModifiedAt)
-                .isEmpty()) {
-            report(Kind.SUPERSEDED, name, "modified " + file.modified());
+        } else if (!isCopyOf(file, object.get())) {
+            report(hasOlderCopy(key.orElseThrow(), file) ? Kind.SUPERSEDED : Kind.NOT_IN_BUCKET, name,
+                    "modified " + file.modified());
         }
+    }
+
+    private boolean hasOlderCopy(ObjectKey key, FreedFile file) throws ObjectStoreException {
+        for (VersionListing.Entry entry : bucket.versions(key, MAX_VERSIONS)) {
+            if (entry instanceof VersionListing.Version version
+                    && bucket.find(version.stat().ref()).filter(object -> isCopyOf(file, object)).isPresent()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isCopyOf(FreedFile file, ObjectStat object) {
+        return FileMetadata.time(object.attributes().metadata(), "mtime").filter(file::wasModifiedAt).isPresent();
     }
 
     private void report(Kind kind, String name, String detail) {

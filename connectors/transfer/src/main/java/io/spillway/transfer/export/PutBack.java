@@ -42,7 +42,8 @@ final class PutBack {
     void requireNonEmptyShare() throws TransferException {
         try (Stream<Path> entries = Files.list(root)) {
             if (entries.findAny().isEmpty()) {
-                throw new TransferException.Refused(FileNames.text(root) + " is empty; mount the share, or fill a new one with spillway bucket export");
+                throw new TransferException.Refused(FileNames.text(root)
+                        + " is empty; mount the share, or fill a new one with spillway bucket export");
             }
         } catch (IOException e) {
             throw new TransferException.Refused(FileNames.text(root) + " cannot be read: " + Posix.reason(e));

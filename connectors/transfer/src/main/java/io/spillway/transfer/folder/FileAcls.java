@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -60,6 +61,13 @@ public final class FileAcls {
             };
         }
         return narrowed;
+    }
+
+    /** Returns whether a POSIX ACL lets somebody enter a folder without listing it. */
+    public static boolean allowsSearchOnly(Map<String, String> xattrs) {
+        ByteBuffer acl = decode(xattrs.getOrDefault(POSIX, "")).order(ByteOrder.LITTLE_ENDIAN);
+        return IntStream.iterate(4, entry -> entry + 8 <= acl.limit(), entry -> entry + 8)
+                .anyMatch(entry -> (acl.getShort(entry + 2) & (Posix.R_OK | Posix.X_OK)) == Posix.X_OK);
     }
 
     /** The mode's group bits hold the mask. Without its entry, a named user would fall into the group or the others. */

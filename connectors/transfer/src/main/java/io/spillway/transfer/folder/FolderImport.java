@@ -147,10 +147,10 @@ public final class FolderImport implements Transfer {
 
     @Override
     public Items itemsToCopy(String after, Excludes excludes, Tally plan) throws TransferException {
-        return withPacks(items(after, excludes), after, plan);
+        return withPackUploadsAhead(items(after, excludes), after, plan);
     }
 
-    public Items withPacks(Items batches, String after, Tally plan) {
+    public Items withPackUploadsAhead(Items batches, String after, Tally plan) {
         return direct.findMoves(plan).isEmpty() ? batches : new PacksAhead(batches, after, direct, plan);
     }
 

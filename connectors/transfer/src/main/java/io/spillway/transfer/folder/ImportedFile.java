@@ -1,7 +1,6 @@
 package io.spillway.transfer.folder;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -134,7 +133,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         FileStatus file = entry.status();
         // The access check costs a round trip. If an ACL denies what the mode allows, the copy reports it.
         if (file.type() == FileStatus.FILE && (file.mode() & READ_BY_ALL) != READ_BY_ALL
-                && !Files.isReadable(entry.path())) {
+                && !Posix.mayAccess(entry.path(), Posix.R_OK)) {
             tally.report(Kind.UNREADABLE, name(), "Permission denied");
             return;
         }

@@ -26,11 +26,15 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
  * link targets as bytes, renaming without replacing, and exact times before 1970.
  */
 public final class Posix {
+    public static final int R_OK = 4;
+    public static final int W_OK = 2;
+    public static final int X_OK = 1;
     /** These values are the same on x86-64 and AArch64. */
     private static final int O_NONBLOCK = 0x800;
     private static final int O_NOATIME = 0x40000;
     private static final int O_CLOEXEC = 0x80000;
     private static final int AT_FDCWD = -100;
+    private static final int AT_EACCESS = 0x200;
     private static final int AT_SYMLINK_NOFOLLOW = 0x100;
     private static final int EPERM = 1;
     private static final int UTIME_OMIT = (1 << 30) - 2;
@@ -65,7 +69,21 @@ public final class Posix {
     private static final MethodHandle FCHOWNAT = function("fchownat",
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, JAVA_INT));
 
+    private static final MethodHandle FACCESSAT = function("faccessat",
+            FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
+
     private Posix() {}
+
+    /** Tests the bits of {@code rwx}. Unlike {@code Files.isWritable}, it counts the capabilities of the process. */
+    public static boolean mayAccess(Path file, int permissions) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment name = string(arena, FileNames.bytes(file));
+            return call(arena, file,
+                    state -> (int) FACCESSAT.invokeExact(state, AT_FDCWD, name, permissions, AT_EACCESS)) == 0;
+        } catch (IOException _) {
+            return false;
+        }
+    }
 
     /**
      * Opens a file for reading. Only its owner and root may keep its access time; for others the mount options decide.

@@ -19,7 +19,9 @@ import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Xattrs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -56,8 +58,10 @@ record FolderNote(Descriptor folder, int owner) {
                 text.insert(0, HEADING);
                 // The note must not show names to users who may enter the folder but not list it.
                 int mode = folder.status().mode();
+                boolean hidesNames = (mode & ~(mode >> 2) & GROUP_AND_OTHER_SEARCH) != 0
+                        || FileAcls.allowsSearchOnly(new Xattrs(folder.handle()).readAll());
                 Files.setAttribute(note.handle(), "unix:mode",
-                        (mode & ~(mode >> 2) & GROUP_AND_OTHER_SEARCH) == 0 ? 0644 : 0600);
+                        hidesNames ? 0600 : 0644);
             }
             Files.writeString(note.handle(), text, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
         }
@@ -69,6 +73,14 @@ record FolderNote(Descriptor folder, int owner) {
         return name.codePoints().mapToObj(point -> point == '%' || Character.isISOControl(point)
                 ? URLEncoder.encode(Character.toString(point), UTF_8)
                 : Character.toString(point)).collect(Collectors.joining());
+    }
+
+    /** Fails unless the folder has the service's note, which another folder that has taken its name lacks. */
+    void requirePresent() throws IOException {
+        if (!folder.has(ShareNames.NOTE)) {
+            throw new IOException("its folder has no note, and may be another one with other permissions");
+        }
+        open().close();
     }
 
     private Descriptor open() throws IOException {

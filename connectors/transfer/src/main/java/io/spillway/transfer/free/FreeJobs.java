@@ -104,7 +104,7 @@ public final class FreeJobs extends JobRunner<FreeJob> {
 
     /** Returns whether files were or are being removed from a share because this bucket holds them. */
     public boolean dependsOn(ContainerName bucket) {
-        return freed.list().stream().anyMatch(row -> row.bucket().equals(bucket) && row.freed().objects() > 0)
+        return freed.list().stream().anyMatch(row -> row.bucket().equals(bucket))
                 || list().stream().anyMatch(job -> job.request().bucket().equals(bucket) && !job.state().isOver()
                         && !job.request().listOnly() && job.progress().phase() != Phase.PLAN);
     }

@@ -176,7 +176,7 @@ final class FreeRun {
     }
 
     private Excludes excludes() {
-        return new Excludes(request.excludes()).withoutSnapshots();
+        return new Excludes(request.excludes()).excludingSnapshotFolders();
     }
 
     private FileWindows walk(Share share, Excludes excludes) throws IOException {
@@ -225,6 +225,10 @@ final class FreeRun {
 
     private List<String> describePlan(Share share) throws ObjectStoreException {
         List<String> notices = new ArrayList<>();
+        if (share.isLocal() && !share.service().seesAllAttributes()) {
+            notices.add(
+                    "The service lacks CAP_SYS_ADMIN, so it cannot see extended attributes named trusted.*. They are lost with any file that has them.");
+        }
         if (!share.isLocal()) {
             notices.add("On " + share.fileSystem() + ", open files cannot be seen. A file that is written during the"
                     + " grace period returns to its folder. The server's snapshots hold the space until they expire."
@@ -316,6 +320,9 @@ final class FreeRun {
         FileWindows windows = FileWindows.ofQuarantine(own, progress().cursor(), run.throttle());
         for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
             check.checkAll(files);
+            if (files.stream().anyMatch(CheckedFile::isSafe)) {
+                enableVersioning();
+            }
             forEachSafeFolder(files, (folder, members) -> Quarantine.delete(own, folder, members, share));
             Amount deleted = FileWindows.sum(CheckedFile.stillSafe(files));
             save(progressAfter(files, files.stream().filter(file -> !file.isSafe()).toList())
@@ -352,7 +359,7 @@ final class FreeRun {
             for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
                 for (CheckedFile file : files) {
                     try {
-                        boolean _ = quarantine.takeBack(job, file.name());
+                        quarantine.returnToItsFolder(job, file.name());
                     } catch (IOException e) {
                         file.keep(Outcome.STRANDED, Posix.reason(e));
                     }

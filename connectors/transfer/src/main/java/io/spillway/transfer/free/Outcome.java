@@ -17,8 +17,8 @@ public enum Outcome {
     NOT_REHEARSED("waiting for a restore to be rehearsed with the current recovery key; run spillway backup restore"
             + " --rehearse, and pass its receipt with --rehearsal"),
     DAMAGED("missing or damaged in the target; audit the target, and offload them again"),
-    FAILED("unreadable, or not allowed to be moved or deleted"),
-    STRANDED("left in " + ShareNames.QUARANTINE + ", because their name is taken or their folder is gone; they may"
+    FAILED("unreadable, or beyond the permissions of the service"),
+    STRANDED("left in " + ShareNames.QUARANTINE + ", because their name is taken or their folder has changed; they may"
             + " hold the only copy of a change, so move them out by hand");
 
     private final String description;

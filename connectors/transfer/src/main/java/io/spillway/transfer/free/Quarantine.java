@@ -92,11 +92,11 @@ public final class Quarantine implements Closeable {
             var note = new FolderNote(from, jobs.status().uid());
             // The note comes first, so that no crash leaves a file missing without an explanation.
             try {
-note.append(job.request(), folder, files, now);
-} catch (IOException e) {
-removeOutdatedNote(folder);
-throw e;
-}
+                note.append(job.request(), folder, files, now);
+            } catch (IOException e) {
+                removeOutdatedNote(folder);
+                throw e;
+            }
             for (CheckedFile file : files) {
                 try {
                     if (file.confirmUnused(from, origin)) {
@@ -155,14 +155,19 @@ throw e;
      */
     public boolean takeBack(String name) throws IOException {
         for (String job : listJobs()) {
-            if (takeBack(job, name)) {
+            if (takeBack(job, name, /* needsNote= */ false)) {
                 return true;
             }
         }
         return false;
     }
 
-    boolean takeBack(String job, String name) throws IOException {
+    /** Moves a file back without an operator's order, and so only into the folder that it came from. */
+    void returnToItsFolder(String job, String name) throws IOException {
+        boolean _ = takeBack(job, name, /* needsNote= */ true);
+    }
+
+    private boolean takeBack(String job, String name, boolean needsNote) throws IOException {
         String folder = CheckedFile.folderOf(name);
         String fileName = name.substring(folder.length());
         Descriptor from;
@@ -177,6 +182,9 @@ throw e;
             }
             try (Descriptor to = share.openFolder(folder)) {
                 to.requireInPlace();
+                if (needsNote) {
+                    new FolderNote(to, jobs.status().uid()).requirePresent();
+                }
                 from.moveWithoutReplacing(fileName, to);
                 to.sync();
                 return true;
@@ -185,9 +193,13 @@ throw e;
     }
 
     /** Returns the first files that the note of a folder, given relative to the root, lists and that are not back. */
-    public List<FreedFile> findMissing(String folder, int limit) throws IOException {
-        try (Descriptor opened = share.openFolder(folder)) {
-            return new FolderNote(opened, jobs.status().uid()).findMissing(limit);
+    public static List<FreedFile> findMissing(Path root, String folder, int limit) throws IOException {
+        try (Descriptor share = Descriptor.openRoot(root); Descriptor opened = share.openFolder(folder)) {
+            // An operator may have removed the empty quarantine.
+            FileStatus owned = share.has(ShareNames.QUARANTINE)
+                    ? FileStatus.of(share.child(ShareNames.QUARANTINE))
+                    : FileStatus.read(Path.of("/proc/self"));
+            return new FolderNote(opened, owned.uid()).findMissing(limit);
         } catch (NoSuchFileException _) {
             return List.of();
         }

@@ -1,7 +1,6 @@
 package io.spillway.transfer.free;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -114,6 +113,13 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
             } else if (file.confirmUnused(folder, share)) {
                 FileAttributes.findUnkept(folder.child(file.fileName()), file.status(), file.object())
                         .ifPresent(attribute -> file.keep(Outcome.CHANGED, attribute));
+                if (share.isLocal()) {
+                    share.service()
+                            .findUnrestorable(file.status().uid(),
+                                    FileAttributes.storedIn(file.object()).orElse(FileAttributes.PLAIN).xattrs()
+                                            .keySet())
+                            .ifPresent(why -> file.keep(Outcome.FAILED, why));
+                }
                 if (!isInQuarantine() && wasReadRecently(file.status(), file.object())) {
                     file.keep(Outcome.RECENTLY_READ,
                             file.status().accessed().truncatedTo(ChronoUnit.SECONDS).toString());
@@ -124,7 +130,7 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
         }
     }
 
-    private boolean wasReadRecently(FileStatus file, ObjectStat object) throws IOException {
+    private boolean wasReadRecently(FileStatus file, ObjectStat object) {
         Instant read = file.accessed();
         if (job.request().idle().isZero() || read.isBefore(job.begun().minus(job.request().idle()))
                 || FileMetadata.time(object.attributes().metadata(), "atime").filter(read::isAfter).isEmpty()) {
@@ -133,7 +139,7 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
         // Only root and the owner read a file without changing its access time, and a server may ignore even them.
         Instant copied = object.version().writtenAt();
         boolean copyLeavesTrace = !share.isLocal()
-                || !List.of(0, file.uid()).contains(FileStatus.read(Path.of("/proc/self")).uid());
+                || !List.of(0, file.uid()).contains(share.service().uid());
         return !copyLeavesTrace || file.changed().isAfter(copied) || read.isAfter(copied.plus(OWN_READ_WINDOW));
     }
 }

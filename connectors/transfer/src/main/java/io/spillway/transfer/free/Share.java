@@ -5,14 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 
-/** The root of a share, and the type of its file system. */
-record Share(Path root, String fileSystem) {
+/** The root of a share, the type of its file system, and what the service may do there. */
+record Share(Path root, String fileSystem, Privileges service) {
     /** On any other file system, a file may be open on another machine, which this kernel does not know. */
     private static final Set<String> LOCAL = Set.of("ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "tmpfs",
             "overlay");
 
     static Share at(Path root) throws IOException {
-        return new Share(root, Files.getFileStore(root).type());
+        return new Share(root, Files.getFileStore(root).type(), Privileges.ofThisProcess());
     }
 
     boolean isLocal() {

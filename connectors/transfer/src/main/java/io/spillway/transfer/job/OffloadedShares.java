@@ -74,10 +74,18 @@ public final class OffloadedShares {
             throw new TransferException.Refused(
                     "the limit is " + MAX_SHARES + " offloaded shares; remove one with spillway bucket source remove");
         }
-        return jobs.plan(withTerms(request, every, /* scheduled= */ false), Map.of(), rate);
+        for (OffloadedShare other : list()) {
+            TransferRequest known = other.last().request();
+            if (known.destination().equals(request.destination()) && !known.source().equals(request.source())) {
+                throw new TransferException.Refused(request.destination() + " holds the files of " + known.source()
+                        + ", which files of the same paths would replace; choose another prefix. If this is the same"
+                        + " share at a new path, first run: spillway bucket source remove " + other.id());
+            }
+        }
+        return jobs.plan(withPolicyAndMounts(request, every, /* scheduled= */ false), Map.of(), rate);
     }
 
-    private TransferRequest withTerms(TransferRequest request, Optional<Duration> every, boolean scheduled)
+    private TransferRequest withPolicyAndMounts(TransferRequest request, Optional<Duration> every, boolean scheduled)
             throws TransferException, ObjectStoreException {
         PolicyVersion policy = transfers.tiering().governingPolicies(request.account(), request.bucket()).stream()
                 .filter(version -> !version.policy().name().startsWith(Policy.LIFECYCLE_PREFIX)).findFirst()
@@ -108,8 +116,9 @@ public final class OffloadedShares {
 
     /** Fails if a file system is missing that was mounted at, above or below this path during an offload. */
     public void requireMounted(String path, Excludes excludes) throws TransferException {
-        Mounts.require(Mounts.of(path, excludes, list().stream().flatMap(share -> share.last().request().offload().stream())
-                .flatMap(terms -> terms.mounts().stream()).toList()));
+        Mounts.require(
+                Mounts.of(path, excludes, list().stream().flatMap(share -> share.last().request().offload().stream())
+                        .flatMap(terms -> terms.mounts().stream()).toList()));
     }
 
     /** Ends a share's schedule. A running offload continues. */
@@ -157,7 +166,7 @@ public final class OffloadedShares {
                         && job.state() != JobState.READY)) {
             // From here on, the share's own alarm reports the last job's failure.
             jobs.alarm(share.last().id(), Optional.empty());
-            record(jobs.plan(withTerms(request, Optional.empty(), /* scheduled= */ true), Map.of(),
+            record(jobs.plan(withPolicyAndMounts(request, Optional.empty(), /* scheduled= */ true), Map.of(),
                     share.last().rate()), /* starts= */ true);
         }
         if (share.last().state().isOver()) {

@@ -54,15 +54,16 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
     /** The clock of a NAS may be behind ours by this much. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofDays(1);
 
-    private TransferRequest.Offload terms() {
+    private TransferRequest.Offload offloadSettings() {
         return request.offload().orElseThrow();
     }
 
     private PolicyVersion policy() throws TransferException {
         return policies.stream().findFirst()
-                .filter(now -> now.policy().name().equals(terms().policy()) && now.number() == terms().version())
+                .filter(now -> now.policy().name().equals(offloadSettings().policy())
+                        && now.number() == offloadSettings().version())
                 .orElseThrow(() -> new TransferException.Refused(
-                        "version " + terms().version() + " of policy " + terms().policy()
+                        "version " + offloadSettings().version() + " of policy " + offloadSettings().policy()
                                 + " no longer governs bucket " + request.bucket()
                                 + "; repeat the command, which copies only what is missing"));
     }
@@ -71,7 +72,7 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
     public List<Notice> check() throws TransferException, ObjectStoreException {
         requireMounted();
         requireNoRetention();
-        if (terms().scheduled() && !bucket.exists()) {
+        if (offloadSettings().scheduled() && !bucket.exists()) {
             throw new TransferException.Refused("bucket " + request.bucket()
                     + " was deleted; end the schedule with spillway bucket source remove");
         }
@@ -147,7 +148,7 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
         Optional<Entry> entry = walk.next();
         if (!(entry.orElse(null) instanceof Entry.Found found)
                 || (found.status().type() == FileStatus.FOLDER
-                        && terms().mounts().contains(FileNames.text(found.path())))) {
+                        && offloadSettings().mounts().contains(FileNames.text(found.path())))) {
             requireMounted();
         }
         return entry;
@@ -161,7 +162,8 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
     @Override
     public Items itemsToCopy(String after, Excludes excludes, Tally plan)
             throws TransferException, ObjectStoreException {
-        return copier.withPacks(copier.inBatches(new SelectedItems(after, excludes, /* copying= */ true)), after, plan);
+        return copier.withPackUploadsAhead(copier.inBatches(new SelectedItems(after, excludes, /* copying= */ true)),
+                after, plan);
     }
 
     /** A parent folder is listed after files that the walk found later, so a resumed plan would count those twice. */
@@ -223,7 +225,8 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
             String name = found.name();
             FileStatus file = selection.beforeOwnReads(name, found.status());
             Optional<Effect> effect = rules.effectOf(name, file);
-            Optional<Effect> move = effect.filter(it -> !it.expires() && it.policy().equals(terms().policy()));
+            Optional<Effect> move = effect
+                    .filter(it -> !it.expires() && it.policy().equals(offloadSettings().policy()));
             if (move.isEmpty()) {
                 move = findOwnCopy(name, file);
             }

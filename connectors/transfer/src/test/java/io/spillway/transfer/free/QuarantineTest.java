@@ -11,8 +11,11 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.AccountName;
@@ -20,7 +23,9 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.TransferRequest;
+import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Xattrs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,9 +138,27 @@ class QuarantineTest {
     }
 
     @Test
+    void theNoteIsPrivateIfAnAclLetsSomebodyEnterButNotList() throws IOException {
+        // This is u::rwx,u:1000:--x,g::r-x,m::r-x,o::---.
+        new Xattrs(root.resolve("a")).set(FileAcls.POSIX, Base64.getEncoder().encodeToString(HexFormat.of().parseHex(
+                "0200000001000700ffffffff02000100e803000004000500ffffffff10000500ffffffff20000000ffffffff")));
+        moveIn();
+        assertThat(FileStatus.of(root.resolve("a/" + ShareNames.NOTE)).mode() & 0777).isEqualTo(0600);
+    }
+
+    @Test
     void aQuarantineThatOthersCanEnterIsRefused() throws IOException {
         Files.setAttribute(root.resolve(ShareNames.QUARANTINE), "unix:mode", 0755);
         assertThatThrownBy(() -> Quarantine.find(root)).hasMessageContaining("mode 700");
+    }
+
+    @Test
+    void aServiceMustBeAbleToPutBackWhatItRemoves() {
+        assertThat(new Privileges(100, 0).findUnrestorable(100, Set.of("user.note", FileAcls.POSIX))).isEmpty();
+        assertThat(new Privileges(100, 0).findUnrestorable(101, Set.of())).get().asString().contains("CAP_CHOWN");
+        assertThat(new Privileges(100, 1).findUnrestorable(101, Set.of("security.NTACL"))).get().asString()
+                .contains("NTACL");
+        assertThat(new Privileges(0, -1).findUnrestorable(101, Set.of("security.NTACL"))).isEmpty();
     }
 
     @Test

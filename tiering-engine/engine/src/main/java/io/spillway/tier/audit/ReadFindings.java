@@ -41,9 +41,9 @@ record ReadFindings(AuditPorts ports) {
         try {
             Optional<Held> found = ports.objects().findByVersion(bucket, version)
                     .filter(held -> held.object().key().equals(copy.key()));
-if (found.isPresent()) {
-store(bucket, found.get(), audited);
-}
+            if (found.isPresent()) {
+                store(bucket, found.get(), audited);
+            }
         } catch (ObjectStoreException | RuntimeException e) {
             // The reader must get the corruption as its error, and not this failure.
             LOG.warn("Pack {} in target {} is corrupt, and the finding could not be stored; the next read or audit"
@@ -51,21 +51,21 @@ store(bucket, found.get(), audited);
         }
     }
 
-void store(ContainerRef bucket, Held pack, List<String> audited) throws ObjectStoreException {
-            Proof last = pack.proof();
-            boolean isNew = last.doubt().filter(doubt -> doubt.cause() == Cause.ALTERED).isEmpty();
-            if (isNew) {
-                var doubt = new Doubt(Cause.ALTERED, ports.time().instant());
-                ports.objects().saveVerifications(bucket, List.of(
-                        new Note(pack.id(), pack.object().key(),
-                                new Proof(last.grade(), last.at(), Optional.of(doubt)))));
+    void store(ContainerRef bucket, Held pack, List<String> audited) throws ObjectStoreException {
+        Proof last = pack.proof();
+        boolean isNew = last.doubt().filter(doubt -> doubt.cause() == Cause.ALTERED).isEmpty();
+        if (isNew) {
+            var doubt = new Doubt(Cause.ALTERED, ports.time().instant());
+            ports.objects().saveVerifications(bucket, List.of(
+                    new Note(pack.id(), pack.object().key(),
+                            new Proof(last.grade(), last.at(), Optional.of(doubt)))));
+        }
+        for (String target : audited) {
+            if (isNew || !markersOf(target).contains(bucket.toString())) {
+                markersOf(target).put(bucket.toString(), ports.time().instant().toString());
             }
-            for (String target : audited) {
-                if (isNew || !markersOf(target).contains(bucket.toString())) {
-                    markersOf(target).put(bucket.toString(), ports.time().instant().toString());
-                }
-            }
-}
+        }
+    }
 
     /** Returns the markers of all targets. The result changes with each new finding. */
     Map<String, String> markers() {

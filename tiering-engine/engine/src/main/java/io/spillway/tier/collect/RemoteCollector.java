@@ -380,11 +380,11 @@ public final class RemoteCollector {
             case LocalChunks _,ExpiredVersions _ ->
                 throw new IllegalArgumentException("local garbage is collected by the cluster");
             case RemoteBytes bytes -> tryRemove(bytes.remote().target(), bytes.remote().fingerprint(),
-                    target -> removalFor(target, pass).removeObject(container, bytes.remote()));
+                    target -> newRemoteRemoval(target, pass).removeObject(container, bytes.remote()));
             case DeadBytes dead -> tryRemove(dead.remote().target(), dead.remote().fingerprint(),
                     target -> rewrites.rewrite(target, container, dead.remote()));
             case RemoteAttempt attempt -> tryRemove(attempt.target(), attempt.fingerprint(),
-                    target -> removalFor(target, pass).removeAttempt(attempt));
+                    target -> newRemoteRemoval(target, pass).removeAttempt(attempt));
         };
         Instant now = now();
         Optional<GarbageNote> later = switch (note) {
@@ -453,7 +453,7 @@ public final class RemoteCollector {
         }
     }
 
-    private RemoteRemoval removalFor(Target target, Pass pass) {
+    private RemoteRemoval newRemoteRemoval(Target target, Pass pass) {
         return pass.removals.computeIfAbsent(target.store(),
                 _ -> new RemoteRemoval(target, failpoints, now().minus(settings.longestUpload())));
     }

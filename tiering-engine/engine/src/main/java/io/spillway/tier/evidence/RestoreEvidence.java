@@ -32,24 +32,25 @@ public final class RestoreEvidence {
     private static final int PARALLEL_CHECKS = 16;
     /** Only neighbouring keys share packs, so a small cache saves nearly all repeated checks. */
     private static final int MAX_CACHED_PACKS = 10_000;
+    private static final Duration MAX_COMMIT_DELAY = Duration.ofHours(1);
     private static final Duration PACK_CHECK_LIFETIME = Duration.ofMinutes(1);
 
     private final PackEvidence packs;
     private final BackupMaker backups;
     private final BackupCheck check;
-private final CorruptionListener listener;
+    private final CorruptionListener listener;
     /** Holds, for each target, when the backup began that this pass relies on. */
     private final Map<String, Instant> backedUp = new HashMap<>();
     private final Cache<RemoteObject, Boolean> confirmedPacks = Caffeine.newBuilder().maximumSize(MAX_CACHED_PACKS)
             .expireAfterWrite(PACK_CHECK_LIFETIME).executor(Runnable::run).build();
 
     /** Stores a finding, which raises the audit's alarm. */
-public interface CorruptionListener {
-void onCorruptPack(ContainerRef bucket, Held pack) throws ObjectStoreException;
-}
+    public interface CorruptionListener {
+        void onCorruptPack(ContainerRef bucket, Held pack) throws ObjectStoreException;
+    }
 
-public RestoreEvidence(PackEvidence packs, BackupMaker backups, BackupCheck check, CorruptionListener listener) {
-this.listener = listener;
+    public RestoreEvidence(PackEvidence packs, BackupMaker backups, BackupCheck check, CorruptionListener listener) {
+        this.listener = listener;
         this.packs = packs;
         this.backups = backups;
         this.check = check;
@@ -82,8 +83,8 @@ this.listener = listener;
                         throw cause;
                     }
                     if (damaged.put(failure.getKey(), String.valueOf(cause.getMessage())) == null) {
-reportDamage(bucket, target, failure.getKey(), cause);
-}
+                        reportDamage(bucket, target, failure.getKey(), cause);
+                    }
                 }
             } catch (CloudException e) {
                 throw new IOException("target " + target.name() + " fails: " + e.getMessage(), e);
@@ -93,17 +94,18 @@ reportDamage(bucket, target, failure.getKey(), cause);
     }
 
     /** Only an audit can tell which mirror of a pair is at fault, and what else is missing. */
-private void reportDamage(ContainerRef bucket, Target target, Held pack, CloudException cause) throws ObjectStoreException {
-if (cause instanceof CloudException.Corrupt && target.members().size() == 1) {
-listener.onCorruptPack(bucket, pack);
-} else {
-for (Target member : target.members()) {
-check.markPacksSuspect(member.name());
-}
-}
-}
+    private void reportDamage(ContainerRef bucket, Target target, Held pack, CloudException cause)
+            throws ObjectStoreException {
+        if (cause instanceof CloudException.Corrupt && target.members().size() == 1) {
+            listener.onCorruptPack(bucket, pack);
+        } else {
+            for (Target member : target.members()) {
+                check.markPacksSuspect(member.name());
+            }
+        }
+    }
 
-private void requireBackup(ContainerRef bucket, Target target, List<Held> needed)
+    private void requireBackup(ContainerRef bucket, Target target, List<Held> needed)
             throws CloudException, IOException, ObjectStoreException {
         Instant now = packs.clock().instant();
         Instant last = backedUp.get(target.name());
@@ -115,6 +117,9 @@ private void requireBackup(ContainerRef bucket, Target target, List<Held> needed
                 check.verifyBucket(member, bucket);
             }
             backedUp.put(target.name(), now);
+        } else if (needed.stream().anyMatch(pack -> pack.first().at().isAfter(last.minus(MAX_COMMIT_DELAY)))) {
+            // This pack may have been committed after the backup. An unchanged bucket is not sent again.
+            var _ = backups.backUp(bucket, target);
         }
         for (Target member : target.members()) {
             BackupCheck.Verdict verdict = check.verdict(member);

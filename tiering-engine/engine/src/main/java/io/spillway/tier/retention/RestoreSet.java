@@ -32,7 +32,7 @@ final class RestoreSet {
     private final TargetLocks locks;
     private final BackupMaker backups;
     private final InstantSource clock;
-    private Instant until = Instant.MIN;
+    private Instant lockedUntil = Instant.MIN;
     /** The change sequence that a locked backup must still cover; empty if the last one covers all locked packs. */
     private OptionalLong requiredSequence = OptionalLong.empty();
     private boolean backupsDue;
@@ -49,7 +49,7 @@ final class RestoreSet {
 
     /** Notes the retention of a locked pack. */
     synchronized void extendRetention(Instant retention) {
-        until = retention.isAfter(until) ? retention : until;
+        lockedUntil = retention.isAfter(lockedUntil) ? retention : lockedUntil;
     }
 
     /** Records that packs were locked, which a backup must cover up to this change sequence. */
@@ -61,7 +61,7 @@ final class RestoreSet {
 
     /** A new recovery key replaces the copies of the keys, without any change of the bucket. */
     synchronized void recheckKeys() {
-        keysDue = until.isAfter(clock.instant());
+        keysDue = lockedUntil.isAfter(clock.instant());
     }
 
     /**
@@ -77,7 +77,7 @@ final class RestoreSet {
             List<ExactRef> keys = new ArrayList<>(target.keys().wrappedKeysFor(account));
             target.versions(TargetOwnership.MARKER).stream().findFirst().ifPresent(keys::add);
             for (ExactRef key : keys) {
-                Outcome _ = locks.lock(target, key, until);
+                Outcome _ = locks.lock(target, key, lockedUntil);
             }
             keysDue = false;
         }
@@ -104,10 +104,10 @@ final class RestoreSet {
                     .chain(parent.get());
             whole = !chain.isEmpty();
             for (StoredBackups.Entry link : chain) {
-                whole &= locks.lock(target, link.ref(), until) != Outcome.GONE;
+                whole &= locks.lock(target, link.ref(), lockedUntil) != Outcome.GONE;
             }
         }
-        return whole && locks.lock(target, backup, until) != Outcome.GONE;
+        return whole && locks.lock(target, backup, lockedUntil) != Outcome.GONE;
     }
 
     /** A backup that is in the target already may be older than the bucket or its account, so the set makes its own. */
@@ -117,7 +117,7 @@ final class RestoreSet {
             namespace = Optional.of(new NamespaceBackup(target.exactRef(backups.backUpNamespace(target).object()),
                     now));
         }
-        if (locks.lock(target, namespace.orElseThrow().ref(), until) == Outcome.GONE) {
+        if (locks.lock(target, namespace.orElseThrow().ref(), lockedUntil) == Outcome.GONE) {
             namespace = Optional.empty();
         }
         return namespace.isPresent();

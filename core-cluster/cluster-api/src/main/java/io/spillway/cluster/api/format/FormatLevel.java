@@ -17,7 +17,8 @@ public enum FormatLevel {
      * Timelines that reveal a clone or a revert, and a history in commit order and at both sites, with notes on waves,
      * wrong clocks and destroyed versions. Imports and recalls commit in batches, imports write straight into packs,
      * and open intents have an index. Attributes are compact, backups are compressed, and each bucket keeps the sums of
-     * its moves and packs. Offloads select files, stream them to a target, and remember their shares.
+     * its moves and packs. Offloads select files, stream them to a target, and remember their shares. Files can
+     * be freed from a share and put back.
      */
     V26(26);
 

@@ -24,7 +24,7 @@ import io.spillway.cluster.directory.sqlite.RowWrite;
 public final class FileTimeTable {
     /** The file time of version {@code v} in SQL; only where {@link #isComplete}. */
     public static final String FILE_TIME_SQL = "coalesce((SELECT time FROM file_time"
- + " WHERE version=v.version), v.created)";
+            + " WHERE version=v.version), v.created)";
     /** One command indexes this many versions, which blocks writers for a few milliseconds. */
     private static final int BACKFILL_BATCH_SIZE = 500;
     private static final RowWrite REPLACE = RowWrite.insertInto("REPLACE", "file_time", 3);
