@@ -62,7 +62,8 @@ public final class Evaluator {
     private static boolean mayDecide(Rule rule, PolicyVersion version, Facts facts, Instant instant) {
         return switch (rule.precedence()) {
             case RETAIN -> false;
-            case EXPIRE -> version.policy().retention(facts, instant).isEmpty();
+            case EXPIRE -> version.policy().retention(facts, instant).isEmpty()
+                    && !(facts.hasPartialFolders() && version.policy().expiryNeedsFolders(rule));
             case HOLD, PLACEMENT -> true;
         };
     }

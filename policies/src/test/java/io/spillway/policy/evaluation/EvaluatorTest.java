@@ -57,6 +57,15 @@ class EvaluatorTest {
     }
 
     @Test
+    void aFolderRuleExpiresNothingInAFolderOfWhichTheBucketHasOnlyAPart() {
+        PolicyVersion policy = TestPolicies.of("object.age > days(30) => { expire: {} }",
+                "folder(1).idle < days(7) => { hold: {} }");
+
+        assertThat(evaluate(policy, FACTS, NOW).action()).containsInstanceOf(Action.Expire.class);
+        assertThat(evaluate(policy, FACTS.withPartialFolders(Map.of()), NOW).action()).isEmpty();
+    }
+
+    @Test
     void aHoldWinsWhereverItStands() {
         PolicyVersion policy = TestPolicies.of("object.age > days(30) => { tier: warm }",
                 "object.extension == \"mov\" => { hold: {} }");
