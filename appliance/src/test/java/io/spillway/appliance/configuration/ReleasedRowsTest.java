@@ -63,7 +63,7 @@ class ReleasedRowsTest {
                 new Row("tier.protect.ProtectedList#ROWS", "protected/1", "history " + T1),
                 new Row("tier.protect.ProtectedList#ROWS", "protected/1", "target"),
                 new Row("tier.archive.ArchiveRestore#ROWS", "restore/cold print key - -", T1 + " 7 3 BULK -"),
-                new Row("tier.timeline.Timelines#DIVERGENCES", "timeline-diverged/print/1", T1),
+                new Row("tier.timeline.Timelines#DIVERGENCE_CODEC", "timeline-diverged/print/1", T1),
                 new Row("tier.run.Spending#ROWS", "budget/logs", "day\t" + T1 + "\tbytes\t5.0\tfull\t1 GiB/day"),
                 new Row("tiering.targets.TargetBudget#ROWS", "used/1", "a 2026-12-01 1 2 3 4\nb 2026-12-02 5 6 7 8"),
                 new Row("tiering.targets.LineSpeeds#ROWS", "line/cold", T1 + " PT0.02S 1 2 3 4 print@a place"),

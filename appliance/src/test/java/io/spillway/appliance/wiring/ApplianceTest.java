@@ -34,12 +34,14 @@ class ApplianceTest {
     @Test
     void portsCloseFirstAndTheDataDirectoryIsUnlockedLast() throws Exception {
         try (Appliance appliance = start(0)) {
-            assertThat(appliance.stopOrder()).containsExactly("run file", "job alarms", "admin port",
+            assertThat(appliance.stopOrder()).containsExactly("run file", "job alarms", "offload schedules", "surveys",
+                    "admin port",
                     "admin certificate",
                     "calls of the peer site", "S3 port", "bucket reports", "function triggers", "function runtime",
                     "metrics", "statistics", "lag history",
                     "site replication",
-                    "imports and exports", "alerts", "webhooks", "rollbacks", "evacuations", "backup scheduler",
+                    "imports and exports", "free-source jobs", "alerts", "webhooks", "rollbacks", "evacuations",
+                    "backup scheduler",
                     "insights", "cost estimates",
                     "policy plans", "policy promises",
                     "policy scheduler", "mount monitor", "service alarms", "tiering engine", "move counters", "targets",

@@ -22,7 +22,7 @@ public final class FreeText {
     public static String plan(FreeJobAnswer job) {
         var text = new StringBuilder("Plan to free " + Shell.quote(job.folder()) + "\n\n");
         job.outcomes().stream().filter(FreeText::isSafe).findFirst().ifPresentOrElse(
-                safe -> text.append(count(safe.count())).append(" may go, if they equal their copies in the target:\n")
+                safe -> text.append(count(safe.count())).append(" may go, after a comparison with the target:\n")
                         .append(examples(safe)),
                 () -> text.append("No file is safe to remove.\n"));
         text.append(kept(job));

@@ -395,7 +395,7 @@ class ProtectionTest extends ProtectedScenario {
     void aRoundPublishesItsPointWhileCopiesWaitForSlots() throws Exception {
         protect(BOTH);
         node.put("k", bytes(1, SMALL));
-        var moves = (ProtectedBucket.CopyStarter) protectorField("moves");
+        var moves = (ProtectedBucket.CopyStarter) protectorField("copyStarter");
         var published = new CountDownLatch(1);
         var delayedTheRound = new AtomicBoolean();
         try (var protector = new Protector((ProtectionPorts) protectorField("ports"), (planned, limit) -> {
