@@ -136,7 +136,7 @@ class FreeController {
 
     private String describeDownload(String target, Amount amount) {
         Recalls.Estimate estimate = recalls.estimateReads(target, amount.objects(), amount.bytes());
-        return "To compare them, the job downloads up to %s from target %s once%s.".formatted(
+        return "To compare the files, the job downloads up to %s from target %s once%s.".formatted(
                 new DataSize(amount.bytes()),
                 NamespaceName.local(target), estimate.cost() == null
                         ? ", at an unknown price"

@@ -8,12 +8,12 @@ import io.spillway.cluster.api.text.DataSize;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An import, offload, export or put-back, as its {@code kind} says. Its {@code state} is {@code planning}, {@code ready} (it
- * starts when it is resumed), {@code running}, {@code paused}, {@code done}, {@code failed} or {@code cancelled}; its
- * {@code phase} is {@code plan}, {@code copy} or {@code compare}. {@code rate} is its limit in bytes a second, or 0.
- * {@code problem} says why it failed or what it waits for. {@code report} is null until the comparison begins. A job
- * that is done with 0 {@code problems} has copied everything. From an S3 source, each version and delete marker counts
- * as an object.
+ * An import, offload, export or put-back, as its {@code kind} says. Its {@code state} is {@code planning},
+ * {@code ready} (it starts when it is resumed), {@code running}, {@code paused}, {@code done}, {@code failed} or
+ * {@code cancelled}; its {@code phase} is {@code plan}, {@code copy} or {@code compare}. {@code rate} is its limit in
+ * bytes a second, or 0. {@code problem} says why it failed or what it waits for. {@code report} is null until the
+ * comparison begins. A job that is done with 0 {@code problems} has copied everything. From an S3 source, each version
+ * and delete marker counts as an object.
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)

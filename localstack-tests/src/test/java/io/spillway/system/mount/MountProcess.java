@@ -55,7 +55,8 @@ public final class MountProcess implements AutoCloseable {
                 """
                         : <>/dev/fuse || exit 77
                         [[ $EUID != 0 ]] || unshare --mount true || exit 77
-                        command -v fusermount3 || apt-get -qq install fuse3 || { apt-get -qq update && apt-get -qq install fuse3; }
+                        apt="apt-get -qq -o DPkg::Lock::Timeout=60"
+                        command -v fusermount3 || $apt install fuse3 || { $apt update; $apt install fuse3; }
                         """)
                 .redirectErrorStream(true).start();
         String output = new String(probe.getInputStream().readAllBytes(), UTF_8);

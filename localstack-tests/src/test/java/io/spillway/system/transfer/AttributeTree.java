@@ -1,8 +1,12 @@
 package io.spillway.system.transfer;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+
+import io.spillway.system.server.NotInstalled;
+import org.junit.jupiter.api.Assumptions;
 
 import static io.spillway.system.transfer.Operator.sh;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,7 +24,18 @@ public final class AttributeTree {
 
     private AttributeTree() {}
 
+    /** Installs rsync if it is missing and this user can. */
+    private static synchronized void assumeRsync() throws IOException, InterruptedException {
+        Process install = new ProcessBuilder("timeout", "300", "bash", "-c", """
+                apt="apt-get -qq -o DPkg::Lock::Timeout=120"
+                command -v rsync || $apt install rsync || { $apt update; $apt install rsync; }
+                """).redirectErrorStream(true).start();
+        String output = new String(install.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        Assumptions.assumeTrue(install.waitFor() == 0, () -> new NotInstalled("rsync", output).skipReason());
+    }
+
     public static Path create(Path root) throws IOException, InterruptedException {
+        assumeRsync();
         sh(Files.createDirectories(root), """
                 mkdir -p team/plain z; seq 9 | tee salaries tool tagged team/plain/note team/first
                 ln team/first z/second; ln team/first third; cp -p third unrelated

@@ -227,7 +227,8 @@ final class FreeRun {
         List<String> notices = new ArrayList<>();
         if (share.isLocal() && !share.service().seesAllAttributes()) {
             notices.add(
-                    "The service lacks CAP_SYS_ADMIN, so it cannot see extended attributes named trusted.*. They are lost with any file that has them.");
+                    "The service lacks CAP_SYS_ADMIN, so it cannot see extended attributes named trusted.*."
+                            + " They are lost with any file that has them.");
         }
         if (!share.isLocal()) {
             notices.add("On " + share.fileSystem() + ", open files cannot be seen. A file that is written during the"
