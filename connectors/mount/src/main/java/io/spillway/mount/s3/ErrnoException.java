@@ -39,8 +39,7 @@ public final class ErrnoException extends IOException {
             case "EntityTooLarge" -> Errno.EFBIG;
             case "MetadataTooLarge" -> Errno.ENOSPC;
             case "QuotaExceeded" -> Errno.EDQUOT;
-            // A function's refusal has no code of its own.
-            case "InvalidRequest" -> error.text("Reason").equals("FunctionRefused") ? Errno.EPERM : Errno.EIO;
+            case "InvalidRequest" -> isFunctionRefusal(error) ? Errno.EPERM : Errno.EIO;
             case "NoSuchUpload", "NoSuchBucket" -> Errno.EIO;
             default -> switch (status) {
                 case 403 -> Errno.EACCES;
@@ -52,6 +51,11 @@ public final class ErrnoException extends IOException {
         };
         return new ErrnoException(errno, code,
                 "the store answered " + status + " " + code + " for " + object + ": " + error.text("Message"));
+    }
+
+    /** A function's refusal has no code of its own, and nodes of format 25 identify it only by its message. */
+    private static boolean isFunctionRefusal(Xml error) {
+        return error.text("Reason").equals("FunctionRefused") || error.text("Message").contains("function ");
     }
 
     public Errno errno() {
