@@ -66,12 +66,16 @@ public final class RecallsCommand extends ConsoleCommand {
             return "no bulk recalls%n".formatted();
         }
         TextTable table = new TextTable("RECALL", "STATE", "OBJECTS", "BYTES", "PENDING", "WHAT");
-        recalls.forEach(recall -> table.add(recall.recall(), recall.state(), recall.objects(),
+        recalls.forEach(recall -> table.add(recall.recall(), formatState(recall), recall.objects(),
                 new DataSize(recall.bytes()), recall.left(), formatSelection(recall)));
         StringBuilder text = new StringBuilder(table.toString());
         recalls.stream().filter(recall -> recall.problem() != null).forEach(
                 recall -> text.append(Paragraph.of(recall.recall() + ": " + recall.problem())));
         return text.toString();
+    }
+
+    private static String formatState(RecallJobAnswer recall) {
+        return recall.state().equals("done") && recall.left() > 0 ? "done with errors" : recall.state();
     }
 
     private static String formatSelection(RecallJobAnswer recall) {
