@@ -175,7 +175,8 @@ public final class TieringEngine implements AutoCloseable {
 
         var former = new PreviousLocationCheck(directory.objects(), ports.targets(), clock);
         watch = new TargetWatch(ports.targets(), breaker, alarms,
-                new TargetWatch.Directory(directory.candidates(), directory.transitions(), directory.metachunks()),
+                new TargetWatch.Directory(directory.candidates(), directory.transitions(), directory.metachunks(),
+                        directory.objects()),
                 clock, System::nanoTime);
         readability = new Readability(directory.candidates(), directory.history(), directory.queue(),
                 ports.store().chunks(), new PackEvidence(directory.objects(), ports.targets(), watch, clock),

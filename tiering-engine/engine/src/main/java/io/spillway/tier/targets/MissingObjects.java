@@ -25,6 +25,7 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Metachunks;
+import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackName;
 import org.slf4j.Logger;
@@ -47,7 +48,11 @@ final class MissingObjects {
     private final Map<MissingObject, FailedRead> missing = new ConcurrentHashMap<>();
 
     /** A remote object that a read did not find. */
-    private record MissingObject(String target, CloudRef ref) {}
+    private record MissingObject(String target, CloudRef ref) {
+        boolean matches(Held held) {
+            return held.object().key().endsWith(ref.key().value());
+        }
+    }
 
     /** The user's object that depends on a missing remote object. */
     private record AffectedVersion(ContainerRef container, ContainerName name, Generation generation) {}
@@ -56,8 +61,11 @@ final class MissingObjects {
      * The details of a failed read.
      *
      * @param subject identified by the next check; it stays empty if a restore removed the move's row
+     * @param pack the row of a shared pack, found through the subject and remembered after the subject has left it
      */
-    private record FailedRead(Optional<AffectedVersion> subject, Instant read) {}
+    private record FailedRead(Optional<AffectedVersion> subject, Optional<PackRow> pack, Instant read) {}
+
+    private record PackRow(ContainerRef container, long id) {}
 
     MissingObjects(Targets targets, TargetCircuitBreaker breaker, AlarmBook alarms, TargetWatch.Directory directory,
             Clock clock) {
@@ -70,8 +78,9 @@ final class MissingObjects {
 
     void add(String target, CloudRef ref) {
         if (missing.size() < TargetWatch.MAX_TRACKED_OBJECTS) {
-            missing.merge(new MissingObject(target, ref), new FailedRead(Optional.empty(), clock.instant()),
-                    (old, now) -> new FailedRead(old.subject(), now.read()));
+            missing.merge(new MissingObject(target, ref),
+                    new FailedRead(Optional.empty(), Optional.empty(), clock.instant()),
+                    (old, now) -> new FailedRead(old.subject(), old.pack(), now.read()));
         }
     }
 
@@ -126,14 +135,17 @@ final class MissingObjects {
     private void recheckMissing(MissingObject missed, FailedRead known) throws ObjectStoreException {
         Optional<AffectedVersion> subject = known.subject().isPresent() ? known.subject() : findAffectedVersion(missed);
         boolean pointed = subject.isPresent() && pointsTo(subject.get(), missed);
+        Optional<PackRow> pack = pointed && isShared(missed)
+                ? findPackRow(subject.orElseThrow(), missed).or(known::pack)
+                : known.pack();
         if (!pointed && isShared(missed)) {
             // The object that the pack is named after has left it, but others may still need it.
             subject = Optional.empty();
         }
         boolean wanted = subject.isPresent()
                 ? pointed
-                : known.read().plus(UNIDENTIFIED_ALARM_TTL)
-                        .isAfter(clock.instant());
+                : known.read().plus(UNIDENTIFIED_ALARM_TTL).isAfter(clock.instant())
+                        && (pack.isEmpty() || hasVersions(pack.get(), missed));
         String alarm = alarmSubject(missed);
         Optional<Target> target = targets.find(missed.target());
         if (target.isEmpty() || !wanted) {
@@ -149,15 +161,17 @@ final class MissingObjects {
             missing.remove(missed);
             alarms.clear(alarm);
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt e) {
-            missing.put(missed, new FailedRead(subject, known.read()));
+            missing.put(missed, new FailedRead(subject, pack, known.read()));
             alarms.raise(alarm,
                     ("is missing or was replaced, so that reads of %s fail; put it back (%s), or try spillway target"
                             + " extract.")
                             .formatted(subject.map(found -> found.name() + "/" + found.generation().key())
                                     .map(name -> isShared(missed) ? name + " and the other objects in this pack" : name)
                                     .orElse("an object"), e.getMessage())
-                            + " Delete only objects whose GET still fails: after they are replaced, this alarm can"
-                            + " last another day"
+                            + " Delete only objects whose GET still fails"
+                            + (pointed || pack.isPresent()
+                                    ? ""
+                                    : ": after they are replaced, this alarm can last another day")
                             + undeleteAdvice(target.get(), missed.ref().key()));
         } catch (CloudException e) {
             breaker.recordFailure(target.get(), e);
@@ -170,6 +184,18 @@ final class MissingObjects {
 
     private static boolean isShared(MissingObject missed) {
         return PackName.of(missed.ref().key()).filter(PackName::isShared).isPresent();
+    }
+
+    private Optional<PackRow> findPackRow(AffectedVersion subject, MissingObject missed) throws ObjectStoreException {
+        return directory.objects().findByVersion(subject.container(), subject.generation().version())
+                .filter(missed::matches).map(held -> new PackRow(subject.container(), held.id()));
+    }
+
+    /** Returns whether versions still need the pack. Its key is compared because a deleted row's ID is reused. */
+    private boolean hasVersions(PackRow pack, MissingObject missed) throws ObjectStoreException {
+        return directory.candidates().container(pack.container()).isPresent() && directory.objects()
+                .find(pack.container(), pack.id()).filter(held -> missed.matches(held) && held.versions() > 0)
+                .isPresent();
     }
 
     private Optional<AffectedVersion> findAffectedVersion(MissingObject missed) throws ObjectStoreException {

@@ -28,6 +28,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Metachunks;
+import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.Transitions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,7 +68,8 @@ public final class TargetWatch {
     private record RunningCheck(Thread thread, Instant since, long begun) {}
 
     /** The metadata used to identify the object whose bytes are missing. */
-    public record Directory(Candidates candidates, Transitions transitions, Metachunks metachunks) {}
+    public record Directory(Candidates candidates, Transitions transitions, Metachunks metachunks,
+            RemoteObjects objects) {}
 
     /** @param nanoClock a monotonic clock */
     public TargetWatch(Targets targets, TargetCircuitBreaker breaker, AlarmBook alarms, Directory directory,

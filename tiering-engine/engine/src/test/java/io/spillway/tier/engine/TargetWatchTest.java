@@ -115,8 +115,8 @@ class TargetWatchTest extends EngineScenario {
         var breaker = new TargetCircuitBreaker(node.clock(), alarms, Optional::empty);
         breaker.recordUpload(slow);
         var watch = new TargetWatch(_ -> Optional.of(slow), breaker, alarms, new TargetWatch.Directory(
-                node.directory().candidates(), node.directory().transitions(), node.directory().metachunks()),
-                node.clock(), System::nanoTime);
+                node.directory().candidates(), node.directory().transitions(), node.directory().metachunks(),
+                node.directory().objects()), node.clock(), System::nanoTime);
         CloudReader reader = watch.monitorReads("slow", store);
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(() -> reader.open(CloudRef.newest(new CloudKey("k")), ReadRange.of(0, 1)))
@@ -146,7 +146,7 @@ class TargetWatchTest extends EngineScenario {
         var nanos = new AtomicLong();
         var watch = new TargetWatch(name -> Stream.of(hangs, works).filter(target -> target.name().equals(name))
                 .findFirst(), breaker, alarms, new TargetWatch.Directory(node.directory().candidates(),
-                        node.directory().transitions(), node.directory().metachunks()),
+                        node.directory().transitions(), node.directory().metachunks(), node.directory().objects()),
                 node.clock(), nanos::get);
 
         watch.checkAll();
