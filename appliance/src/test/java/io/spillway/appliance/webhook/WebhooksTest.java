@@ -51,6 +51,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -484,6 +485,29 @@ class WebhooksTest {
         assertThatThrownBy(() -> tell("s3:ObjectCreated:*")).hasMessageContaining("belongs to account research");
         webhooks().remove("hook");
         tell("s3:ObjectCreated:*");
+    }
+
+    @Test
+    @Tag("faults")
+    @Timeout(600)
+    void aRemovedWebhookReleasesTheEventsOfMoreThanAThousandBuckets() throws Exception {
+        String follower = NotificationRule.followerName("hook");
+        var log = node.engine().changeLog();
+        for (int i = 0; i < 1000; i++) {
+            node.createBucket("bucket-" + i);
+        }
+        webhooks().put(webhook(Optional.empty()));
+        // With deliveries stopped, the changes stay unread, like those of deleted buckets whose receiver is down.
+        webhooks().close();
+        for (var bucket : node.engine().containersOf(AccountName.DEFAULT)) {
+            log.follow(follower, bucket.ref());
+            node.put(bucket.name().value(), "key", new byte[1]);
+        }
+        assertThat(log.containersWithChanges(follower, Optional.empty(), 2000)).hasSize(1001);
+
+        webhooks().remove("hook");
+
+        assertThat(log.containersWithChanges(follower, Optional.empty(), 2000)).isEmpty();
     }
 
     @Test

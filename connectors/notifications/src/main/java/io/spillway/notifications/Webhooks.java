@@ -34,7 +34,6 @@ import io.spillway.notifications.WebhookDelivery.Timeouts;
 public final class Webhooks implements AutoCloseable {
     /** A receiver's restart takes a few seconds, and should not raise an alarm. */
     private static final int FAILURES_BEFORE_ALARM = 4;
-    private static final int BUCKET_PAGE_SIZE = 1000;
     private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(2);
     /** Events normally arrive within seconds, so this much delay indicates a problem. */
     private static final Duration LAG_ALARM_THRESHOLD = Duration.ofMinutes(15);
@@ -211,7 +210,7 @@ public final class Webhooks implements AutoCloseable {
         // Deleted buckets may still hold events for this webhook.
         ChangeLog log = directory.changeLog();
         String follower = NotificationRule.followerName(name);
-        for (ContainerRef bucket : log.containersWithChanges(follower, Optional.empty(), BUCKET_PAGE_SIZE)) {
+        for (ContainerRef bucket : log.containersWithChanges(follower, Optional.empty(), Integer.MAX_VALUE)) {
             log.unfollow(follower, bucket);
         }
     }
