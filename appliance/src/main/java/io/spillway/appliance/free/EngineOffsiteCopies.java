@@ -164,7 +164,7 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
                             .forEach(file -> file.keep(Outcome.DAMAGED, why)));
         } catch (IOException e) {
             throw new TransferException.Unreachable(
-                    "no file is removed while " + e.getMessage() + "; see: spillway target list");
+                    "no file is removed while " + e.getMessage() + "; see: spillway status");
         }
     }
 }

@@ -86,11 +86,21 @@ public final class RestoreEvidence {
                         reportDamage(bucket, target, failure.getKey(), cause);
                     }
                 }
+                requireSoleOwner(target);
             } catch (CloudException e) {
                 throw new IOException("target " + target.name() + " fails: " + e.getMessage(), e);
             }
         }
         return damaged;
+    }
+
+    /** A copy of the appliance that may still lose the target to another copy may lose its backups with it. */
+    private static void requireSoleOwner(Target target) throws IOException {
+        for (Target member : target.members()) {
+            if (member.ownership().holdsDeletions()) {
+                throw new IOException("another copy of this appliance may be using target " + member.name());
+            }
+        }
     }
 
     /** Only an audit can tell which mirror of a pair is at fault, and what else is missing. */
