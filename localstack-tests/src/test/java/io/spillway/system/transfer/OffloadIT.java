@@ -145,6 +145,20 @@ class OffloadIT {
     }
 
     @Test
+    void aNestedPrefixIsOnlyForTheMatchingFolderOfTheSameShare(@TempDir Path other) throws Exception {
+        oldFile(share, "team/file", 1000);
+        oldFile(other, "file", 2000);
+        operator.apply("nested", OLD);
+        offload("nested/nas");
+
+        for (String taken : List.of("nested", "nested/nas", "nested/nas/team")) {
+            assertThat(operator.refusal("bucket", "offload", other, taken, "--plan")).contains("choose another prefix");
+        }
+        operator.ask("bucket", "offload", other, "nested/nas2", "--plan");
+        operator.ask("bucket", "offload", share.resolve("team"), "nested/nas/team", "--plan");
+    }
+
+    @Test
     void aScheduleOutlastsAManualRunAndCanBeEnded() throws Exception {
         oldFile(share, "file", 1000);
         operator.apply("weekly", OLD);

@@ -74,15 +74,32 @@ public final class OffloadedShares {
             throw new TransferException.Refused(
                     "the limit is " + MAX_SHARES + " offloaded shares; remove one with spillway bucket source remove");
         }
-        for (OffloadedShare other : list()) {
-            TransferRequest known = other.last().request();
-            if (known.destination().equals(request.destination()) && !known.source().equals(request.source())) {
-                throw new TransferException.Refused(request.destination() + " holds the files of " + known.source()
-                        + ", which files of the same paths would replace; choose another prefix. If this is the same"
-                        + " share at a new path, first run: spillway bucket source remove " + other.id());
-            }
+        Optional<String> conflict = findConflict(request);
+        if (conflict.isPresent()) {
+            throw new TransferException.Refused(conflict.get());
         }
         return jobs.plan(withPolicyAndMounts(request, every, /* scheduled= */ false), Map.of(), rate);
+    }
+
+    /** Explains the refusal of an offload whose files could get the keys of other files. */
+    Optional<String> findConflict(TransferRequest request) {
+        for (OffloadedShare other : list()) {
+            TransferRequest known = other.last().request();
+            if (mayCollide(known, request) || mayCollide(request, known)) {
+                return Optional.of(known.destination() + " holds the files of " + known.source()
+                        + ", which this offload could replace; choose another prefix, neither inside nor above that"
+                        + " one, or another bucket. If this is the same share at a new path, first run: spillway"
+                        + " bucket source remove " + other.id());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A folder of a share may be offloaded on its own under the matching prefix, where its files keep their keys. */
+    private static boolean mayCollide(TransferRequest outer, TransferRequest inner) {
+        return outer.bucket().equals(inner.bucket()) && inner.prefix().startsWith(outer.prefix())
+                && !(inner.source() + "/")
+                        .equals(outer.source() + "/" + inner.prefix().substring(outer.prefix().length()));
     }
 
     private TransferRequest withPolicyAndMounts(TransferRequest request, Optional<Duration> every, boolean scheduled)

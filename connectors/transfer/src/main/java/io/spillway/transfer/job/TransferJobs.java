@@ -128,6 +128,11 @@ public final class TransferJobs extends JobRunner<TransferJob> {
             alarm(id, Optional.empty());
         }
         if (resumes && job.state() == JobState.READY && job.request().offload().isPresent()) {
+            // Another share may have started since this plan was made.
+            Optional<String> conflict = shares.findConflict(job.request());
+            if (conflict.isPresent()) {
+                throw new JobRefusedException(conflict.get());
+            }
             shares.record(job, /* starts= */ true);
         }
         return super.control(id, action);
