@@ -31,9 +31,11 @@ final class NamespaceChanges {
         });
     }
 
+    /** Freed space counts as a setting, so that it is backed up at once: a restored node cannot count it again. */
     static boolean changesSettings(NamespaceCommand command) {
         return changedEntity(command).isPresent() || command instanceof NamespaceCommand.KeepSetting(String name, var _)
-                && StateKind.ofRow(name).filter(kind -> kind.site().isSetting()).isPresent();
+                && StateKind.ofRow(name).filter(kind -> kind.site().isSetting() || kind == StateKind.FREED_SPACE)
+                        .isPresent();
     }
 
     private static Optional<Entity> changedEntity(NamespaceCommand command) {
