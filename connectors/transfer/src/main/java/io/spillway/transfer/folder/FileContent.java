@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 
 import io.spillway.cluster.api.imports.DirectObject;
 import io.spillway.line.BulkInput;
@@ -28,6 +29,8 @@ record FileContent(Path path, FileStatus listed, Throttle throttle) implements D
     /** Parts travel on virtual threads, whose carriers a hung share would block. Each part uses one thread here. */
     private static final Executor READERS = Executors
             .newCachedThreadPool(Thread.ofPlatform().daemon().name("reread-", 0).factory());
+    /** Bounds the busy readers, and so the pool. Further parts wait for their turn. */
+    private static final Semaphore READ_PERMITS = new Semaphore(256);
 
     private interface Read {
         int run() throws IOException;
@@ -77,6 +80,10 @@ record FileContent(Path path, FileStatus listed, Throttle throttle) implements D
         if (throttle.isStopped()) {
             throw new IOException("the job was stopped");
         }
+        if (!Thread.currentThread().isVirtual()) {
+            return read.run();
+        }
+        READ_PERMITS.acquireUninterruptibly();
         try {
             return CompletableFuture.supplyAsync(() -> {
                 try {
@@ -84,9 +91,11 @@ record FileContent(Path path, FileStatus listed, Throttle throttle) implements D
                 } catch (IOException e) {
                     throw new CompletionException(e);
                 }
-            }, Thread.currentThread().isVirtual() ? READERS : Runnable::run).join();
+            }, READERS).join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
+        } finally {
+            READ_PERMITS.release();
         }
     }
 }
