@@ -1,6 +1,9 @@
 package io.spillway.transfer.export;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -9,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -24,6 +28,9 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.line.pace.Throttle;
 import io.spillway.line.pace.Ticker;
+import io.spillway.transfer.folder.FileMetadata;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Libc;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,11 +66,50 @@ class ExportWriterTest {
     }
 
     private void write(ExportWriter writer, String name) throws Exception {
+        write(writer, name, ObjectStat.ObjectAttributes.NONE);
+    }
+
+    private void write(ExportWriter writer, String name, ObjectStat.ObjectAttributes attributes) throws Exception {
         var stat = new ObjectStat(
                 ObjectRef.current(new ContainerName("files"), new ObjectKey(name)).atVersion(VersionId.NULL),
-                Optional.empty(), 0, "", Instant.EPOCH, ObjectStat.ObjectAttributes.NONE, Tags.NONE, List.of(),
+                Optional.empty(), 0, "", Instant.EPOCH, attributes, Tags.NONE, List.of(),
                 new StoragePolicyName("SINGLE"), ObjectStat.STANDARD, List.of(), ObjectLock.NONE);
         writer.write(destination().resolve(name, stat), new Empty(stat), new Throttle(Ticker.SYSTEM));
+    }
+
+    /** With another user for file access, root's thread cannot choose any group. Other users never can. */
+    private void setFileSystemUser(int uid) throws IOException {
+        var setfsuid = Libc.function("setfsuid", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+        try (Arena arena = Arena.ofConfined()) {
+            Libc.call(arena, root, state -> (int) setfsuid.invokeExact(state, uid));
+        }
+    }
+
+    private int exportWithForeignGroup(String name, int mode) throws Exception {
+        var source = new FileStatus(FileStatus.FILE | mode, 54_321, 54_321, 0, Instant.EPOCH, Instant.EPOCH,
+                Instant.EPOCH);
+        try (ExportWriter writer = open()) {
+            write(writer, name, new ObjectStat.ObjectAttributes(Map.of(), FileMetadata.write(source)));
+            writer.publish(false);
+        }
+        return FileStatus.of(root.resolve(name)).mode() & 0777;
+    }
+
+    @Test
+    void aFileWhoseGroupCannotBeSetGivesNoOtherGroupItsRights() throws Exception {
+        Files.setAttribute(root, "unix:mode", 0777);
+        // These steps load the classes, which the other user may be unable to read.
+        Class.forName(Libc.ErrnoException.class.getName());
+        assertThat(exportWithForeignGroup("public", 0644)).isEqualTo(0644);
+        List<Integer> modes;
+        setFileSystemUser(65_534);
+        try {
+            modes = List.of(exportWithForeignGroup("team", 0660), exportWithForeignGroup("readable", 0664),
+                    exportWithForeignGroup("denied", 0604));
+        } finally {
+            setFileSystemUser(0);
+        }
+        assertThat(modes).containsExactly(0600, 0644, 0600);
     }
 
     @Test
