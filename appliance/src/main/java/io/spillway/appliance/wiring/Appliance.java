@@ -60,6 +60,7 @@ import io.spillway.tiering.status.ServiceAlarms;
 import io.spillway.tiering.targets.MountMonitor;
 import io.spillway.tiering.targets.admin.EvacuationJobs;
 import io.spillway.transfer.free.FreeJobs;
+import io.spillway.transfer.free.QuarantineWatch;
 import io.spillway.transfer.job.OffloadedShares;
 
 /** A running node: a Micronaut context with the beans of this package's factories. */
@@ -116,6 +117,7 @@ public final class Appliance implements AutoCloseable {
             context.getBean(ShutdownStack.class).add("offload schedules", PeriodicTask.of("offload schedules",
                     OffloadedShares.CHECK_INTERVAL, context.getBean(TransferRequests.class).jobs().shares()::startDue)
                     .start());
+            watchQuarantines(context);
             watchJobs(context);
         }
         context.getBean(TransferRequests.class).jobs().start();
@@ -204,6 +206,15 @@ public final class Appliance implements AutoCloseable {
     @Override
     public void close() {
         shutdown.close();
+    }
+
+    private static void watchQuarantines(ApplicationContext context) {
+        var watch = new QuarantineWatch(context.getBean(FreeJobs.class), context.getBean(AlarmBook.class));
+        OffloadedShares shares = context.getBean(TransferRequests.class).jobs().shares();
+        context.getBean(ShutdownStack.class).add("quarantine alarms",
+                PeriodicTask.of("quarantine alarms", QuarantineWatch.INTERVAL,
+                        () -> watch.check(shares.list().stream().map(each -> each.last().request().source()).toList()))
+                        .startNow());
     }
 
     /** The sources of jobs are created at the first check, so that they cost the start nothing. */

@@ -1,6 +1,7 @@
 package io.spillway.appliance.command;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -280,12 +281,7 @@ class FreeSourceTest {
         write("a/deleted", "a/back", "b/reused");
         offload();
         free(ExitCode.DONE, "--grace", "0s");
-        Map<String, String> key = CredentialsFile.read(appliance.data().resolve("credentials"));
-        try (S3Client s3 = S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1)
-                .forcePathStyle(true)
-                .credentialsProvider(() -> AwsBasicCredentials.create(key.get("aws_access_key_id"),
-                        key.get("aws_secret_access_key")))
-                .build()) {
+        try (S3Client s3 = openS3()) {
             s3.deleteObject(delete -> delete.bucket(bucket).key("a/deleted"));
             CommandRun incomplete = run("bucket", "put-back", bucket, share, "a", "--wait");
 
@@ -325,6 +321,42 @@ class FreeSourceTest {
         String report = succeed("bucket", "export", bucket, share, "--wait");
         assertThat(team.readAll()).containsKey(FileAcls.POSIX);
         assertThat(report).contains("--overwrite");
+    }
+
+    @Test
+    @Tag("slow")
+    void versioningThatWasSuspendedDuringTheGracePeriodIsTurnedOnForTheDeletion() throws Exception {
+        write("file");
+        offload();
+        FreeJobAnswer job = free(ExitCode.DONE, "--grace", "2m");
+        try (S3Client s3 = openS3()) {
+            s3.putBucketVersioning(
+                    put -> put.bucket(bucket).versioningConfiguration(state -> state.status("Suspended")));
+            assertThat(endGrace(job).deleted().files()).isOne();
+            assertThat(s3.getBucketVersioning(get -> get.bucket(bucket)).statusAsString()).isEqualTo("Enabled");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void holesDoNotCountAsFreedSpace() throws Exception {
+        try (var file = new RandomAccessFile(share.resolve("sparse").toFile(), "rw")) {
+            file.write(1);
+            file.setLength(4 << 20);
+        }
+        Files.setLastModifiedTime(share.resolve("sparse"), OLD);
+        offload();
+        assertThat(free(ExitCode.DONE, "--grace", "0s").deleted().bytes()).isEqualTo(4 << 20);
+        assertThat(call(FreeCalls.freedSpace())).filteredOn(freed -> freed.bucket().equals(bucket)).singleElement()
+                .matches(freed -> freed.files() == 1 && freed.bytes() > 0 && freed.bytes() <= 2 << 20);
+    }
+
+    private S3Client openS3() throws Exception {
+        Map<String, String> key = CredentialsFile.read(appliance.data().resolve("credentials"));
+        return S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1).forcePathStyle(true)
+                .credentialsProvider(() -> AwsBasicCredentials.create(key.get("aws_access_key_id"),
+                        key.get("aws_secret_access_key")))
+                .build();
     }
 
     private CommandRun run(Object... words) {

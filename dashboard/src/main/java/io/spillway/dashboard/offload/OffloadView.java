@@ -58,8 +58,9 @@ public record OffloadView(Step step, SavingAnswer saving, AllowedFoldersAnswer a
         return surveys.isEmpty() ? "" : String.join(", ", surveys.getFirst().exclude());
     }
 
+    /** Includes the files that failed jobs have left in their quarantines. */
     public long quarantinedBytes() {
-        return freeJobs.stream().filter(job -> !job.ended()).mapToLong(job -> job.quarantined().bytes()).sum();
+        return freeJobs.stream().mapToLong(job -> job.quarantined().bytes()).sum();
     }
 
     public String localCost() {

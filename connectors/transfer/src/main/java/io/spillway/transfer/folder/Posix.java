@@ -164,12 +164,21 @@ public final class Posix {
 
     /** Returns whether an open file occupies less than its size. Unlike SEEK_HOLE, this also works on NFSv3. */
     static boolean isSparse(int descriptor, Path file, long size) throws IOException {
+        return allocatedBytes(descriptor, new byte[0], file) < size;
+    }
+
+    /** Returns the space that a file occupies. It does not follow a symbolic link. */
+    public static long allocatedBytes(Path file) throws IOException {
+        return allocatedBytes(AT_FDCWD, FileNames.bytes(file), file);
+    }
+
+    private static long allocatedBytes(int descriptor, byte[] relative, Path file) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment status = arena.allocate(STATX_BYTES, Long.BYTES);
-            MemorySegment empty = arena.allocate(1);
-            call(arena, file,
-                    state -> (int) STATX.invokeExact(state, descriptor, empty, AT_EMPTY_PATH, STATX_BLOCKS, status));
-            return status.get(JAVA_LONG, STATX_BLOCKS_OFFSET) * 512 < size;
+            MemorySegment name = string(arena, relative);
+            call(arena, file, state -> (int) STATX.invokeExact(state, descriptor, name,
+                    AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW, STATX_BLOCKS, status));
+            return status.get(JAVA_LONG, STATX_BLOCKS_OFFSET) * 512;
         }
     }
 

@@ -21,6 +21,7 @@ public final class CheckedFile {
     private String target = "";
     private Outcome outcome = Outcome.SAFE;
     private String detail = "";
+    private long holeBytes;
 
     /** @param name relative to the root of the share */
     CheckedFile(String name, FileStatus status) {
@@ -69,6 +70,15 @@ public final class CheckedFile {
 
     public void setTarget(String target) {
         this.target = target;
+    }
+
+    long holeBytes() {
+        return holeBytes;
+    }
+
+    /** Measures the part of the file's size that its deletion does not free. */
+    void measureHoles(Descriptor folder) throws IOException {
+        holeBytes = Math.max(0, status.size() - Posix.allocatedBytes(folder.child(fileName())));
     }
 
     public boolean isSafe() {

@@ -17,6 +17,7 @@ import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.TransferRequest.Folder;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.free.FreeProgress.Phase;
@@ -104,14 +105,21 @@ public final class FreeJobs extends JobRunner<FreeJob> {
 
     /** Returns whether files were or are being removed from a share because this bucket holds them. */
     public boolean dependsOn(ContainerName bucket) {
-        return freed.list().stream().anyMatch(row -> row.bucket().equals(bucket))
-                || list().stream().anyMatch(job -> job.request().bucket().equals(bucket) && !job.state().isOver()
-                        && !job.request().listOnly() && job.progress().phase() != Phase.PLAN);
+        return freed.list().stream().anyMatch(row -> row.bucket().equals(bucket));
     }
 
     /** A job whose row cannot be read counts as open, so that no other job touches its files. */
     boolean isOpen(String id) {
         return unreadable().containsKey(id) || find(id).filter(job -> !job.state().isOver()).isPresent();
+    }
+
+    boolean isLeader() {
+        return host().leads().getAsBoolean();
+    }
+
+    /** Records that an operator or a later job has moved out the files that an ended job left in the quarantine. */
+    void recordEmptyQuarantine(String id) throws JobRefusedException, ObjectStoreException {
+        FreeJob _ = update(id, job -> job.with(job.progress().with(FreeProgress.Total.QUARANTINED, Amount.NONE)));
     }
 
     @Override

@@ -39,6 +39,8 @@ public record FreeProgress(Phase phase, String cursor, FreeTally tally, Map<Tota
         /** The files that are in the quarantine now. */
         QUARANTINED,
         DELETED,
+        /** The bytes of the deleted files that occupied no space. This total counts no files. */
+        HOLES,
         RETURNED,
         /** The files in the quarantine that the plan found of jobs that have ended or are unknown. */
         LEFT_OVER,

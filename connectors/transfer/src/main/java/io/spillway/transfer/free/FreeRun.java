@@ -130,7 +130,8 @@ final class FreeRun {
                         checkAndDelete(share, own);
                     }
                     recount(Total.DELETED, own);
-                    jobs.freed().add(id, request.bucket(), request.folder().path(), progress().get(Total.DELETED));
+                    jobs.freed().add(id, request.bucket(), request.folder().path(),
+                            minus(progress().get(Total.DELETED), progress().get(Total.HOLES)));
                     save(progress().begin(Phase.RETURN));
                 }
                 case RETURN -> {
@@ -288,6 +289,7 @@ final class FreeRun {
     /** Nothing says why the files of an unknown job were safe, so they return, and are checked like all others. */
     private void prepare(Quarantine quarantine) throws IOException, TransferException, ObjectStoreException {
         enableVersioning();
+        jobs.freed().register(request.bucket(), request.folder().path());
         FreeProgress next = progress().begin(Phase.VERIFY);
         for (String job : findAbandonedJobs(quarantine)) {
             next = returnFiles(quarantine, job, next).advanceTo("", List.of());
@@ -326,8 +328,9 @@ final class FreeRun {
             }
             forEachSafeFolder(files, (folder, members) -> Quarantine.delete(own, folder, members, share));
             Amount deleted = FileWindows.sum(CheckedFile.stillSafe(files));
+            long holes = CheckedFile.stillSafe(files).stream().mapToLong(CheckedFile::holeBytes).sum();
             save(progressAfter(files, files.stream().filter(file -> !file.isSafe()).toList())
-                    .plus(Total.DELETED, deleted)
+                    .plus(Total.DELETED, deleted).plus(Total.HOLES, new Amount(0, holes))
                     .with(Total.QUARANTINED, minus(progress().get(Total.QUARANTINED), deleted)));
         }
     }

@@ -40,8 +40,19 @@ public final class FreedSpace {
         add(job, bucket, folder, new Amount(-amount.objects(), -amount.bytes()));
     }
 
+    /** Records a share before its first file moves, so that a restored appliance knows where files may be waiting. */
+    synchronized void register(ContainerName bucket, String folder) throws ObjectStoreException {
+        if (!rows.contains(idOf(bucket, folder))) {
+            rows.put(idOf(bucket, folder), new Row(bucket, folder, Amount.NONE, List.of()));
+        }
+    }
+
+    private static String idOf(ContainerName bucket, String folder) {
+        return bucket + "/" + UUID.nameUUIDFromBytes(folder.getBytes(UTF_8));
+    }
+
     synchronized void add(String job, ContainerName bucket, String folder, Amount amount) throws ObjectStoreException {
-        String id = bucket + "/" + UUID.nameUUIDFromBytes(folder.getBytes(UTF_8));
+        String id = idOf(bucket, folder);
         Row before = rows.find(id).orElse(new Row(bucket, folder, Amount.NONE, List.of()));
         Amount sum = before.freed.plus(amount);
         var freed = new Amount(Math.max(0, sum.objects()), Math.max(0, sum.bytes()));

@@ -135,6 +135,7 @@ public final class Quarantine implements Closeable {
         try (Descriptor opened = job.openFolder(folder)) {
             for (CheckedFile file : files) {
                 try {
+                    file.measureHoles(opened);
                     opened.requireInPlace();
                     if (file.confirmUnused(opened, origin)) {
                         Files.delete(opened.child(file.fileName()));

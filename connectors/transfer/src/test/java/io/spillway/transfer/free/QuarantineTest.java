@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -17,12 +18,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.TransferRequest;
+import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.Xattrs;
@@ -53,7 +58,8 @@ class QuarantineTest {
                 FileStatus.of(Files.writeString(Files.createDirectories(root.resolve("a")).resolve("file"), "old")));
         share = Share.at(root);
         job = new FreeJob("job",
-                new FreeRequest(new TransferRequest.Folder(root.toString(), 1, false), AccountName.DEFAULT,
+                new FreeRequest(new TransferRequest.Folder(root.toString(), AllowedFolders.inode(root), false),
+                        AccountName.DEFAULT,
                         new ContainerName("archive"), "a b", List.of("*.tmp"), Duration.ofDays(7), Duration.ZERO,
                         false),
                 Instant.EPOCH,
@@ -159,6 +165,35 @@ class QuarantineTest {
         assertThat(new Privileges(100, 1).findUnrestorable(101, Set.of("security.NTACL"))).get().asString()
                 .contains("NTACL");
         assertThat(new Privileges(0, -1).findUnrestorable(101, Set.of("security.NTACL"))).isEmpty();
+    }
+
+    @Test
+    void filesWithoutAnOpenJobHaveAnAlarmUntilTheyLeave() throws Exception {
+        var state = new StateStore.InMemoryStateStore();
+        var granted = new AllowedFolders("free.folders", () -> List.of(root), List::of);
+        var jobs = new FreeJobs(null, null, null, new FreeAccess(granted, granted), null, new FreedSpace(state),
+                new JobRunner.Host(state, () -> true, Clock.systemUTC()), null);
+        var alarms = new AlarmBook(Clock.systemUTC());
+        var watch = new QuarantineWatch(jobs, alarms);
+        moveIn();
+        watch.check(List.of());
+        assertThat(alarms.activeAlarms()).as("an unknown job").hasSize(1);
+
+        FreeJobCodec.CODEC.in(state).put("job", job);
+        watch.check(List.of());
+        assertThat(alarms.activeAlarms()).as("a running job").isEmpty();
+
+        FreeJob failed = job.with(FreeProgress.NONE.with(FreeProgress.Total.QUARANTINED, new Tally.Amount(1, 3)))
+                .withState(JobState.FAILED);
+        FreeJobCodec.CODEC.in(state).put("job", failed);
+        watch.check(List.of());
+        assertThat(alarms.activeAlarms()).as("a failed job").hasSize(1);
+        assertThat(jobs.list()).containsExactly(failed);
+
+        assertThat(quarantine.takeBack("a/file")).isTrue();
+        watch.check(List.of());
+        assertThat(alarms.activeAlarms()).isEmpty();
+        assertThat(jobs.list().getFirst().progress().get(FreeProgress.Total.QUARANTINED)).isEqualTo(Tally.Amount.NONE);
     }
 
     @Test

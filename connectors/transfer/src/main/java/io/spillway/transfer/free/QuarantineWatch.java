@@ -1,0 +1,117 @@
+package io.spillway.transfer.free;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.job.JobRefusedException;
+import io.spillway.cluster.api.name.Shell;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.line.timeout.FolderWatch;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.folder.FileNames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps an alarm for each share whose quarantine holds files that no open job will delete or return, as after a failed
+ * job or a restore. It only reads the shares, so it needs no grant. One thread uses it.
+ */
+public final class QuarantineWatch {
+    public static final Duration INTERVAL = Duration.ofMinutes(1);
+    private static final String SUBJECT = "quarantine of share ";
+    private static final Logger LOG = LoggerFactory.getLogger(QuarantineWatch.class);
+
+    private final FreeJobs jobs;
+    private final AlarmBook alarms;
+    private Set<String> watched = Set.of();
+
+    /** @param abandoned the jobs that are not open, and still have files in the quarantine */
+    private record Observation(long shareInode, List<String> abandoned) {}
+
+    public QuarantineWatch(FreeJobs jobs, AlarmBook alarms) {
+        this.jobs = jobs;
+        this.alarms = alarms;
+    }
+
+    /** On the leader, checks these shares, those that jobs have freed, and the folders that may be freed. */
+    public void check(Collection<String> offloadedShares) throws JobRefusedException, ObjectStoreException {
+        Set<String> shares = new HashSet<>();
+        if (jobs.isLeader()) {
+            shares.addAll(offloadedShares);
+            jobs.freed().list().forEach(row -> shares.add(row.folder()));
+            jobs.access().writable().roots().get().forEach(root -> shares.add(FileNames.text(root)));
+        }
+        watched.stream().filter(share -> !shares.contains(share)).forEach(share -> alarms.clear(SUBJECT + share));
+        watched = shares;
+        // A job that ends during the check may leave files that the check skips, so this list is taken first.
+        List<FreeJob> ended = jobs.list().stream()
+                .filter(job -> job.state().isOver() && job.progress().get(FreeProgress.Total.QUARANTINED).objects() > 0)
+                .toList();
+        for (String share : shares) {
+            try {
+                checkShare(share, ended);
+            } catch (IOException | UncheckedIOException | TimeoutException e) {
+                LOG.debug("The quarantine of {} cannot be read, so its alarm stays as it is", share, e);
+            }
+        }
+    }
+
+    private void checkShare(String share, List<FreeJob> ended)
+            throws IOException, TimeoutException, JobRefusedException, ObjectStoreException {
+        Path root = FileNames.path(share);
+        Observation seen = FolderWatch.of(root).shortTimeout().call(
+                () -> new Observation(AllowedFolders.inode(root), findAbandoned(root.resolve(ShareNames.QUARANTINE))),
+                IOException.class);
+        if (seen.abandoned.isEmpty()) {
+            alarms.clear(SUBJECT + share);
+        } else {
+            alarms.raise(SUBJECT + share, ShareNames.QUARANTINE + " holds files of a job that has ended, or that this"
+                    + " appliance does not know. They may be the only copies. To return them and check them again,"
+                    + " run: spillway bucket free-source " + Shell.quote(share) + " BUCKET");
+        }
+        for (FreeJob job : ended) {
+            // The inode tells an empty quarantine from an unmounted share.
+            if (job.request().folder().path().equals(share) && job.request().folder().inode() == seen.shareInode
+                    && !seen.abandoned.contains(job.id())) {
+                jobs.recordEmptyQuarantine(job.id());
+            }
+        }
+    }
+
+    private List<String> findAbandoned(Path quarantine) throws IOException {
+        List<Path> folders;
+        try (Stream<Path> entries = Files.walk(quarantine, 1)) {
+            folders = entries.skip(1).filter(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)).toList();
+        } catch (NoSuchFileException _) {
+            return List.of();
+        }
+        List<String> abandoned = new ArrayList<>();
+        for (Path folder : folders) {
+            String job = FileNames.name(folder);
+            if (!job.startsWith(".") && !jobs.isOpen(job) && holdsFiles(folder)) {
+                abandoned.add(job);
+            }
+        }
+        return abandoned;
+    }
+
+    private static boolean holdsFiles(Path folder) throws IOException {
+        try (Stream<Path> files = Files.find(folder, Integer.MAX_VALUE, (_, status) -> !status.isDirectory())) {
+            return files.findAny().isPresent();
+        }
+    }
+}
