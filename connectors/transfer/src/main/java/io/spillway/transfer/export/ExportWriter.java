@@ -2,6 +2,7 @@ package io.spillway.transfer.export;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -106,6 +107,9 @@ final class ExportWriter implements Closeable {
                     enter(files.getKey()).renameWithoutReplacing(file.temporaryName(), file.path());
                     continue;
                 }
+                if (tryPublishAsNew(folder, file)) {
+                    continue;
+                }
                 if (keepNewer && file.existing(realFolders).filter(file::isOlderThan).isPresent()) {
                     throw new IOException("it was modified during the export; --overwrite replaces it");
                 }
@@ -119,6 +123,16 @@ final class ExportWriter implements Closeable {
             FileTrees.sync(folder);
         }
         unpublished.clear();
+    }
+
+    /** Most files are new, and this spares them the search for a newer file of their name. */
+    private static boolean tryPublishAsNew(Path folder, ExportedFile file) throws IOException {
+        try {
+            return Posix.renameWithoutReplacing(folder.resolve(file.temporaryName()),
+                    folder.resolve(file.path().getFileName()));
+        } catch (FileAlreadyExistsException _) {
+            return false;
+        }
     }
 
     private OpenFolder enter(Path folder) throws IOException {

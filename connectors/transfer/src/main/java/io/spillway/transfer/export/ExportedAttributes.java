@@ -150,8 +150,8 @@ final class ExportedAttributes {
     }
 
     /** Returns whether a file has an ACL that the object lacks. */
-    boolean hasOtherAcl(Path file) throws IOException {
-        return hasOtherAcl(FileAcls.select(readXattrs(file)));
+    boolean hasOtherAcl(Path file, FileStatus status) throws IOException {
+        return hasOtherAcl(FileAcls.select(readXattrs(file, status)));
     }
 
     /** Every file on an SMB server has a descriptor, which counts only if one is stored. */
@@ -235,13 +235,13 @@ final class ExportedAttributes {
         }
     }
 
-    private Map<String, String> readXattrs(Path file) throws IOException {
-        return knowsAcls || !xattrs.isEmpty() ? new Xattrs(file).readAll() : Map.of();
+    private Map<String, String> readXattrs(Path file, FileStatus status) throws IOException {
+        return knowsAcls || !xattrs.isEmpty() ? new Xattrs(file).readAll(status) : Map.of();
     }
 
     /** Names an attribute that is wrong. Those that a destination may be unable to hold are omissions instead. */
     Optional<String> findDifference(Path file, FileStatus status) throws IOException {
-        Map<String, String> present = readXattrs(file);
+        Map<String, String> present = readXattrs(file, status);
         Map<String, String> presentAcls = FileAcls.select(present);
         boolean hasAcls = presentAcls.equals(FileAcls.select(acls));
         if (hasOtherAcl(presentAcls)) {
@@ -266,9 +266,10 @@ final class ExportedAttributes {
                 && metadata.gid().orElse(status.gid()) == status.gid();
     }
 
-    /** Returns the detail of each finding about what the source had and this file lacks. */
+    /** Returns the detail of each finding about what a file without a {@link #findDifference difference} lacks. */
     Map<Kind, String> findOmissions(Path file, FileStatus status) throws IOException {
-        Map<String, String> present = readXattrs(file);
+        boolean hadAny = imported.omitsAcls() || !imported.xattrs().isEmpty() || !xattrs.isEmpty();
+        Map<String, String> present = hadAny || status.mayBeOnSmb() ? readXattrs(file, status) : Map.of();
         Map<Kind, String> omissions = new EnumMap<>(Kind.class);
         if (imported.omitsAcls()
                 || (knowsAcls && !FileAcls.select(imported.xattrs()).equals(FileAcls.select(present)))) {

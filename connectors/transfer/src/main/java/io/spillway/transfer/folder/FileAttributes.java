@@ -56,7 +56,7 @@ public record FileAttributes(Map<String, String> fields, Map<String, String> xat
     }
 
     static FileAttributes read(Path file, FileStatus status, ObjectKey key) throws IOException {
-        return of(status, new Xattrs(file).readAll(), key);
+        return of(status, new Xattrs(file).readAll(status), key);
     }
 
     static FileAttributes of(FileStatus status, SortedMap<String, String> xattrs, ObjectKey key) {

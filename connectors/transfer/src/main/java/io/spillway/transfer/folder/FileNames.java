@@ -101,6 +101,9 @@ public final class FileNames {
 
     /** Text that {@link #escape} cannot have made stands for itself, so that no two keys share a file. */
     public static byte[] unescape(String text) {
+        if (isAscii(text)) {
+            return text.getBytes(UTF_8);
+        }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Matcher escape = ESCAPE.matcher(text);
         int at = 0;

@@ -20,6 +20,7 @@ public record FileStatus(int mode, int uid, int gid, long size, Instant modified
     public static final int FILE = 0100000;
     public static final int FOLDER = 0040000;
     public static final int LINK = 0120000;
+    private static final long DEVICE_MAJOR_BITS = 0xfff00;
 
     public FileStatus(int mode, int uid, int gid, long size, Instant modified, Instant accessed, Instant changed) {
         this(mode, uid, gid, size, modified, accessed, changed, 1, 0, 0);
@@ -59,5 +60,10 @@ public record FileStatus(int mode, int uid, int gid, long size, Instant modified
     public boolean isUnchanged(FileStatus later) {
         return mode == later.mode && size == later.size && modified.equals(later.modified)
                 && changed.equals(later.changed);
+    }
+
+    /** Returns false for a file on a block device. Network file systems have the major device number 0. */
+    public boolean mayBeOnSmb() {
+        return (device & DEVICE_MAJOR_BITS) == 0;
     }
 }

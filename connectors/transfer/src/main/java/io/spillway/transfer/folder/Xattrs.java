@@ -54,10 +54,19 @@ public final class Xattrs {
     }
 
     public SortedMap<String, String> readAll() throws IOException {
+        return readAll(/* mayBeSmb= */ true);
+    }
+
+    /** Saves a system call for a file on a local disk. */
+    public SortedMap<String, String> readAll(FileStatus status) throws IOException {
+        return readAll(status.mayBeOnSmb());
+    }
+
+    private SortedMap<String, String> readAll(boolean mayBeSmb) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment file = Libc.string(arena, FileNames.bytes(path));
             // The SMB client does not list the security descriptor.
-            List<String> names = new ArrayList<>(List.of(FileAcls.SMB));
+            List<String> names = new ArrayList<>(mayBeSmb ? List.of(FileAcls.SMB) : List.of());
             read(arena, (state, into) -> (long) functions.list.invokeExact(state, file, into, into.byteSize()))
                     .filter(list -> list.length > 0)
                     .ifPresent(list -> names.addAll(List.of(FileNames.escape(list).split("\0"))));
