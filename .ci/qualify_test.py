@@ -67,21 +67,47 @@ class QualifyTest(unittest.TestCase):
     def test_documents_and_other_tests_outdate_no_step(self) -> None:
         sources = self.root / "module/src/test/java"
         sources.mkdir(parents=True)
-        for name, body in {"FirstIT": "", "SecondIT": "Fixture fixture;", "Fixture": "", "OtherTest": ""}.items():
+        for name, body in {"FirstIT": "\n/** Fixture */\n", "SecondIT": "Fixture fixture;", "Fixture": 'String s = "/boto3/a.py";',
+                           "OtherTest": ""}.items():
             (sources / f"{name}.java").write_text(f"class {name} {{ {body} }}\n")
         self.commit()
         self.qualify("sso", "soak")
         for file, line, verdict, repeated in [(self.root / "README.md", "text", "passed", []),
                                               (sources / "OtherTest.java", "// changed", "passed", []),
                                               (sources / "Fixture.java", "// changed", "stale", ["build", "SecondIT"]),
+                                              (sources.with_name("resources") / "boto3/a.py", "pass", "stale", ["build", "SecondIT"]),
                                               (sources / "OtherTest.java", '@Tag("slow")', "stale", ["build", "SecondIT"])]:
             with self.subTest(f"{file.name} {line}"):
+                file.parent.mkdir(parents=True, exist_ok=True)
                 with file.open("a") as text:
                     print(line, file=text)
                 self.commit()
                 table = self.qualify("--table")
                 self.assertEqual((table["sso"], table["soak"]), (verdict, "passed"))
                 self.assertEqual((self.qualify("sso", "soak")["sso"], self.calls), ("passed", repeated))
+
+    def test_a_changed_benchmark_outdates_the_soak_but_no_profile(self) -> None:
+        self.qualify("sso", "soak")
+        (self.root / "localstack-tests/bench").mkdir(parents=True)
+        (self.root / "localstack-tests/bench/run.sh").write_text("")
+        self.commit()
+        table = self.qualify("--table")
+        self.assertEqual((table["sso"], table["soak"]), ("passed", "stale"))
+
+    def test_another_checkout_continues_from_the_record(self) -> None:
+        self.qualify("sso")
+        self.qualify("faults", "thrasher", SECOND="<failure/>")
+        self.qualify("--record")
+        self.commit()
+        shutil.rmtree(self.root / ".qualify")
+        table = self.qualify("sso", "faults", "thrasher")
+        self.assertEqual((table["sso"], table["faults"], table["thrasher"], self.calls), ("passed", "passed", "FAILED", ["build", "SecondIT"]))
+        self.qualify("sso", "--again")
+        self.assertEqual(self.calls, ["FirstIT", "SecondIT"])
+        shutil.rmtree(self.root / ".qualify")
+        (self.root / "Product.java").write_text("class Product {}")
+        self.commit()
+        self.assertEqual(self.qualify("--table")["sso"], "stale")
 
     def test_an_interrupted_profile_resumes_after_its_last_class(self) -> None:
         self.assertEqual(self.qualify("faults", BETWEEN="kill $PPID; exit 1")["faults"], "unfinished")
