@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.spillway.system.ledger.Writers;
+import io.spillway.system.ledger.WritableBucket;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
@@ -19,7 +19,7 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** A bucket through the AWS SDK, as a rule without retries: an attempt has one outcome, or none that is known. */
-public final class Bucket implements Writers.Door, AutoCloseable {
+public final class Bucket implements WritableBucket, AutoCloseable {
     private final S3Client client;
     private final String name;
 

@@ -20,20 +20,11 @@ public final class Writers implements AutoCloseable {
     private static final int PART = 5 << 20;
 
     private final AcknowledgedWrites ledger;
-    private final Door door;
+    private final WritableBucket bucket;
     private final Pace pace;
     private final ExecutorService threads;
     private final List<Future<Exception>> ends = new ArrayList<>();
     private volatile boolean stopped;
-
-    /** The appliance as the writers use it; returning means acknowledged. */
-    public interface Door {
-        void put(String key, byte[] body) throws Exception;
-
-        void putInParts(String key, List<byte[]> parts) throws Exception;
-
-        void delete(String key) throws Exception;
-    }
 
     /**
      * How hard they write.
@@ -52,15 +43,15 @@ public final class Writers implements AutoCloseable {
                 Duration.ofMillis(Boolean.getBoolean("spillway.faults") ? 40 : 500));
     }
 
-    private Writers(AcknowledgedWrites ledger, Door door, Pace pace) {
+    private Writers(AcknowledgedWrites ledger, WritableBucket bucket, Pace pace) {
         this.ledger = ledger;
-        this.door = door;
+        this.bucket = bucket;
         this.pace = pace;
         threads = Executors.newFixedThreadPool(pace.writers());
     }
 
-    public static Writers start(Pace pace, AcknowledgedWrites ledger, Door door, long seed) {
-        Writers writers = new Writers(ledger, door, pace);
+    public static Writers start(Pace pace, AcknowledgedWrites ledger, WritableBucket bucket, long seed) {
+        Writers writers = new Writers(ledger, bucket, pace);
         for (int writer = 0; writer < pace.writers(); writer++) {
             String folder = "writer-" + writer + "/key-";
             Random random = new Random(seed + writer);
@@ -86,17 +77,17 @@ public final class Writers implements AutoCloseable {
         switch (random.nextInt(16)) {
             case 0, 1 -> {
                 Attempt.Delete delete = ledger.beginDelete(key);
-                door.delete(key);
+                bucket.delete(key);
                 ledger.acknowledge(key, delete);
             }
             case 2 -> {
                 Attempt.Put put = ledger.beginPut(key, (random.nextBoolean() ? PART : 0) + 1 + random.nextInt(20_000));
-                door.putInParts(key, parts(put.body().orElseThrow()));
+                bucket.putInParts(key, parts(put.body().orElseThrow()));
                 ledger.acknowledge(key, put);
             }
             default -> {
                 Attempt.Put put = ledger.beginPut(key, size(random));
-                door.put(key, put.body().orElseThrow());
+                bucket.put(key, put.body().orElseThrow());
                 ledger.acknowledge(key, put);
             }
         }
