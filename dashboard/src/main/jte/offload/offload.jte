@@ -14,7 +14,7 @@
 <div><dt>Space freed</dt><dd id="freed">${Words.size(saving.bytes())}</dd>
 <dd class="muted">${Words.count(saving.files(), "file")} deleted from shares</dd></div>
 <div><dt>In quarantine</dt><dd>${Words.size(view.quarantinedBytes())}</dd>
-<dd class="muted">freed after the grace period</dd></div>
+<dd class="muted">still takes space on the shares</dd></div>
 <div><dt>Saved per year${priced ? "" : ", at most"}</dt>
 <dd id="saved">${view.money(saving.yearlyLocalCost() - saving.yearlyTargetCost())}</dd>
 <dd class="muted">${view.money(saving.yearlyLocalCost())} at the assumed price above,

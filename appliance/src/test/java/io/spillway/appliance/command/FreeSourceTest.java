@@ -345,10 +345,15 @@ class FreeSourceTest {
             file.setLength(4 << 20);
         }
         Files.setLastModifiedTime(share.resolve("sparse"), OLD);
+        Files.setLastModifiedTime(Files.writeString(share.resolve("dense"), "12345"), OLD);
         offload();
-        assertThat(free(ExitCode.DONE, "--grace", "0s").deleted().bytes()).isEqualTo(4 << 20);
+        assertThat(free(ExitCode.DONE, "--grace", "0s").deleted().bytes()).isEqualTo((4 << 20) + 5);
         assertThat(call(FreeCalls.freedSpace())).filteredOn(freed -> freed.bucket().equals(bucket)).singleElement()
-                .matches(freed -> freed.files() == 1 && freed.bytes() > 0 && freed.bytes() <= 2 << 20);
+                .matches(freed -> freed.files() == 2 && freed.bytes() > 5 && freed.bytes() < 3 << 20);
+
+        succeed("bucket", "put-back", bucket, share, "sparse", "--wait");
+        assertThat(call(FreeCalls.freedSpace())).filteredOn(freed -> freed.bucket().equals(bucket)).singleElement()
+                .matches(freed -> freed.files() == 1 && freed.bytes() == 5);
     }
 
     private S3Client openS3() throws Exception {

@@ -46,7 +46,17 @@ final class ExportItem implements Item {
     boolean inDoubt;
     private boolean takenBack;
 
-    record WriteResult(int type, long size, boolean hasOwner) {}
+    record WriteResult(ExportedFile file, long size, boolean hasOwner) {
+        long occupiedBytes() {
+            try {
+                // Some file systems report the blocks of a new file late, so only sparse files are measured.
+                return file.attributes().isSparse() ? Math.min(size, Posix.allocatedBytes(file.path())) : size;
+            } catch (IOException _) {
+                // A user has already moved the file.
+                return size;
+            }
+        }
+    }
 
     ExportItem(FolderExport export, String name, ObjectStat listed, Destination destination) {
         this.export = export;
@@ -298,19 +308,19 @@ final class ExportItem implements Item {
             ExportedFile file = file(content.stat());
             boolean owned = writer.write(file, content, export.throttle);
             writer.publish(!export.request.has(Option.OVERWRITE));
-            count(new WriteResult(file.type(), content.stat().size(), owned), tally);
+            count(new WriteResult(file, content.stat().size(), owned), tally);
         }
     }
 
-    private void count(WriteResult file, Tally tally) {
-        if (!file.hasOwner()) {
+    private void count(WriteResult result, Tally tally) {
+        if (!result.hasOwner()) {
             tally.report(Kind.OWNER_NOT_SET, name, "");
         }
-        tally.add(Count.COPIED, file.size());
-        if (export.putBack.isPresent() && file.type() == FileStatus.FILE) {
-            tally.add(Count.FETCHED, file.size());
+        tally.add(Count.COPIED, result.size());
+        if (export.putBack.isPresent() && result.file().type() == FileStatus.FILE) {
+            tally.add(Count.FETCHED, result.occupiedBytes());
         }
-        if (file.type() == FileStatus.LINK) {
+        if (result.file().type() == FileStatus.LINK) {
             tally.report(Kind.SYMBOLIC_LINK, name, "");
         }
     }

@@ -210,7 +210,7 @@ public final class FolderExport implements Transfer {
                 Map<ExportItem, Boolean> owned = fetchAndWrite(wanted, writer);
                 writer.publish(!request.has(Option.OVERWRITE));
                 wanted.forEach((object, file) -> object.written = Optional.ofNullable(owned.get(object))
-                        .map(hasOwner -> new ExportItem.WriteResult(file.type(), object.bytes(), hasOwner)));
+                        .map(hasOwner -> new ExportItem.WriteResult(file, object.bytes(), hasOwner)));
             } catch (IOException _) {
                 // A file may be renamed but not durable, so each is rewritten individually.
                 wanted.keySet().forEach(object -> object.inDoubt = true);
