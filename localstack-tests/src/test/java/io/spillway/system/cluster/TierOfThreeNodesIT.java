@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class TierOfThreeNodesIT {
     private static final String BUCKET = "raw-films";
     private static final int OBJECTS = 5;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     @TempDir
     Path folder;

@@ -36,8 +36,11 @@ public final class MountMonitor implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     /** The leader waits this many checks, so that other nodes can report a share that is missing everywhere. */
     private static final int CHECKS_BEFORE_HANDOVER = 3;
-    /** The checks to skip after a handover, because other nodes may have a reason to hand leadership back. */
-    private static final int COOLDOWN_CHECKS = 60;
+    /**
+     * The checks to skip after a handover double up to this number. A handover to a busy node can time out, but other
+     * nodes may also have a reason to hand leadership back.
+     */
+    private static final int MAX_COOLDOWN_CHECKS = 60;
 
     private final TargetRecords records;
     private final TargetProviders providers;
@@ -106,7 +109,7 @@ public final class MountMonitor implements AutoCloseable {
                     "the folder of a target is not mounted on this node{}, so it gives up leadership. Mount"
                             + " it here too",
                     denied ? " with permission for its user" : "");
-            cooldown = COOLDOWN_CHECKS;
+            cooldown = Math.min(consecutiveFailures, MAX_COOLDOWN_CHECKS);
             directory.handOver(better::contains);
         }
     }
