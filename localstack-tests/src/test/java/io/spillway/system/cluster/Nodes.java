@@ -15,8 +15,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -273,26 +275,48 @@ public final class Nodes implements AutoCloseable {
         }
     }
 
-    /** Nobody writes any more: all nodes come to have the same rows, file by file. */
+    /**
+     * Waits until all nodes have the same rows. Clients have stopped, but background work still saves its progress, so
+     * the replicas of each file are read in direct succession.
+     */
     void awaitEqualFiles() throws IOException {
-        List<String> unequal = new ArrayList<>();
-        Optional<Boolean> equal = Poll.until(Duration.ofMinutes(1), () -> {
-            unequal.clear();
+        List<String> files = awaitEqual("their files", DirectoryRows::listFiles);
+        assertThat(files).hasSizeGreaterThan(1);
+        for (String file : files) {
+            awaitEqual(file, directory -> Files.exists(directory.resolve(file))
+                    ? DirectoryRows.rowsOf(directory.resolve(file))
+                    : List.of());
+        }
+    }
+
+    private interface DirectoryQuery {
+        List<String> read(Path directory) throws IOException, SQLException;
+    }
+
+    private List<String> awaitEqual(String subject, DirectoryQuery query) throws IOException {
+        List<String> differences = new ArrayList<>();
+        return Poll.<List<String>>until(Duration.ofMinutes(2), () -> {
+            differences.clear();
             try {
-                Map<String, List<String>> first = DirectoryRows.of(data(0).resolve("directory"));
-                assertThat(first).hasSizeGreaterThan(1);
+                List<String> first = query.read(data(0).resolve("directory"));
                 for (int i = 1; i < launches.size(); i++) {
-                    Map<String, List<String>> other = DirectoryRows.of(data(i).resolve("directory"));
-                    Stream.concat(first.keySet().stream(), other.keySet().stream()).distinct()
-                            .filter(file -> !Objects.equals(first.get(file), other.get(file))).forEach(unequal::add);
+                    List<String> other = query.read(data(i).resolve("directory"));
+                    if (!first.equals(other)) {
+                        differences.add("only at node 0: %s; only at node %d: %s".formatted(
+                                sampleMissing(first, other), i, sampleMissing(other, first)));
+                    }
                 }
+                return Optional.of(first).filter(_ -> differences.isEmpty());
             } catch (SQLException | UncheckedIOException e) {
                 // A node has opened or closed the file just then.
-                unequal.add(e.toString());
+                differences.add(e.toString());
+                return Optional.empty();
             }
-            return Optional.of(true).filter(_ -> unequal.isEmpty());
-        }, () -> true);
-        assertThat(equal).as("nodes differ in %s", unequal).isPresent();
+        }, () -> true).orElseThrow(() -> new AssertionError("nodes differ in " + subject + ": " + differences));
+    }
+
+    private static List<String> sampleMissing(List<String> rows, List<String> from) {
+        return rows.stream().filter(Predicate.not(Set.copyOf(from)::contains)).limit(5).toList();
     }
 
     /** Asks a node, and answers what the command has printed. */

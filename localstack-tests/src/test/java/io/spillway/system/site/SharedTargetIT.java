@@ -149,7 +149,7 @@ class SharedTargetIT {
             ask(second, "target", "list");
             ask(second, "target", "probe", "cold");
             assertThat(CommandProcess.within("target", "audit", "cold", "--data", second.data()).err())
-                    .contains("audit it there");
+                    .contains("audit it at the site that owns it");
             assertThat(gate.denied()).as("nothing there needs to write").isEmpty();
             CommandProcess drill = CommandProcess.within("site", "drill", "--json", "--data", first.data());
             assertThat(drill.code()).as("%s", drill).isEqualTo(4);

@@ -22,17 +22,21 @@ public final class DirectoryRows {
     /** All rows of a closed or quiet directory, file by file, besides what each node notes for itself. */
     public static Map<String, List<String>> of(Path directory) throws IOException, SQLException {
         Map<String, List<String>> all = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(path -> path.toString().endsWith(".db")).toList()) {
-                if (!file.getFileName().toString().equals("group.db")) {
-                    all.put(directory.relativize(file).toString(), rowsOf(file));
-                }
-            }
+        for (String file : listFiles(directory)) {
+            all.put(file, rowsOf(directory.resolve(file)));
         }
         return all;
     }
 
-    private static List<String> rowsOf(Path file) throws SQLException {
+    /** Returns the relative paths of the files that all nodes have in common. */
+    public static List<String> listFiles(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> file.toString().endsWith(".db") && !file.endsWith("group.db"))
+                    .map(file -> directory.relativize(file).toString()).sorted().toList();
+        }
+    }
+
+    public static List<String> rowsOf(Path file) throws SQLException {
         List<String> rows = new ArrayList<>();
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
                 Statement statement = connection.createStatement()) {
