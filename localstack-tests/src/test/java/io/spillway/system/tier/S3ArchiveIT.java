@@ -117,7 +117,7 @@ class S3ArchiveIT extends TierScenario {
 
         CommandProcess unasked = spillway("target", "evacuate", "cold", "--to", "shelf");
         assertThat(unasked.code()).isEqualTo(1);
-        assertThat((unasked.out() + unasked.err()).replaceAll("\\s+", " ")).contains("21 objects in 2 remote ones",
+        assertThat((unasked.out() + unasked.err()).replaceAll("\\s+", " ")).contains("21 objects in 2 remote objects",
                 "2 restores are needed first, each of which takes hours", "--yes");
         done(spillway("target", "evacuate", "cold", "--to", "shelf", "--yes", "--wait"));
 
