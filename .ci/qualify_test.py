@@ -45,7 +45,8 @@ class QualifyTest(unittest.TestCase):
     def qualify(self, *words: str, **environment: str) -> dict[str, str]:
         """Returns the result of each step."""
         (self.root / "calls").write_text("")
-        done = subprocess.run([self.root / ".ci/qualify", *words], env=os.environ | environment, capture_output=True, text=True, check=False)
+        done = subprocess.run([self.root / ".ci/qualify", *words], env=os.environ | {"MAVEN_ARGS": ""} | environment,
+                              capture_output=True, text=True, check=False)
         self.code, self.calls = done.returncode, (self.root / "calls").read_text().split()
         self.out = done.stdout
         return {line.split()[0]: line.split()[1] for line in done.stdout.splitlines()}
@@ -108,6 +109,31 @@ class QualifyTest(unittest.TestCase):
         (self.root / "Product.java").write_text("class Product {}")
         self.commit()
         self.assertEqual(self.qualify("--table")["sso"], "stale")
+
+    def test_the_newer_of_a_local_and_a_recorded_result_counts(self) -> None:
+        self.qualify("sso")
+        older = (self.root / ".qualify/sso.json").read_text()
+        self.qualify("sso", "--again", SECOND="<failure/>")
+        self.qualify("--record")
+        self.commit()
+        (self.root / ".qualify/sso.json").write_text(older)
+        self.assertEqual(self.qualify("--table")["sso"], "FAILED")
+
+    def test_edits_beside_a_run_cost_no_other_result(self) -> None:
+        self.qualify("--record")
+        self.commit()
+        self.assertEqual(self.qualify("sso", BETWEEN=".ci/qualify --record")["sso"], "passed")
+        self.commit()
+        self.qualify("programs", "sso", BETWEEN="echo >>pom.xml")
+        subprocess.run(["git", "checkout", "-q", "pom.xml"], cwd=self.root, check=True)
+        table = self.qualify("--table")
+        self.assertEqual((table["programs"], table["sso"]), ("stale", "passed"))
+
+    def test_new_seeds_hide_neither_a_crash_nor_a_failure_before_an_interruption(self) -> None:
+        for fault in ["echo The forked VM terminated; exit", "echo 'seed 7, 9 s, FAILED'; kill $PPID; exit 1"]:
+            with self.subTest(fault):
+                self.qualify("thrasher", "--again", BEFORE=fault)
+                self.assertNotEqual(self.qualify("thrasher")["thrasher"], "passed")
 
     def test_an_interrupted_profile_resumes_after_its_last_class(self) -> None:
         self.assertEqual(self.qualify("faults", BETWEEN="kill $PPID; exit 1")["faults"], "unfinished")
