@@ -168,7 +168,8 @@ final class MissingObjects {
                             .formatted(subject.map(found -> found.name() + "/" + found.generation().key())
                                     .map(name -> isShared(missed) ? name + " and the other objects in this pack" : name)
                                     .orElse("an object"), e.getMessage())
-                            + " Delete only objects whose GET still fails"
+                            + " In a versioned bucket, it may hold only older versions."
+                            + " Delete only objects or versions whose GET still fails"
                             + (pointed || pack.isPresent()
                                     ? ""
                                     : ": after they are replaced, this alarm can last another day")

@@ -51,6 +51,7 @@ public final class MountMonitor implements AutoCloseable {
     private final PeriodicTask monitor = PeriodicTask.of("mount-monitor", CHECK_INTERVAL, this::check);
     private int consecutiveFailures;
     private int cooldown;
+    private int nextCooldown = CHECKS_BEFORE_HANDOVER;
 
     public MountMonitor(TargetRecords records, TargetProviders providers, MemberDirectory directory,
             Conscience conscience, NodeId self, AlarmBook alarms) {
@@ -97,6 +98,7 @@ public final class MountMonitor implements AutoCloseable {
         updateAlarm(folders);
         consecutiveFailures = lacks > 0 ? consecutiveFailures + 1 : 0;
         cooldown = Math.max(0, cooldown - 1);
+        nextCooldown = lacks > 0 ? nextCooldown : CHECKS_BEFORE_HANDOVER;
         List<NodeId> better = consecutiveFailures < CHECKS_BEFORE_HANDOVER
                 ? List.of()
                 : directory.members().stream().map(member -> GroupMember.nodeOf(member.name()))
@@ -109,7 +111,8 @@ public final class MountMonitor implements AutoCloseable {
                     "the folder of a target is not mounted on this node{}, so it gives up leadership. Mount"
                             + " it here too",
                     denied ? " with permission for its user" : "");
-            cooldown = Math.min(consecutiveFailures, MAX_COOLDOWN_CHECKS);
+            cooldown = nextCooldown;
+            nextCooldown = Math.min(2 * nextCooldown, MAX_COOLDOWN_CHECKS);
             directory.handOver(better::contains);
         }
     }
