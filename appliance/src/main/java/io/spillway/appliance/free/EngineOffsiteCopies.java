@@ -90,11 +90,11 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
             String target = entry.getValue().target().orElseThrow();
             file.setTarget(target);
             Optional.ofNullable(losses.get(file.object().version()))
-                    .ifPresent(loss -> file.keep(Outcome.DAMAGED, "its object " + loss.describe()));
+                    .ifPresent(loss -> file.keepOnShare(Outcome.DAMAGED, "its object " + loss.describe()));
             findExpiry(policies, folders.of(entry.getValue()), horizon)
-                    .ifPresent(rule -> file.keep(Outcome.EXPIRING, rule));
+                    .ifPresent(rule -> file.keepOnShare(Outcome.EXPIRING, rule));
             if (!rehearsed.computeIfAbsent(target, rehearsals::isRehearsed)) {
-                file.keep(Outcome.NOT_REHEARSED, "target " + NamespaceName.local(target));
+                file.keepOnShare(Outcome.NOT_REHEARSED, "target " + NamespaceName.local(target));
             }
         }
     }
@@ -116,9 +116,9 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
             Optional<Candidate> same = current.get(i)
                     .filter(found -> found.generation().version().equals(file.object().version()));
             if (same.isEmpty()) {
-                file.keep(Outcome.NOT_OFFLOADED, "its object was replaced or deleted meanwhile");
+                file.keepOnShare(Outcome.NOT_OFFLOADED, "its object was replaced or deleted meanwhile");
             } else if (same.get().tieredTo().flatMap(readability.packs().targets()::find).isEmpty()) {
-                file.keep(Outcome.NOT_IN_TARGET, "");
+                file.keepOnShare(Outcome.NOT_IN_TARGET, "");
             } else {
                 tiered.put(file, same.get());
             }
@@ -156,12 +156,12 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
         for (CheckedFile file : files) {
             readability.packs().objects().findByVersion(bucket, file.object().version()).ifPresentOrElse(
                     pack -> byPack.computeIfAbsent(pack, _ -> new ArrayList<>()).add(file),
-                    () -> file.keep(Outcome.NOT_IN_TARGET, "its object was recalled or deleted meanwhile"));
+                    () -> file.keepOnShare(Outcome.NOT_IN_TARGET, "its object was recalled or deleted meanwhile"));
         }
         try {
             evidence.findDamagedPacks(bucket, byPack.keySet()).forEach(
                     (pack, why) -> byPack.getOrDefault(pack, List.of())
-                            .forEach(file -> file.keep(Outcome.DAMAGED, why)));
+                            .forEach(file -> file.keepOnShare(Outcome.DAMAGED, why)));
         } catch (IOException e) {
             throw new TransferException.Unreachable(
                     "no file is removed while " + e.getMessage() + "; see: spillway status");

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -120,7 +121,7 @@ class FreeSourceTest {
                 Map.entry("a/open", "in_use"), Map.entry("a/linked", "hard_link"), Map.entry("a/expires", "expiring"));
         assertThat(job.quarantined().files()).isEqualTo(7);
         assertThat(share.resolve("a/" + NOTE)).content()
-                .contains("- gone\t(modified 2015-01-01T00:00:00Z)\n", "- -odd%0A%25name\t",
+                .contains("- gone\t(modified 2015-01-01T00:00:00Z, ", "- -odd%0A%25name\t",
                         "spillway bucket put-back " + bucket + " " + share + " a/\n")
                 .doesNotContain("touched");
 
@@ -140,6 +141,10 @@ class FreeSourceTest {
         assertThat(share.resolve("a/written-later")).hasBinaryContent(changed);
         assertThat(call(FreeCalls.freedSpace()))
                 .contains(new FreedSpaceAnswer(share.toString(), bucket, 4, job.deleted().bytes()));
+
+        assertThat(run("bucket", "import", share.resolve("a"), bucket, "--yes").err()).as("an import of other files")
+                .containsIgnoringWhitespaces("holds the files of " + share);
+        succeed("bucket", "import", share.resolve("a"), bucket + "/a", "--plan");
     }
 
     @Test
@@ -354,6 +359,25 @@ class FreeSourceTest {
         succeed("bucket", "put-back", bucket, share, "sparse", "--wait");
         assertThat(call(FreeCalls.freedSpace())).filteredOn(freed -> freed.bucket().equals(bucket)).singleElement()
                 .matches(freed -> freed.files() == 1 && freed.bytes() == 5);
+    }
+
+    @Test
+    @Tag("slow")
+    void aPutBackFailsIfAClientHasReplacedTheObjectWithinTheSameSecond() throws Exception {
+        write("file");
+        offload();
+        free(ExitCode.DONE, "--grace", "0s");
+        try (S3Client s3 = openS3()) {
+            s3.putObject(put -> put.bucket(bucket).key("file")
+                    .metadata(Map.of("mtime", Long.toString(OLD.toInstant().getEpochSecond()))),
+                    RequestBody.fromString("another file"));
+        }
+
+        CommandRun putBack = run("bucket", "put-back", bucket, share, "--yes", "--wait");
+
+        assertThat(putBack.code()).isNotEqualTo(ExitCode.DONE);
+        assertThat(putBack.out()).containsIgnoringWhitespaces("a client has replaced");
+        assertThat(share.resolve(NOTE)).exists();
     }
 
     private S3Client openS3() throws Exception {

@@ -1,5 +1,6 @@
 package io.spillway.transfer.export;
 
+import io.spillway.transfer.folder.FileAttributes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -71,11 +72,16 @@ record NoteComparison(Bucket bucket, Path root, Excludes excludes, Tally tally) 
     private void compareFile(String name, FreedFile file) throws ObjectStoreException {
         Optional<ObjectKey> key = bucket.key(name);
         Optional<ObjectStat> object = key.isPresent() ? bucket.current(key.get()) : Optional.empty();
-        if (object.isEmpty()) {
+        if (object.filter(current -> isCopyOf(file, current)).isPresent()) {
+            return;
+        }
+        if (object.isEmpty() || !hasOlderCopy(key.orElseThrow(), file)) {
             report(Kind.NOT_IN_BUCKET, name, "modified " + file.modified());
-        } else if (!isCopyOf(file, object.get())) {
-            report(hasOlderCopy(key.orElseThrow(), file) ? Kind.SUPERSEDED : Kind.NOT_IN_BUCKET, name,
-                    "modified " + file.modified());
+        } else if (FileAttributes.storedIn(object.get()).isPresent()) {
+            report(Kind.SUPERSEDED, name, "modified " + file.modified());
+        } else {
+            report(Kind.DIFFERENT, name, "a client has replaced the object of the freed file, which was modified "
+                    + file.modified() + "; download the older version in the dashboard or over S3");
         }
     }
 
@@ -90,7 +96,8 @@ record NoteComparison(Bucket bucket, Path root, Excludes excludes, Tally tally) 
     }
 
     private static boolean isCopyOf(FreedFile file, ObjectStat object) {
-        return FileMetadata.time(object.attributes().metadata(), "mtime").filter(file::wasModifiedAt).isPresent();
+        return FileMetadata.time(object.attributes().metadata(), "mtime")
+                .filter(modified -> file.matches(modified, object.size())).isPresent();
     }
 
     private void report(Kind kind, String name, String detail) {

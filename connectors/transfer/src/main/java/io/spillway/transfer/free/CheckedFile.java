@@ -90,18 +90,18 @@ public final class CheckedFile {
     }
 
     /** Keeps the file. Only the first reason is reported. */
-    public void keep(Outcome reason, String why) {
+    public void keepOnShare(Outcome reason, String why) {
         if (isSafe()) {
             outcome = reason;
             detail = why;
         }
     }
 
-    void keep(IOException failure) {
+    void keepOnShare(IOException failure) {
         if (failure instanceof NoSuchFileException) {
-            keep(Outcome.CHANGED, "it was moved or deleted meanwhile");
+            keepOnShare(Outcome.CHANGED, "it was moved or deleted meanwhile");
         } else {
-            keep(Outcome.FAILED, Posix.reason(failure));
+            keepOnShare(Outcome.FAILED, Posix.reason(failure));
         }
     }
 
@@ -109,7 +109,7 @@ public final class CheckedFile {
     boolean confirmUnused(Descriptor folder, Share share) throws IOException {
         // In this order, a writer that has just closed the file shows by its change time.
         if (share.hasWriter(folder, fileName())) {
-            keep(Outcome.IN_USE, "");
+            keepOnShare(Outcome.IN_USE, "");
         }
         keepIfChanged(FileStatus.of(folder.child(fileName())));
         return isSafe();
@@ -117,7 +117,7 @@ public final class CheckedFile {
 
     void keepIfChanged(FileStatus now) {
         if (!Descriptor.isSameFile(status, now) || !status.isUnchanged(now) || now.links() != 1) {
-            keep(Outcome.CHANGED, "it changed during the check");
+            keepOnShare(Outcome.CHANGED, "it changed during the check");
         }
     }
 }

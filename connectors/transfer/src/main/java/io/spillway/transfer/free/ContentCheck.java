@@ -51,7 +51,7 @@ record ContentCheck(ContainerName bucket, Descriptor tree, BatchReads reads, Thr
                         compare(file, Optional.empty());
                     }
                 } catch (IOException e) {
-                    file.keep(e);
+                    file.keepOnShare(e);
                 }
             }
         });
@@ -81,18 +81,18 @@ record ContentCheck(ContainerName bucket, Descriptor tree, BatchReads reads, Thr
                 equal = stored.equals(source.fill(original.clear().limit(stored.remaining())));
             }
             if (!equal || source.fill(original.clear()).hasRemaining()) {
-                file.keep(Outcome.CHANGED,
+                file.keepOnShare(Outcome.CHANGED,
                         "its contents differ, although size and time are equal; offload with --checksum");
             }
             file.keepIfChanged(source.status());
         } catch (IOException e) {
-            file.keep(e);
+            file.keepOnShare(e);
         } catch (ObjectStoreException.Archived _) {
-            file.keep(Outcome.ARCHIVED, "");
+            file.keepOnShare(Outcome.ARCHIVED, "");
         } catch (ObjectStoreException.NoSuchVersion _) {
-            file.keep(Outcome.NOT_IN_TARGET, "its object was recalled or deleted meanwhile");
+            file.keepOnShare(Outcome.NOT_IN_TARGET, "its object was recalled or deleted meanwhile");
         } catch (ObjectStoreException.Damaged | ObjectStoreException.Shredded | ObjectStoreException.KeyRefused e) {
-            file.keep(Outcome.DAMAGED, String.valueOf(e.getMessage()));
+            file.keepOnShare(Outcome.DAMAGED, String.valueOf(e.getMessage()));
         }
     }
 

@@ -60,7 +60,7 @@ final class FileWindows {
                 bytes += found.status().size();
             } else if (entry.get() instanceof Entry.LeftOut left && left.kind() == Finding.Kind.UNREADABLE) {
                 files.add(new CheckedFile(left.name(), UNKNOWN));
-                files.getLast().keep(Outcome.FAILED, left.detail());
+                files.getLast().keepOnShare(Outcome.FAILED, left.detail());
             }
         }
         return files;

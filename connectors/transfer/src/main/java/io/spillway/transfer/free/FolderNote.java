@@ -15,6 +15,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.name.Shell;
@@ -36,8 +38,7 @@ record FolderNote(Descriptor folder, int owner) {
             To get one back, ask your administrator to run the command above its name, or
             to use "Put back" on the dashboard. Some may be back already.
             """;
-    private static final String ITEM = "  - ";
-    private static final String MODIFIED = "\t(modified ";
+    private static final Pattern ITEM = Pattern.compile("  - ([^\t]*)\t\\(modified (\\S+), (\\d+) bytes\\)");
     private static final int GROUP_AND_OTHER_SEARCH = 0011;
 
     void append(FreeRequest request, String relative, List<CheckedFile> files, Instant now) throws IOException {
@@ -47,8 +48,8 @@ record FolderNote(Descriptor folder, int owner) {
                 + (request.bucket().namespace().isDefault() ? "" : " --namespace " + request.bucket().namespace());
         var text = new StringBuilder("\nMoved on %s. This command puts back the whole folder:\n%s\n"
                 .formatted(LocalDate.ofInstant(now, ZoneOffset.UTC), command));
-        files.forEach(file -> text.append(ITEM).append(escape(file.fileName())).append(MODIFIED)
-                .append(file.status().modified().truncatedTo(ChronoUnit.SECONDS)).append(")\n"));
+        files.forEach(file -> text.append("  - %s\t(modified %s, %s bytes)\n".formatted(escape(file.fileName()),
+                file.status().modified().truncatedTo(ChronoUnit.SECONDS), file.status().size())));
         folder.requireInPlace();
         if (!folder.has(ShareNames.NOTE)) {
             Files.createFile(folder.child(ShareNames.NOTE));
@@ -103,21 +104,29 @@ record FolderNote(Descriptor folder, int owner) {
         Set<FreedFile> missing = new LinkedHashSet<>();
         try (Descriptor note = open(); BufferedReader lines = Files.newBufferedReader(note.handle())) {
             for (String line = lines.readLine(); line != null && missing.size() < limit; line = lines.readLine()) {
-                int end = line.indexOf(MODIFIED);
-                if (line.startsWith(ITEM) && end > 0 && line.endsWith(")")) {
-                    var file = new FreedFile(
-                            URLDecoder.decode(line.substring(ITEM.length(), end).replace("+", "%2B"), UTF_8),
-                            Instant.parse(line.substring(end + MODIFIED.length(), line.length() - 1)));
-                    if (!folder.has(file.name())
-                            || !file.wasModifiedAt(FileStatus.of(folder.child(file.name())).modified())) {
+                Matcher item = ITEM.matcher(line);
+                if (item.matches()) {
+                    var file = new FreedFile(URLDecoder.decode(item.group(1).replace("+", "%2B"), UTF_8),
+                            Instant.parse(item.group(2)), Long.parseLong(item.group(3)));
+                    if (!isBack(file)) {
                         missing.add(file);
                     }
+                } else if (line.startsWith("  - ") && line.endsWith(")")) {
+                    throw new IOException("the note was edited");
                 }
             }
         } catch (IllegalArgumentException | DateTimeException e) {
             throw new IOException("the note was edited", e);
         }
         return List.copyOf(missing);
+    }
+
+    private boolean isBack(FreedFile file) throws IOException {
+        if (!folder.has(file.name())) {
+            return false;
+        }
+        FileStatus status = FileStatus.of(folder.child(file.name()));
+        return file.matches(status.modified(), status.size());
     }
 
     void deleteIfNothingIsMissing() throws IOException {

@@ -349,7 +349,7 @@ final class FreeRun {
             try {
                 change.apply(folder, members);
             } catch (IOException e) {
-                members.forEach(file -> file.keep(e));
+                members.forEach(file -> file.keepOnShare(e));
             }
         });
     }
@@ -365,7 +365,7 @@ final class FreeRun {
                     try {
                         quarantine.returnToItsFolder(job, file.name());
                     } catch (IOException e) {
-                        file.keep(Outcome.STRANDED, Posix.reason(e));
+                        file.keepOnShare(Outcome.STRANDED, Posix.reason(e));
                     }
                 }
                 Path _ = openShare();

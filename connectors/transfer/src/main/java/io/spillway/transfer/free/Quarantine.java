@@ -103,7 +103,7 @@ public final class Quarantine implements Closeable {
                         moveIn(file, from, to, origin);
                     }
                 } catch (IOException e) {
-                    file.keep(e);
+                    file.keepOnShare(e);
                 }
             }
             to.sync();
@@ -125,7 +125,7 @@ public final class Quarantine implements Closeable {
         // A user may have replaced or opened the file just before the rename. After a crash here, the check before
         // the deletion finds that.
         if (!Descriptor.isSameFile(file.status(), FileStatus.of(to.child(name))) || origin.hasWriter(to, name)) {
-            file.keep(Outcome.CHANGED, "it was replaced or opened during the move");
+            file.keepOnShare(Outcome.CHANGED, "it was replaced or opened during the move");
             to.moveWithoutReplacing(name, from);
         }
     }
@@ -141,7 +141,7 @@ public final class Quarantine implements Closeable {
                         Files.delete(opened.child(file.fileName()));
                     }
                 } catch (IOException e) {
-                    file.keep(e);
+                    file.keepOnShare(e);
                 }
             }
             opened.sync();

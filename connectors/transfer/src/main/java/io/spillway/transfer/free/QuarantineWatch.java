@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.job.JobRefusedException;
-import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.timeout.FolderWatch;
 import io.spillway.transfer.ShareNames;
@@ -74,14 +73,15 @@ public final class QuarantineWatch {
             throws IOException, TimeoutException, JobRefusedException, ObjectStoreException {
         Path root = FileNames.path(share);
         Observation seen = FolderWatch.of(root).shortTimeout().call(
-                () -> new Observation(AllowedFolders.inode(root), findAbandoned(root.resolve(ShareNames.QUARANTINE))),
+                () -> new Observation(AllowedFolders.inode(root), findAbandoned(root)),
                 IOException.class);
         if (seen.abandoned.isEmpty()) {
             alarms.clear(SUBJECT + share);
         } else {
-            alarms.raise(SUBJECT + share, ShareNames.QUARANTINE + " holds files of a job that has ended, or that this"
-                    + " appliance does not know. They may be the only copies. To return them and check them again,"
-                    + " run: spillway bucket free-source " + Shell.quote(share) + " BUCKET");
+            alarms.raise(SUBJECT + share, ShareNames.QUARANTINE + "/" + seen.abandoned.getFirst()
+                    + " holds files of a job that has ended, or that this appliance does not know. They may be the"
+                    + " only copies, so move them back by hand. Repeating the free-source command with its earlier"
+                    + " options also returns those whose names are free, and then removes all safe files again");
         }
         for (FreeJob job : ended) {
             // The inode tells an empty quarantine from an unmounted share.
@@ -92,9 +92,14 @@ public final class QuarantineWatch {
         }
     }
 
-    private List<String> findAbandoned(Path quarantine) throws IOException {
+    private List<String> findAbandoned(Path root) throws IOException {
+        try (Stream<Path> entries = Files.list(root)) {
+            if (entries.findAny().isEmpty()) {
+                throw new IOException("the share is empty, and may be unmounted");
+            }
+        }
         List<Path> folders;
-        try (Stream<Path> entries = Files.walk(quarantine, 1)) {
+        try (Stream<Path> entries = Files.walk(root.resolve(ShareNames.QUARANTINE), 1)) {
             folders = entries.skip(1).filter(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)).toList();
         } catch (NoSuchFileException _) {
             return List.of();

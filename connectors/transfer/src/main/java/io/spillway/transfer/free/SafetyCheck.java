@@ -38,17 +38,17 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
         CheckedFile.safeByFolder(files).forEach((name, members) -> {
             try (Descriptor folder = tree.openFolder(name)) {
                 if (folder.status().device() != tree.status().device()) {
-                    members.forEach(file -> file.keep(Outcome.OTHER_FILE_SYSTEM, ""));
+                    members.forEach(file -> file.keepOnShare(Outcome.OTHER_FILE_SYSTEM, ""));
                 }
                 members.forEach(file -> checkAttributes(file, folder));
             } catch (IOException e) {
-                members.forEach(file -> file.keep(e));
+                members.forEach(file -> file.keepOnShare(e));
             }
         });
         checkRecords(files);
         for (CheckedFile file : CheckedFile.stillSafe(files)) {
             if (!isInQuarantine() && offsite.needsRestore(file.object())) {
-                file.keep(Outcome.ARCHIVED, "");
+                file.keepOnShare(Outcome.ARCHIVED, "");
             }
         }
     }
@@ -82,7 +82,7 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
             try {
                 byKey.put(new ObjectKey(job.request().prefix() + file.name()), file);
             } catch (IllegalArgumentException _) {
-                file.keep(Outcome.NOT_OFFLOADED, "its path is too long for a key");
+                file.keepOnShare(Outcome.NOT_OFFLOADED, "its path is too long for a key");
             }
         }
         Map<ObjectKey, BatchReads.Listed> found = new HashMap<>();
@@ -94,9 +94,9 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
         byKey.forEach((key, file) -> {
             BatchReads.Listed listed = found.get(key);
             if (listed == null) {
-                file.keep(Outcome.NOT_OFFLOADED, "");
+                file.keepOnShare(Outcome.NOT_OFFLOADED, "");
             } else if (listed.stat().version().writtenAt().isAfter(job.begun())) {
-                file.keep(Outcome.NOT_OFFLOADED, "its object is newer than the plan");
+                file.keepOnShare(Outcome.NOT_OFFLOADED, "its object is newer than the plan");
             } else {
                 file.setObject(listed.stat());
             }
@@ -107,26 +107,26 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
         throttle.throwIfStopped();
         try {
             if (file.status().links() > 1) {
-                file.keep(Outcome.HARD_LINK, "one of " + file.status().links() + " names");
+                file.keepOnShare(Outcome.HARD_LINK, "one of " + file.status().links() + " names");
             } else if (file.status().size() != file.object().size()) {
-                file.keep(Outcome.CHANGED, "size");
+                file.keepOnShare(Outcome.CHANGED, "size");
             } else if (file.confirmUnused(folder, share)) {
                 FileAttributes.findUnkept(folder.child(file.fileName()), file.status(), file.object())
-                        .ifPresent(attribute -> file.keep(Outcome.CHANGED, attribute));
+                        .ifPresent(attribute -> file.keepOnShare(Outcome.CHANGED, attribute));
                 if (share.isLocal()) {
                     share.service()
                             .findUnrestorable(file.status().uid(),
                                     FileAttributes.storedIn(file.object()).orElse(FileAttributes.PLAIN).xattrs()
                                             .keySet())
-                            .ifPresent(why -> file.keep(Outcome.FAILED, why));
+                            .ifPresent(why -> file.keepOnShare(Outcome.FAILED, why));
                 }
                 if (!isInQuarantine() && wasReadRecently(file.status(), file.object())) {
-                    file.keep(Outcome.RECENTLY_READ,
+                    file.keepOnShare(Outcome.RECENTLY_READ,
                             file.status().accessed().truncatedTo(ChronoUnit.SECONDS).toString());
                 }
             }
         } catch (IOException e) {
-            file.keep(e);
+            file.keepOnShare(e);
         }
     }
 

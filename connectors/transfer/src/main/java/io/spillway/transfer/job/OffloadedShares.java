@@ -74,25 +74,26 @@ public final class OffloadedShares {
             throw new TransferException.Refused(
                     "the limit is " + MAX_SHARES + " offloaded shares; remove one with spillway bucket source remove");
         }
-        Optional<String> conflict = findConflict(request);
-        if (conflict.isPresent()) {
-            throw new TransferException.Refused(conflict.get());
-        }
         return jobs.plan(withPolicyAndMounts(request, every, /* scheduled= */ false), Map.of(), rate);
     }
 
-    /** Explains the refusal of an offload whose files could get the keys of other files. */
-    Optional<String> findConflict(TransferRequest request) {
+    /**
+     * Refuses a transfer whose files could get the keys of a share's files. An import is refused only once the bucket
+     * has the only copies, since freeing compares each file with its object.
+     */
+    void requireNoConflict(TransferRequest request) throws JobRefusedException {
+        if (request.isExport() || (request.offload().isEmpty() && !transfers.freeJobs().dependsOn(request.bucket()))) {
+            return;
+        }
         for (OffloadedShare other : list()) {
             TransferRequest known = other.last().request();
             if (mayCollide(known, request) || mayCollide(request, known)) {
-                return Optional.of(known.destination() + " holds the files of " + known.source()
-                        + ", which this offload could replace; choose another prefix, neither inside nor above that"
+                throw new JobRefusedException(known.destination() + " holds the files of " + known.source()
+                        + ", which this job could replace; choose another prefix, neither inside nor above that"
                         + " one, or another bucket. If this is the same share at a new path, first run: spillway"
                         + " bucket source remove " + other.id());
             }
         }
-        return Optional.empty();
     }
 
     /** A folder of a share may be offloaded on its own under the matching prefix, where its files keep their keys. */

@@ -87,6 +87,7 @@ public final class TransferJobs extends JobRunner<TransferJob> {
      */
     public synchronized TransferJob plan(TransferRequest request, Map<String, String> credentials, long rate)
             throws JobRefusedException, ObjectStoreException {
+        shares.requireNoConflict(request);
         Optional<TransferJob> same = list().stream().filter(job -> job.state() == JobState.RUNNING
                 && job.request().equals(request) && store.credentials(job.id()).equals(credentials)).findAny();
         if (same.isPresent()) {
@@ -127,13 +128,12 @@ public final class TransferJobs extends JobRunner<TransferJob> {
         if (action == JobAction.CANCEL) {
             alarm(id, Optional.empty());
         }
-        if (resumes && job.state() == JobState.READY && job.request().offload().isPresent()) {
+        if (resumes && job.state() == JobState.READY) {
             // Another share may have started since this plan was made.
-            Optional<String> conflict = shares.findConflict(job.request());
-            if (conflict.isPresent()) {
-                throw new JobRefusedException(conflict.get());
+            shares.requireNoConflict(job.request());
+            if (job.request().offload().isPresent()) {
+                shares.record(job, /* starts= */ true);
             }
-            shares.record(job, /* starts= */ true);
         }
         return super.control(id, action);
     }

@@ -190,6 +190,13 @@ class QuarantineTest {
         assertThat(alarms.activeAlarms()).as("a failed job").hasSize(1);
         assertThat(jobs.list()).containsExactly(failed);
 
+        Path unmounted = Files.move(root, root.resolveSibling("unmounted"));
+        Files.createDirectory(root);
+        watch.check(List.of());
+        assertThat(alarms.activeAlarms()).as("a bare mount point").hasSize(1);
+        Files.delete(root);
+        Files.move(unmounted, root);
+
         assertThat(quarantine.takeBack("a/file")).isTrue();
         watch.check(List.of());
         assertThat(alarms.activeAlarms()).isEmpty();
