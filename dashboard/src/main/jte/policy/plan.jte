@@ -9,7 +9,8 @@
 <div class="plan">
 <input type="hidden" name="plan" value="${plan.plan()}">
 @if(plan.state().equals("running"))
-<p role="status" hx-get="/editor/plans/${plan.plan()}" hx-include="[name=bill]" hx-trigger="load delay:400ms" hx-target="closest .plan" hx-swap="outerHTML">Planning: ${Words.count(plan.looked(), "object")} so far.</p>
+<%-- The bill may not have arrived yet, and htmx reports a selector without any match as an error. --%>
+<p role="status" hx-get="/editor/plans/${plan.plan()}" hx-include="[name=plan], [name=bill]" hx-trigger="load delay:400ms" hx-target="closest .plan" hx-swap="outerHTML">Planning: ${Words.count(plan.looked(), "object")} so far.</p>
 @elseif(plan.problem() != null)
 <p class="alarm">The plan ended early: ${plan.problem()}</p>
 @elseif(plan.next() != null && plan.next().equals(plan.version()))
