@@ -151,13 +151,25 @@ final class Appliance implements AutoCloseable {
 
     /** Returns the bytes that are alive in the heap after a full collection. */
     long liveHeap() throws IOException, InterruptedException {
-        Process jcmd = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                String.valueOf(pid()), "GC.class_histogram").redirectErrorStream(true).start();
-        String histogram = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (jcmd.waitFor() != 0) {
-            throw new IOException("jcmd GC.class_histogram failed: " + histogram);
-        }
+        String histogram = jcmd("GC.class_histogram");
         return Long.parseLong(Pattern.compile("Total +\\d+ +(\\d+)").matcher(histogram).results().findFirst()
                 .orElseThrow().group(1));
+    }
+
+    /** Counts the platform threads, except idle workers that their pool will end after its keep-alive time. */
+    long countLastingThreads() throws IOException, InterruptedException {
+        Pattern expiring = Pattern.compile("\\.poll\\(.*\\s+at java.util.concurrent.ThreadPoolExecutor.getTask");
+        String dump = jcmd("Thread.print");
+        return dump.lines().filter(line -> line.startsWith("\"")).count() - expiring.matcher(dump).results().count();
+    }
+
+    private String jcmd(String command) throws IOException, InterruptedException {
+        Process jcmd = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                String.valueOf(pid()), command).redirectErrorStream(true).start();
+        String output = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (jcmd.waitFor() != 0) {
+            throw new IOException("jcmd " + command + " failed: " + output);
+        }
+        return output;
     }
 }

@@ -41,7 +41,7 @@ enum SoakGauge {
         return switch (this) {
             case LIVE_HEAP_MIB -> node.appliance().liveHeap() / MIB;
             case RSS_MIB -> ProcessUsage.of(pid).residentBytes() / MIB;
-            case THREADS -> Objects.requireNonNull(new File("/proc/" + pid + "/task").list()).length;
+            case THREADS -> node.appliance().countLastingThreads();
             case DESCRIPTORS -> Objects.requireNonNull(new File("/proc/" + pid + "/fd").list()).length;
             case METADATA_MIB -> SoakNode.bytes(SoakNode.tree(data.resolve("directory"))
                     .filter(file -> !isLog(file) && !file.getName().equals("room-for-deletes"))) / MIB;
