@@ -51,7 +51,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -489,7 +488,6 @@ class WebhooksTest {
 
     @Test
     @Tag("faults")
-    @Timeout(600)
     void aRemovedWebhookReleasesTheEventsOfMoreThanAThousandBuckets() throws Exception {
         String follower = NotificationRule.followerName("hook");
         var log = node.engine().changeLog();

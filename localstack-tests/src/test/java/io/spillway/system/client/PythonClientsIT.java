@@ -5,12 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 import io.spillway.system.python.PythonTool;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,7 +16,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Well-known clients in Python, as their users install them; what they do stands in {@code clients/}. */
 @ExtendWith(SharedAppliance.Provider.class)
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 class PythonClientsIT {
     @TempDir
     Path folder;

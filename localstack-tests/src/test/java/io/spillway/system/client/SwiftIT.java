@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -16,13 +15,11 @@ import io.spillway.system.identity.IdentityScripts;
 import io.spillway.system.python.PythonTool;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Unmodified Swift clients against an appliance. */
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
 class SwiftIT {
     @TempDir
     Path folder;

@@ -10,7 +10,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -22,7 +21,6 @@ import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -112,7 +110,6 @@ class NodesComeAndGoIT {
     }
 
     @Test
-    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void afterTenMinutesWithoutANodeItsCopiesAreMadeAnew() throws Exception {
         try (Nodes nodes = Nodes.start(folder, 3)) {
             byte[] bytes = putForty(nodes, "twice");

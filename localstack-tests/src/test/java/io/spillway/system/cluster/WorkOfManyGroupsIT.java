@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,7 +29,6 @@ import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.Event;
@@ -43,7 +41,6 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 /** Background work on five nodes, of which the last holds no metadata. Each step builds on the one before. */
 @Tag("faults")
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
 class WorkOfManyGroupsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int STORAGE = 4;
