@@ -128,7 +128,8 @@ final class ExportItem implements Item {
         return file.type() == FileStatus.FOLDER && existing.type() == FileStatus.FOLDER
                 && (export.putBack.isPresent()
                         ? !export.putBack.get().hasCreated(file.path())
-                        : !export.request.has(Option.OVERWRITE) && file.attributes().hasOtherAcl(file.path(), existing));
+                        : !export.request.has(Option.OVERWRITE)
+                                && file.attributes().hasOtherAcl(file.path(), existing));
     }
 
     private boolean isForbidden(ExportedFile file) {

@@ -1,6 +1,5 @@
 package io.spillway.transfer.export;
 
-import io.spillway.transfer.folder.FileAttributes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -20,6 +19,7 @@ import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.bucket.Bucket;
+import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
