@@ -393,4 +393,14 @@ class DirectoryEngineTest {
         }
         assertThat(keys).hasSize(10_000).isSorted().doesNotHaveDuplicates();
     }
+
+    @Test
+    void aNodeStopsWhileItsFilesAreClosedForACopy() throws Exception {
+        ContainerRef bucket = create(BUCKET);
+        directory.group().suspend();
+
+        reopen();
+
+        assertThat(directory.findCurrent(BUCKET).map(ContainerEntry::ref)).contains(bucket);
+    }
 }

@@ -79,7 +79,7 @@ public final class DirectoryGroup implements AutoCloseable {
 
     /** The open log and files. They are reopened after another member's files have been copied. */
     private record Running(GroupFiles files, GroupApplier applier, ReplicatedLog log, Flusher flusher,
-            GroupTime time) {}
+            GroupTime time, AtomicBoolean stopped) {}
 
     private DirectoryGroup(DirectorySettings settings, Optional<OtherMembers> member, Optional<RootView> root,
             Clock clock, LongSupplier monotonicClock,
@@ -134,7 +134,7 @@ public final class DirectoryGroup implements AutoCloseable {
             GroupTime time = new GroupTime(clock, monotonicClock, applier::time, files.index().safeTime());
             Flusher flusher = new Flusher(files, diskSpace, applier, log, time, settings);
             flusher.start();
-            return new Running(files, applier, log, flusher, time);
+            return new Running(files, applier, log, flusher, time, new AtomicBoolean());
         } catch (IOException | RuntimeException e) {
             files.close();
             throw e;
@@ -319,7 +319,7 @@ public final class DirectoryGroup implements AutoCloseable {
                 catchUp::onFallenBehind);
         Flusher flusher = new Flusher(alone.files, diskSpace, alone.applier, log, alone.time, settings);
         flusher.start();
-        running = new Running(alone.files, alone.applier, log, flusher, alone.time);
+        running = new Running(alone.files, alone.applier, log, flusher, alone.time, new AtomicBoolean());
         catchUp.awaitQuorum(() -> false);
     }
 
@@ -329,9 +329,7 @@ public final class DirectoryGroup implements AutoCloseable {
 
     /** Closes the log and the files without a flush, so that a copy can replace them. */
     public synchronized void suspend() throws IOException {
-        running.flusher.close();
-        running.log.close();
-        running.files.close();
+        stop(/* flush= */ false);
     }
 
     public synchronized void resume() throws IOException {
@@ -397,19 +395,30 @@ public final class DirectoryGroup implements AutoCloseable {
      */
     @Override
     public void close() throws IOException {
-        if (closed.getAndSet(true)) {
-            return;
+        if (!closed.getAndSet(true)) {
+            stop(/* flush= */ true);
         }
-        Running open = running;
-        open.flusher.close();
-        try {
-            open.log.markDurable(open.flusher.flush());
-        } catch (IOException | VolumeFailedException e) {
-            LOG.warn("the metadata files could not be flushed; the next start applies the log's last entries again",
-                    e);
-        }
-        open.log.close();
-        open.files.close();
+    }
 
+    /** Does nothing for files that are closed already, since a copy may have replaced them. */
+    private void stop(boolean flush) throws IOException {
+        Running open = running;
+        // A copy holds the group's monitor for as long as it takes.
+        synchronized (open) {
+            if (open.stopped.getAndSet(true)) {
+                return;
+            }
+            open.flusher.close();
+            try {
+                if (flush) {
+                    open.log.markDurable(open.flusher.flush());
+                }
+            } catch (IOException | VolumeFailedException e) {
+                LOG.warn("the metadata files could not be flushed; the next start applies the log's last entries again",
+                        e);
+            }
+            open.log.close();
+            open.files.close();
+        }
     }
 }
