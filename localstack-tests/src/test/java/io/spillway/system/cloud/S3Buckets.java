@@ -12,6 +12,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.BucketAlreadyOwnedByYouException;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 
 /** Buckets on LocalStack, and the adapter on them with parts as small as S3 allows. */
@@ -28,8 +29,12 @@ public record S3Buckets(LocalStack server, S3Client client) implements AutoClose
 
     public String make() {
         String bucket = "contract-" + UUID.randomUUID();
-        client.createBucket(create -> create.bucket(bucket)
-                .createBucketConfiguration(where -> where.locationConstraint(REGION)));
+        try {
+            client.createBucket(create -> create.bucket(bucket)
+                    .createBucketConfiguration(where -> where.locationConstraint(REGION)));
+        } catch (BucketAlreadyOwnedByYouException _) {
+            // LocalStack loads its S3 service during the first request, which the client may time out and repeat.
+        }
         return bucket;
     }
 
