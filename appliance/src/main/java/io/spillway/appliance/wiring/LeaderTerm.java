@@ -36,8 +36,10 @@ final class LeaderTerm implements Leadership {
         this.directory = directory;
         this.node = node;
         this.term = directory.term();
-        // Other nodes draw on first use, so that an election or a slow leader does not end their start.
-        this.epoch = directory.isLeader() ? new Epoch(directory.allocateTerm(), node) : null;
+        // Members of a cluster draw on first use, so that an election or a slow quorum does not end their start.
+        this.epoch = directory.isLeader() && directory.members().size() <= 1
+                ? new Epoch(directory.allocateTerm(), node)
+                : null;
     }
 
     @Override
