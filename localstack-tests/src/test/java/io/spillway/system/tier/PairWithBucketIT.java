@@ -109,6 +109,8 @@ class PairWithBucketIT extends TierScenario {
         List<Object> again = new ArrayList<>(List.of("target", "add", "cold"));
         again.addAll(place());
         done(spillway(again.toArray()));
+        assertThat(restored.out()).containsIgnoringWhitespaces("spillway target take-over cold");
+        done(spillway("target", "take-over", "cold", "--yes"));
         done(spillway("target", "audit", "cold"));
         assertThat(versions()).hasSize(2);
         Files.move(near, folder.resolve("away"));
