@@ -54,7 +54,8 @@ class OneWayCutIT {
         command.addAll(List.of(more));
         Process driver = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
         try {
-            assertThat(driver.waitFor(20L * rounds, TimeUnit.MINUTES)).as("it ends; it said:%n%s",
+            // This only guards against a hang. Beside other tests, a round can take over 20 minutes.
+            assertThat(driver.waitFor(60L * rounds, TimeUnit.MINUTES)).as("it ends; it said:%n%s",
                     Files.readString(output)).isTrue();
         } finally {
             driver.descendants().forEach(ProcessHandle::destroyForcibly);

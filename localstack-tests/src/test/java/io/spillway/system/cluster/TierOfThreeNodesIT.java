@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
@@ -119,23 +120,27 @@ class TierOfThreeNodesIT {
         try (Nodes nodes = Nodes.start(folder, 3,
                 node -> new String[]{"env", "-C", folder.resolve("machine-" + node).toString()},
                 "tier.release-grace=1s", "tier.interval=200ms")) {
-            int first = nodes.leader(0);
-            int mounted = (first + 2) % 3;
-            try (Bucket bucket = nodes.bucket(mounted, BUCKET)) {
+            try (Bucket bucket = nodes.bucket(0, BUCKET)) {
                 bucket.create();
                 for (int i = 0; i < OBJECTS; i++) {
                     bucket.put("film-" + i, bytes(i));
                 }
-                tier(nodes.data(first), Path.of("/proc/self/cwd/mnt/target"));
-                Files.delete(folder.resolve("machine-" + first).resolve("mnt"));
-                Files.delete(folder.resolve("machine-" + (first + 1) % 3).resolve("mnt"));
-
-                Poll.awaitThat("the node with the folder to lead", PATIENCE, () -> nodes.leader(mounted) == mounted);
-
-                done(nodes.data(first), "recall", BUCKET, "--prefix=", "--yes", "--wait");
-                readAll(bucket);
-                assertThat(nodes.node(first).output()).contains("it gives up leadership. Mount it here too");
             }
+            tier(nodes.data(0), Path.of("/proc/self/cwd/mnt/target"));
+            // The roles are chosen only now, because a busy cluster may hold an election while it tiers.
+            int first = Poll.until(PATIENCE, () -> Optional.of(nodes.leader(0)).filter(node -> node >= 0), () -> true)
+                    .orElseThrow();
+            int mounted = (first + 2) % 3;
+            Files.delete(folder.resolve("machine-" + first).resolve("mnt"));
+            Files.delete(folder.resolve("machine-" + (first + 1) % 3).resolve("mnt"));
+
+            Poll.awaitThat("the node with the folder to lead", PATIENCE, () -> nodes.leader(mounted) == mounted);
+
+            done(nodes.data(first), "recall", BUCKET, "--prefix=", "--yes", "--wait");
+            try (Bucket bucket = nodes.bucket(mounted, BUCKET)) {
+                readAll(bucket);
+            }
+            assertThat(nodes.node(first).output()).contains("it gives up leadership. Mount it here too");
         }
     }
 
