@@ -10,6 +10,7 @@ import io.spillway.system.services.RealService;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Imports from a real server: {@code ./mvnw verify -Ps3-services}. */
 @Tag("s3-services")
+@ResourceLock("RealSourceContract.service")
 abstract class RealSourceContract extends S3ImportContract {
     static RealService service;
 
