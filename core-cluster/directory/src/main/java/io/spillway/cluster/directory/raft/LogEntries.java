@@ -31,10 +31,20 @@ public final class LogEntries {
      * @throws IOException if entries are damaged or missing
      */
     public static long recover(Path log, ObjLongConsumer<byte[]> operations) throws IOException {
+        return readToEnd(log, operations).index();
+    }
+
+    /** Returns the position of the last entry, or the durable position if no entry follows that. */
+    public static LogPosition findEnd(Path log) throws IOException {
+        return readToEnd(log, (_, _) -> {});
+    }
+
+    private static LogPosition readToEnd(Path log, ObjLongConsumer<byte[]> operations) throws IOException {
         LogPosition durable = loadDurablePosition(log);
         new LogFolder(log).finishSwap();
         Path folder = new LogFolder(log).current();
         LogTail.repair(folder, MAX_ENTRY_BYTES, durable, log.resolve(LogTail.GIVE_UP));
+        long term = durable.term();
         long next = durable.index() + 1;
         List<LogSegmentPath> segments = listSegments(folder);
         if (segments.isEmpty() && !new LogFolder(log).isIntact()) {
@@ -49,6 +59,7 @@ public final class LogEntries {
                 if (entry.getIndex() != next) {
                     throw missingEntryError(folder, next);
                 }
+                term = entry.getTerm();
                 next++;
                 if (entry.hasStateMachineLogEntry()) {
                     Frame.split(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer())
@@ -56,7 +67,7 @@ public final class LogEntries {
                 }
             }
         }
-        return next - 1;
+        return new LogPosition(term, next - 1);
     }
 
     /** Returns the position up to which the directory's files are durable. */

@@ -185,6 +185,56 @@ class MemberRecoveryTest {
         assertEqual(b);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void twoMembersResumeAlthoughOneIsBehindTheLog(boolean afterRestart) throws Exception {
+        ContainerRef bucket = buckets(1).getFirst();
+        Node b = nodes.join("b");
+        Node c = nodes.join("c");
+        c.close();
+        for (int i = 0; i < 150; i++) {
+            put(a, bucket, "key-" + i);
+        }
+        a.engine().awaitQuorum();
+        a.engine().flush();
+        put(a, bucket, "last");
+        b.close();
+        if (afterRestart) {
+            a.close();
+            a.open();
+        }
+        while (a.engine().isLeader()) {
+            Thread.sleep(20);
+        }
+        Path old = Files.createLink(folder.resolve("old"), file(c.path(), bucket));
+
+        c.open();
+
+        assertEqual(c);
+        assertThat(Files.isSameFile(old, file(c.path(), bucket))).as("the file was kept, not copied").isFalse();
+        assertThat(c.engine().findCurrentVersion(bucket, new ObjectKey("last"))).isPresent();
+        put(c, bucket, "without-b");
+        b.open();
+        assertEqual(b);
+    }
+
+    @Test
+    void aMemberKeepsAcknowledgedWritesThatItsOnlySourceLacks() throws Exception {
+        ContainerRef bucket = buckets(1).getFirst();
+        Node b = nodes.join("b");
+        Node c = nodes.join("c");
+        b.close();
+        put(a, bucket, "only-on-a-and-c");
+        a.close();
+
+        c.engine().group().suspend();
+        c.engine().group().catchUp().onFallenBehind();
+        b.open();
+
+        b.engine().awaitQuorum();
+        assertThat(b.engine().findCurrentVersion(bucket, new ObjectKey("only-on-a-and-c"))).isPresent();
+    }
+
     @Test
     void aChangeOfMembersFromAnOutdatedListIsRefused() throws Exception {
         List<Peer> outdated = a.engine().members();

@@ -1,6 +1,7 @@
 package io.spillway.cluster.directory.engine.recovery;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -113,16 +114,25 @@ public final class CatchUp {
         }
         while (!group.isClosed()) {
             try {
+                Path folder = group.settings().folder();
+                DirectoryCopy.finishInstall(folder);
                 CopySources sources = copySourcesOf(knownMembers());
-                new DirectoryCopy(sources, group.settings().folder()).run();
+                sources.renewLease();
+                boolean hasSource = sources.selectSource(folder.resolve("raft"));
+                if (hasSource) {
+                    new DirectoryCopy(sources, folder).run();
+                }
                 // From here on, the member may fall behind again.
                 copying.set(false);
                 group.resume();
                 fileGeneration = FILE_GENERATIONS.incrementAndGet();
-                LOG.info("the metadata copy is complete; this node resumes");
+                LOG.info(hasSource
+                        ? "the metadata copy is complete; this node resumes"
+                        : "No reachable node can replace this node's metadata, so it resumes with its own");
                 Thread.startVirtualThread(() -> releaseOnceCurrent(sources));
                 return;
             } catch (IOException | RuntimeException e) {
+                copying.set(true);
                 LOG.warn("the metadata cannot be copied now; retrying: {}", e.getMessage());
                 if (!Waits.sleep(RETRY_DELAY)) {
                     return;

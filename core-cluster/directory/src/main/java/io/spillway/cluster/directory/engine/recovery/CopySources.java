@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
@@ -40,6 +41,10 @@ public final class CopySources {
     private final LinkedHashSet<NodeAddress> members;
     private OptionalLong leasedAt = OptionalLong.empty();
     private int failures;
+    private Optional<Follower> follower = Optional.empty();
+
+    /** The only source of a copy that began without a leader. */
+    private record Follower(NodeAddress address, DiscardedLog discarded) {}
 
     /** @param isCopyWanted polled as bytes arrive; false cancels the transfer */
     public CopySources(OtherMembers others, List<NodeAddress> members, BooleanSupplier isCopyWanted) {
@@ -80,7 +85,7 @@ public final class CopySources {
         List<NodeAddress> _ = callMembers(List.copyOf(members), DirectoryService.HOLD_PATH);
     }
 
-    String holder() {
+    private String holder() {
         return others.self().name();
     }
 
@@ -110,6 +115,61 @@ public final class CopySources {
         return missed;
     }
 
+    /**
+     * Selects a follower as the source if no leader answers. A member does not vote while it copies, so its group may
+     * be unable to elect a leader until the copy ends.
+     *
+     * @param log this member's closed log
+     * @return false if the followers that answer cannot replace that log
+     */
+    boolean selectSource(Path log) throws IOException {
+        IOException failure;
+        try {
+            askPosition().close();
+            return true;
+        } catch (IOException e) {
+            failure = e;
+        }
+        // A leader at format 23 does not know the route.
+        if (isRefusal(failure, RefusedCall.NOT_FOUND)) {
+            return true;
+        }
+        DiscardedLog discarded = DiscardedLog.read(log);
+        for (NodeAddress member : members) {
+            follower = Optional.of(new Follower(member, discarded));
+            try {
+                askPosition().close();
+                LOG.info("No leader answers, so this node copies the metadata from {}", member);
+                return true;
+            } catch (IOException e) {
+                follower = Optional.empty();
+                failure = OtherMembers.moreInformative(failure, e);
+            }
+        }
+        if (isRefusal(failure, DiscardedLog.NOT_SUPERSEDED_STATUS)) {
+            return false;
+        }
+        throw failure;
+    }
+
+    boolean usesFollower() {
+        return follower.isPresent();
+    }
+
+    private List<NodeAddress> candidates() {
+        return follower.map(only -> List.of(only.address)).orElseGet(() -> List.copyOf(members));
+    }
+
+    private String followerParameters() {
+        return follower.map(only -> only.discarded.toParameters()).orElse("");
+    }
+
+    /** Asks the leader, or the selected follower, how far it has applied and purged its log. */
+    NodeClient.StreamedResponse askPosition() throws IOException {
+        return others.askLeader(candidates(),
+                DirectoryService.POSITION_PATH + "?name=" + holder() + followerParameters(), TIMEOUT);
+    }
+
     NodeClient.StreamedResponse askLeader(String path) throws IOException {
         return others.askLeader(List.copyOf(members), path, TIMEOUT);
     }
@@ -123,9 +183,9 @@ public final class CopySources {
      */
     public void fetch(String name, long applied, OptionalLong have, Path file) throws IOException {
         String path = DirectoryService.SNAPSHOT_PATH + "?file=" + name + "&applied=" + applied
-                + (have.isPresent() ? "&have=" + have.getAsLong() : "");
+                + (have.isPresent() ? "&have=" + have.getAsLong() : "") + followerParameters();
         IOException failure = new ConnectException("there is no other node");
-        for (NodeAddress member : List.copyOf(members)) {
+        for (NodeAddress member : candidates()) {
             try (NodeClient.StreamedResponse answer = others.client(member).open("GET", others.withGroupParameter(path),
                     new byte[0],
                     TIMEOUT)) {

@@ -74,8 +74,8 @@ public final class DirectoryCopy {
         }
     }
 
-    /** @param durable the leader has every later entry, and the files of buckets that were dropped later */
-    private record LeaderLog(LogPosition applied, long durable) {}
+    /** @param durable the source has every later entry, and the files of buckets that were dropped later */
+    private record SourceLog(LogPosition applied, long durable) {}
 
     public static Path stagingFolder(Path folder) {
         return folder.resolveSibling(folder.getFileName() + "-copy");
@@ -98,10 +98,11 @@ public final class DirectoryCopy {
     }
 
     private LogPosition fetchAll() throws IOException {
-        LeaderLog leader = leaderLog();
+        SourceLog source = sourceLog();
+        // A follower may not have reached the base or the files that came from an earlier source.
         Optional<Checkpoint> resumed = Checkpoint.read(staging.resolve(CHECKPOINT))
-                .filter(last -> last.base.index() >= leader.durable);
-        Checkpoint from = resumed.orElse(new Checkpoint(leader.applied, ""));
+                .filter(last -> !sources.usesFollower() && last.base.index() >= source.durable);
+        Checkpoint from = resumed.orElse(new Checkpoint(source.applied, ""));
         long base = from.base.index();
         if (resumed.isEmpty() || !Files.exists(staging.resolve(FileTransfer.WORK_INDEX_FILE))) {
             sources.fetch(FileTransfer.WORK_INDEX_FILE, base, OptionalLong.empty(),
@@ -113,19 +114,18 @@ public final class DirectoryCopy {
                 staging.resolve(FileTransfer.NAMESPACE_FILE));
         boolean _ = fetchIfPresent(FileTransfer.RESTORED_MARK_FILE, base, OptionalLong.empty(),
                 staging.resolve(FileTransfer.RESTORED_MARK_FILE));
-        if (leaderLog().durable > base) {
+        if (sourceLog().durable > base) {
             throw new IOException(
-                    "the leader has not kept the Raft log since the copy began; if this repeats, give it more disk"
+                    "the source has not kept the Raft log since the copy began; if this repeats, give it more disk"
                             + " space or heap");
         }
         return from.base;
     }
 
-    private LeaderLog leaderLog() throws IOException {
-        try (NodeClient.StreamedResponse answer = sources.askLeader(DirectoryService.POSITION_PATH + "?name="
-                + sources.holder())) {
+    private SourceLog sourceLog() throws IOException {
+        try (NodeClient.StreamedResponse answer = sources.askPosition()) {
             ByteBuffer numbers = ByteBuffer.wrap(answer.body().readAllBytes());
-            return new LeaderLog(new LogPosition(numbers.getLong(), numbers.getLong()), numbers.getLong());
+            return new SourceLog(new LogPosition(numbers.getLong(), numbers.getLong()), numbers.getLong());
         }
     }
 

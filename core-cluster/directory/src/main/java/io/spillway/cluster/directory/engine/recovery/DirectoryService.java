@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -27,7 +28,7 @@ import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.link.RefusedCall;
 
-/** Handles directory calls from other members. Any member serves file snapshots; only the leader serves the rest. */
+/** Handles directory calls from other members. Any member serves copies; only the leader serves the rest. */
 public final class DirectoryService implements NodeCall.Service {
     public static final String PATH = "/directory/";
     public static final String READ_INDEX = PATH + "read-index";
@@ -78,6 +79,7 @@ public final class DirectoryService implements NodeCall.Service {
                 call.respond(200, FileRepairs.encodeLocalState(group, new ContainerRef(call.parameter("file")
                         .orElse(""))));
             }
+            case POSITION_PATH -> sendPosition(call);
             case SNAPSHOT_PATH -> sendSnapshot(call);
             default -> serveAsLeader(call);
         }
@@ -87,10 +89,30 @@ public final class DirectoryService implements NodeCall.Service {
         return call.parameter("name").orElse("");
     }
 
-    private void serveAsLeader(NodeCall call) throws IOException {
+    private void requireLeadership() throws RefusedCall {
         if (!group.leads()) {
             throw new RefusedCall(RefusedCall.CONFLICT, "this node is not the leader");
         }
+    }
+
+    private void sendPosition(NodeCall call) throws IOException {
+        Optional<DiscardedLog> discarded = DiscardedLog.fromParameters(call);
+        if (discarded.isEmpty()) {
+            requireLeadership();
+        } else if (group.catchUp().isCopying() || group.isClosed()) {
+            throw new RefusedCall(RefusedCall.BUSY, "the other node is copying the metadata itself, or is stopping");
+        }
+        LogPosition applied = group.flusher().leaseLog(leaseHolderOf(call), LOG_RETENTION_LEASE);
+        if (discarded.isPresent() && !discarded.get().isSupersededBy(applied, group.members())) {
+            throw new RefusedCall(DiscardedLog.NOT_SUPERSEDED_STATUS,
+                    "the other node is further behind, or knows other members");
+        }
+        call.respond(200, ByteBuffer.allocate(3 * Long.BYTES).putLong(applied.term()).putLong(applied.index())
+                .putLong(group.log().durable().index()).array());
+    }
+
+    private void serveAsLeader(NodeCall call) throws IOException {
+        requireLeadership();
         switch (call.path()) {
             case READ_INDEX -> call.respond(200, group.readIndex().encode());
             case PROPOSE_PATH -> {
@@ -101,11 +123,6 @@ public final class DirectoryService implements NodeCall.Service {
             }
             case CONTAINER_PATH ->
                 call.respond(200, CommandCodec.encode(containers.begin(readOperation(call).command())));
-            case POSITION_PATH -> {
-                LogPosition applied = group.flusher().leaseLog(leaseHolderOf(call), LOG_RETENTION_LEASE);
-                call.respond(200, ByteBuffer.allocate(3 * Long.BYTES).putLong(applied.term()).putLong(applied.index())
-                        .putLong(group.log().durable().index()).array());
-            }
             case COPY_PATH -> sendFormat23Copy(call);
             case FILE_PATH -> sendFormat23File(call);
             case JOIN_PATH -> join(call);
@@ -140,13 +157,13 @@ public final class DirectoryService implements NodeCall.Service {
             case FileTransfer.NAMESPACE_FILE -> snapshot = files.namespace().logged()::copyTo;
             case FileTransfer.RESTORED_MARK_FILE -> {
                 if (!Files.exists(folder.resolve(name))) {
-                    throw missingFileError(name);
+                    throw missingFileError(call, name);
                 }
                 snapshot = (copy, _) -> Files.copy(folder.resolve(name), copy);
             }
             default -> {
                 ContainerRef ref = new ContainerRef(name);
-                if (Long.toString(appliedIndex(files, ref)).equals(call.parameter("have").orElse(""))) {
+                if (Long.toString(appliedIndex(call, files, ref)).equals(call.parameter("have").orElse(""))) {
                     call.respond(200, FileTransfer.unchanged());
                     return;
                 }
@@ -159,21 +176,22 @@ public final class DirectoryService implements NodeCall.Service {
                 folder, call.respond());
     }
 
-    private long appliedIndex(GroupFiles files, ContainerRef ref) throws RefusedCall {
+    private long appliedIndex(NodeCall call, GroupFiles files, ContainerRef ref) throws RefusedCall {
         // Opening a file that this member has yet to create would quarantine it.
         if (!files.containers().exists(ref)) {
-            throw missingFileError(ref.value());
+            throw missingFileError(call, ref.value());
         }
         try {
             return files.containers().withOpenFile(ref, ContainerFile::appliedIndex);
         } catch (DamagedFileException _) {
-            throw missingFileError(ref.value());
+            throw missingFileError(call, ref.value());
         }
     }
 
-    /** Only the leader reports a file as gone, because a follower may just be behind. */
-    private RefusedCall missingFileError(String name) {
-        return new RefusedCall(group.leads() ? RefusedCall.GONE : RefusedCall.CONFLICT,
+    /** A follower may just be behind, so it reports a file as gone only if the whole copy comes from it. */
+    private RefusedCall missingFileError(NodeCall call, String name) {
+        boolean isGone = group.leads() || DiscardedLog.fromParameters(call).isPresent();
+        return new RefusedCall(isGone ? RefusedCall.GONE : RefusedCall.CONFLICT,
                 "the other node has no intact file " + name);
     }
 
