@@ -51,6 +51,11 @@ class QualifyTest(unittest.TestCase):
         self.out = done.stdout
         return {line.split()[0]: line.split()[1] for line in done.stdout.splitlines()}
 
+    def test_an_edit_during_a_random_step_does_not_hide_its_failure(self) -> None:
+        self.qualify("thrasher", SECOND="<failure/>", BETWEEN="echo >>pom.xml")
+        subprocess.run(["git", "checkout", "-q", "pom.xml"], cwd=self.root, check=True)
+        self.assertEqual((self.qualify("thrasher")["thrasher"], self.calls), ("FAILED", []))
+
     def test_it_goes_on_after_failures_and_succeeds_only_when_all_passed_at_this_commit(self) -> None:
         table = self.qualify(SECOND="<failure/>", SOAK="MISSED")
         self.assertEqual([table[step] for step in ("verify", "clone", "faults", "soak")], ["FAILED", "passed", "FAILED", "FAILED"])
