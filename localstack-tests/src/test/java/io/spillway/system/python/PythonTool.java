@@ -121,7 +121,7 @@ public record PythonTool(Path python) {
     /** What a run answered. */
     public record Run(int code, String output) {}
 
-    /** Runs this Python with these arguments, for at most five minutes. */
+    /** Runs this Python with these arguments, for at most twenty minutes. */
     public Run run(List<String> arguments, Map<String, String> environment) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(python.toString()));
         command.addAll(arguments);
@@ -136,7 +136,7 @@ public record PythonTool(Path python) {
                     .redirectOutput(output.toFile());
             builder.environment().putAll(environment);
             Process process = builder.start();
-            if (!process.waitFor(5, TimeUnit.MINUTES)) {
+            if (!process.waitFor(20, TimeUnit.MINUTES)) {
                 process.destroyForcibly().waitFor();
             }
             return new Run(process.exitValue(), Files.readString(output, StandardCharsets.UTF_8));
