@@ -10,6 +10,7 @@ public final class RefusedCall extends IOException {
     /** The request conflicts with the node's state, for example because it is not the leader. */
     public static final int CONFLICT = 409;
     public static final int GONE = 410;
+    public static final int PRECONDITION_FAILED = 412;
     public static final int INTERNAL_ERROR = 500;
     public static final int BUSY = 503;
     public static final int INSUFFICIENT_STORAGE = 507;

@@ -34,7 +34,7 @@ public final class LogEntries {
         return readToEnd(log, operations).index();
     }
 
-    /** Returns the position of the last entry, or the durable position if no entry follows that. */
+    /** Truncates a torn last entry, and returns the last entry's position, or else the durable one. */
     public static LogPosition findEnd(Path log) throws IOException {
         return readToEnd(log, (_, _) -> {});
     }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -17,6 +18,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.ClientId;
@@ -124,7 +127,7 @@ public final class ReplicatedLog implements AutoCloseable {
     }
 
     /**
-     * Starts a new log after files that were copied from the leader. The log must be closed or absent.
+     * Starts a new log after files that were copied from another member. The log must be closed or absent.
      *
      * @param copied a position that all the files have reached
      */
@@ -479,6 +482,14 @@ public final class ReplicatedLog implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted during a membership change", e);
         }
+    }
+
+    /** Returns the names of the newest members, and of the previous ones until their change is applied here. */
+    public List<Set<String>> memberSets() throws IOException {
+        var members = member.division().getRaftConf();
+        return Stream.of(members.getCurrentPeers(), members.getPreviousPeers())
+                .limit(members.getLogEntryIndex() > appliedIndex() ? 2 : 1).filter(peers -> !peers.isEmpty())
+                .map(peers -> peers.stream().map(peer -> peer.getId().toString()).collect(Collectors.toSet())).toList();
     }
 
     /** Whether the last change of members is complete and committed. */

@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -185,11 +187,8 @@ class MemberRecoveryTest {
         assertEqual(b);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void twoMembersResumeAlthoughOneIsBehindTheLog(boolean afterRestart) throws Exception {
-        ContainerRef bucket = buckets(1).getFirst();
-        Node b = nodes.join("b");
+    /** Returns a stopped member that lacks entries which the leader has purged. */
+    private Node joinAndFallBehind(ContainerRef bucket) throws IOException {
         Node c = nodes.join("c");
         c.close();
         for (int i = 0; i < 150; i++) {
@@ -198,6 +197,63 @@ class MemberRecoveryTest {
         a.engine().awaitQuorum();
         a.engine().flush();
         put(a, bucket, "last");
+        return c;
+    }
+
+    @Test
+    @Tag("faults")
+    void aCopyFromAFollowerTrustsNoEarlierCheckpointAndGivesUpNoBucket() throws Exception {
+        ContainerRef bucket = buckets(1).getFirst();
+        Node b = nodes.join("b");
+        Node c = joinAndFallBehind(bucket);
+        b.close();
+        a.close();
+        Files.delete(file(a.path(), bucket));
+        a.open();
+        Path checkpoint = Files.createDirectories(DirectoryCopy.stagingFolder(c.path())).resolve("checkpoint");
+        Files.writeString(checkpoint, "2 1000000 \n");
+        CompletableFuture<Boolean> hadCheckpoint = new CompletableFuture<>();
+        BlockingQueue<String> asked = new LinkedBlockingQueue<>();
+        a.observe(call -> call.parameter("file").ifPresent(name -> {
+            hadCheckpoint.complete(Files.exists(checkpoint));
+            asked.add(name);
+        }));
+
+        c.open();
+
+        assertThat(List.of(hadCheckpoint.get(), asked.take(), asked.take(), asked.take()))
+                .as("the checkpoint goes first, and the copy starts over at the missing file")
+                .isEqualTo(List.of(false, FileTransfer.WORK_INDEX_FILE, bucket.value(), FileTransfer.WORK_INDEX_FILE));
+        assertThat(file(c.path(), bucket)).exists();
+    }
+
+    @Test
+    @Tag("faults")
+    void aLaggingMemberCompletesTheRemovalOfALostOne() throws Exception {
+        ContainerRef bucket = buckets(1).getFirst();
+        nodes.join("b");
+        Node c = joinAndFallBehind(bucket);
+        Node leader = nodes.leader();
+        leader.engine().flush();
+        Node lost = nodes.named(leader.equals(a) ? "b" : "a");
+        List<Peer> members = leader.engine().members();
+        assertThatThrownBy(() -> leader.engine().group().log().changeMembers(members,
+                members.stream().filter(peer -> !peer.name().equals(lost.member().name())).toList()))
+                .isInstanceOf(IOException.class);
+        lost.close();
+
+        c.open();
+
+        c.engine().awaitQuorum();
+        put(c, bucket, "after-the-removal");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void twoMembersResumeAlthoughOneIsBehindTheLog(boolean afterRestart) throws Exception {
+        ContainerRef bucket = buckets(1).getFirst();
+        Node b = nodes.join("b");
+        Node c = joinAndFallBehind(bucket);
         b.close();
         if (afterRestart) {
             a.close();

@@ -107,8 +107,10 @@ public final class CatchUp {
 
     private void copy() {
         LOG.info("this node is too far behind to catch up from the Raft log, and is copying the cluster's metadata");
+        boolean closedCleanly = false;
         try {
             group.suspend();
+            closedCleanly = true;
         } catch (IOException | RuntimeException e) {
             LOG.warn("the old metadata store did not close cleanly; it is replaced", e);
         }
@@ -118,9 +120,12 @@ public final class CatchUp {
                 DirectoryCopy.finishInstall(folder);
                 CopySources sources = copySourcesOf(knownMembers());
                 sources.renewLease();
-                boolean hasSource = sources.selectSource(folder.resolve("raft"));
+                // Only the leader can replace a log that may still be open, since its end is unknown.
+                boolean hasSource = !closedCleanly || sources.selectSource(folder.resolve("raft"));
                 if (hasSource) {
                     new DirectoryCopy(sources, folder).run();
+                } else {
+                    discardUnfinishedCopy();
                 }
                 // From here on, the member may fall behind again.
                 copying.set(false);
@@ -128,7 +133,7 @@ public final class CatchUp {
                 fileGeneration = FILE_GENERATIONS.incrementAndGet();
                 LOG.info(hasSource
                         ? "the metadata copy is complete; this node resumes"
-                        : "No reachable node can replace this node's metadata, so it resumes with its own");
+                        : "This node resumes with its own metadata");
                 Thread.startVirtualThread(() -> releaseOnceCurrent(sources));
                 return;
             } catch (IOException | RuntimeException e) {

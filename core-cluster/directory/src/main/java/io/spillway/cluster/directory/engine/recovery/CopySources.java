@@ -27,6 +27,8 @@ import org.slf4j.LoggerFactory;
 public final class CopySources {
     private static final Logger LOG = LoggerFactory.getLogger(CopySources.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    /** Bounds the wait for a frozen member while the group may have no quorum. */
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration RENEW_EVERY = DirectoryService.LOG_RETENTION_LEASE.dividedBy(10);
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
@@ -121,11 +123,12 @@ public final class CopySources {
      *
      * @param log this member's closed log
      * @return false if the followers that answer cannot replace that log
+     * @throws IOException if no member answers
      */
     boolean selectSource(Path log) throws IOException {
         IOException failure;
         try {
-            askPosition().close();
+            askPosition(PROBE_TIMEOUT).close();
             return true;
         } catch (IOException e) {
             failure = e;
@@ -138,7 +141,7 @@ public final class CopySources {
         for (NodeAddress member : members) {
             follower = Optional.of(new Follower(member, discarded));
             try {
-                askPosition().close();
+                askPosition(PROBE_TIMEOUT).close();
                 LOG.info("No leader answers, so this node copies the metadata from {}", member);
                 return true;
             } catch (IOException e) {
@@ -146,7 +149,8 @@ public final class CopySources {
                 failure = OtherMembers.moreInformative(failure, e);
             }
         }
-        if (isRefusal(failure, DiscardedLog.NOT_SUPERSEDED_STATUS)) {
+        if (isRefusal(failure, RefusedCall.PRECONDITION_FAILED)) {
+            LOG.info("No reachable node can replace this node's metadata: {}", failure.getMessage());
             return false;
         }
         throw failure;
@@ -164,10 +168,14 @@ public final class CopySources {
         return follower.map(only -> only.discarded.toParameters()).orElse("");
     }
 
-    /** Asks the leader, or the selected follower, how far it has applied and purged its log. */
+    /** Leases the log of the leader or the selected follower, which answers with its applied and durable positions. */
     NodeClient.StreamedResponse askPosition() throws IOException {
+        return askPosition(TIMEOUT);
+    }
+
+    private NodeClient.StreamedResponse askPosition(Duration timeout) throws IOException {
         return others.askLeader(candidates(),
-                DirectoryService.POSITION_PATH + "?name=" + holder() + followerParameters(), TIMEOUT);
+                DirectoryService.POSITION_PATH + "?name=" + holder() + followerParameters(), timeout);
     }
 
     NodeClient.StreamedResponse askLeader(String path) throws IOException {
@@ -175,11 +183,11 @@ public final class CopySources {
     }
 
     /**
-     * Fetches a file from any member that has it intact.
+     * Fetches a file from the selected follower, or else from any member that has it intact.
      *
      * @param applied the entry that the file must have reached
      * @param have the last entry that changed the file which is there already
-     * @throws RefusedCall with GONE if the leader has no usable file either, with NOT_FOUND if it runs format 23
+     * @throws RefusedCall with GONE if the copy must do without the file, with NOT_FOUND from a leader at format 23
      */
     public void fetch(String name, long applied, OptionalLong have, Path file) throws IOException {
         String path = DirectoryService.SNAPSHOT_PATH + "?file=" + name + "&applied=" + applied

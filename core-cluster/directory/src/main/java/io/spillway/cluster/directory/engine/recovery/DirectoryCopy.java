@@ -102,6 +102,10 @@ public final class DirectoryCopy {
         // A follower may not have reached the base or the files that came from an earlier source.
         Optional<Checkpoint> resumed = Checkpoint.read(staging.resolve(CHECKPOINT))
                 .filter(last -> !sources.usesFollower() && last.base.index() >= source.durable);
+        // The new base can be earlier, so no crash may leave the old checkpoint beside the new files.
+        if (resumed.isEmpty() && Files.deleteIfExists(staging.resolve(CHECKPOINT))) {
+            Database.syncFolderOf(staging.resolve(CHECKPOINT));
+        }
         Checkpoint from = resumed.orElse(new Checkpoint(source.applied, ""));
         long base = from.base.index();
         if (resumed.isEmpty() || !Files.exists(staging.resolve(FileTransfer.WORK_INDEX_FILE))) {

@@ -103,9 +103,11 @@ public final class DirectoryService implements NodeCall.Service {
             throw new RefusedCall(RefusedCall.BUSY, "the other node is copying the metadata itself, or is stopping");
         }
         LogPosition applied = group.flusher().leaseLog(leaseHolderOf(call), LOG_RETENTION_LEASE);
-        if (discarded.isPresent() && !discarded.get().isSupersededBy(applied, group.members())) {
-            throw new RefusedCall(DiscardedLog.NOT_SUPERSEDED_STATUS,
-                    "the other node is further behind, or knows other members");
+        if (discarded.isPresent() && !discarded.get().isSupersededBy(applied, group.log().memberSets())) {
+            throw new RefusedCall(RefusedCall.PRECONDITION_FAILED,
+                    "the other node has applied entry %d and knows the members %s; this node has entry %d and knows %s"
+                            .formatted(applied.index(), group.log().memberSets(), discarded.get().end().index(),
+                                    discarded.get().members()));
         }
         call.respond(200, ByteBuffer.allocate(3 * Long.BYTES).putLong(applied.term()).putLong(applied.index())
                 .putLong(group.log().durable().index()).array());
@@ -188,9 +190,14 @@ public final class DirectoryService implements NodeCall.Service {
         }
     }
 
-    /** A follower may just be behind, so it reports a file as gone only if the whole copy comes from it. */
+    /**
+     * A follower may just be behind, so it reports a file as gone only if the whole copy comes from it. It never does
+     * so for a damaged bucket, of which the caller may hold the last intact file.
+     */
     private RefusedCall missingFileError(NodeCall call, String name) {
-        boolean isGone = group.leads() || DiscardedLog.fromParameters(call).isPresent();
+        boolean isGone = group.leads() || DiscardedLog.fromParameters(call).isPresent()
+                && (name.equals(FileTransfer.RESTORED_MARK_FILE)
+                        || group.files().containers().isAbandoned(new ContainerRef(name)));
         return new RefusedCall(isGone ? RefusedCall.GONE : RefusedCall.CONFLICT,
                 "the other node has no intact file " + name);
     }
