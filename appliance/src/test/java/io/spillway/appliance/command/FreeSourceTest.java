@@ -40,9 +40,12 @@ import io.spillway.transfer.folder.Xattrs;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -55,6 +58,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Frees real folders through the commands of one appliance, whose clock the tests advance. */
 @Isolated
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FreeSourceTest {
     private static final FileTime OLD = FileTime.from(Instant.parse("2015-01-01T00:00:00Z"));
     private static final String NOTE = ShareNames.NOTE;
@@ -378,6 +382,56 @@ class FreeSourceTest {
         assertThat(putBack.code()).isNotEqualTo(ExitCode.DONE);
         assertThat(putBack.out()).containsIgnoringWhitespaces("a client has replaced");
         assertThat(share.resolve(NOTE)).exists();
+    }
+
+    /** This test runs first, while the appliance's clock still agrees with that of the file system. */
+    @Test
+    @Order(1)
+    @Tag("slow")
+    void aPutBackFailsWhileAnotherImportedFileStandsInForAFreedOne() throws Exception {
+        write("copied", "imported");
+        Files.setLastModifiedTime(Files.writeString(share.resolve("other"), "another file"), OLD);
+        succeed("bucket", "import", share, bucket, "--yes", "--wait");
+        succeed("policy", "run", bucket, "--wait");
+        succeed("backup", "create", "--to", "cold");
+        receipt = rehearse().receipt();
+        free(ExitCode.DONE, "--grace", "0s");
+        try (S3Client s3 = openS3()) {
+            s3.copyObject(copy -> copy.sourceBucket(bucket).sourceKey("other").destinationBucket(bucket)
+                    .destinationKey("copied"));
+        }
+        Path foreign = Files.createDirectory(folder.resolve("foreign"));
+        Files.writeString(foreign.resolve("imported"), "a file of another share");
+        succeed("bucket", "import", foreign, bucket, "--yes", "--wait");
+
+        for (String name : List.of("copied", "copied", "imported", "imported")) {
+            CommandRun putBack = run("bucket", "put-back", bucket, share, name, "--wait");
+            assertThat(putBack.code()).as(putBack.out()).isEqualTo(ExitCode.PARTLY);
+            assertThat(putBack.out()).containsIgnoringWhitespaces("older version", "delete its line");
+        }
+
+        write("copied");
+        Files.write(share.resolve(NOTE),
+                Files.readAllLines(share.resolve(NOTE)).stream().filter(line -> !line.contains("- imported")).toList());
+        succeed("bucket", "put-back", bucket, share, "--wait");
+    }
+
+    @Test
+    @Tag("slow")
+    void aPutBackFailsWhileANoteThatItNeedsIsUnreadable() throws Exception {
+        write("a/file", "b/file");
+        offload();
+        free(ExitCode.DONE, "--grace", "0s");
+        Path note = share.resolve("a/" + NOTE);
+        Files.writeString(note, Files.readString(note).replace('\t', ' '));
+
+        CommandRun putBack = run("bucket", "put-back", bucket, share, "--wait");
+        assertThat(putBack.code()).isEqualTo(ExitCode.PARTLY);
+        assertThat(putBack.out()).containsIgnoringWhitespaces("a/" + NOTE, "delete it once");
+
+        succeed("bucket", "put-back", bucket, share, "--exclude", "a", "--wait");
+        Files.delete(note);
+        succeed("bucket", "put-back", bucket, share, "--wait");
     }
 
     private S3Client openS3() throws Exception {

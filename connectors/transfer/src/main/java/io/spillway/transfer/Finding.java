@@ -62,10 +62,12 @@ public record Finding(Kind kind, String name, String detail) {
         NOT_IN_BUCKET(true,
                 "freed, but not in the bucket under this name: look among its deleted objects, or see the note if the"
                         + " folder was renamed"),
-        SUPERSEDED(false,
-                "freed, and then replaced in the bucket by a later file: download the older version in the"
-                        + " dashboard or over S3"),
-        NOTE_UNREAD(false, "notes that could not be read: files that they list may still be missing");
+        SUPERSEDED(true,
+                "freed, but another file has replaced it in the bucket: download the older version in the"
+                        + " dashboard or over S3, and then delete its line from the folder's note"),
+        NOTE_UNREAD(true,
+                "notes that could not be read, so their files may still be missing: repair each note, or delete it"
+                        + " once you have checked that its files are back");
 
         private final boolean problem;
         private final String outcome;

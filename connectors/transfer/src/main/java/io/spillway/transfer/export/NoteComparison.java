@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -65,7 +66,10 @@ record NoteComparison(Bucket bucket, Path root, Excludes excludes, Tally tally) 
                 }
             }
         } catch (IOException e) {
-            report(Kind.NOTE_UNREAD, folder + ShareNames.NOTE, Posix.reason(e));
+            // A pattern such as *.txt matches the note, but does not exclude the files that it lists.
+            if (folder.isEmpty() || !excludes.matches(folder.substring(0, folder.length() - 1))) {
+                report(Kind.NOTE_UNREAD, folder + ShareNames.NOTE, Posix.reason(e));
+            }
         }
     }
 
@@ -77,11 +81,32 @@ record NoteComparison(Bucket bucket, Path root, Excludes excludes, Tally tally) 
         }
         if (object.isEmpty() || !hasOlderCopy(key.orElseThrow(), file)) {
             report(Kind.NOT_IN_BUCKET, name, "modified " + file.modified());
+        } else if (hasNewerWork(name, object.get())) {
+            report(Kind.KEPT, name, "the freed file, modified " + file.modified()
+                    + ", is an older version in the bucket; download it in the dashboard or over S3");
         } else if (FileAttributes.storedIn(object.get()).isPresent()) {
             report(Kind.SUPERSEDED, name, "modified " + file.modified());
         } else {
             report(Kind.DIFFERENT, name, "a client has replaced the object of the freed file, which was modified "
                     + file.modified() + "; download the older version in the dashboard or over S3");
+        }
+    }
+
+    /**
+     * Returns whether a user's own file has taken this name on the share, and was then archived. A file that a put-back
+     * wrote from the object does not count, or repeating a failed put-back would make it succeed.
+     */
+    private boolean hasNewerWork(String name, ObjectStat object) {
+        Instant written = object.version().writtenAt();
+        // An import gives an object the time of its file, whereas a client's copy has the time of the request.
+        boolean imported = FileAttributes.storedIn(object).isPresent() && object.modified().isBefore(written)
+                && isCopyOf(new FreedFile(name, object.modified(), object.size()), object);
+        try {
+            FileStatus status = FileStatus.of(FileNames.path(FileNames.text(root) + "/" + name));
+            return imported && status.type() == FileStatus.FILE
+                    && (status.changed().isBefore(written) || status.modified().isAfter(written));
+        } catch (IOException _) {
+            return false;
         }
     }
 

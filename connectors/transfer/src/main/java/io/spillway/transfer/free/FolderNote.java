@@ -105,7 +105,8 @@ record FolderNote(Descriptor folder, int owner) {
         try (Descriptor note = open(); BufferedReader lines = Files.newBufferedReader(note.handle())) {
             for (String line = lines.readLine(); line != null && missing.size() < limit; line = lines.readLine()) {
                 Matcher item = ITEM.matcher(line);
-                if (item.matches()) {
+                // A remark that a user has added to the line must not hide its file.
+                if (item.lookingAt()) {
                     var file = new FreedFile(URLDecoder.decode(item.group(1).replace("+", "%2B"), UTF_8),
                             Instant.parse(item.group(2)), Long.parseLong(item.group(3)));
                     if (!isBack(file)) {

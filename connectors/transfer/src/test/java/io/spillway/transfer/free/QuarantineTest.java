@@ -153,6 +153,14 @@ class QuarantineTest {
     }
 
     @Test
+    void aRemarkBesideALineOfTheNoteDoesNotHideItsFile() throws IOException {
+        moveIn();
+        Path note = root.resolve("a/" + ShareNames.NOTE);
+        Files.writeString(note, Files.readString(note).replace("bytes)", "bytes) needed by Monday"));
+        assertThat(Quarantine.findMissing(root, "a/", 10)).extracting(FreedFile::name).containsExactly("file");
+    }
+
+    @Test
     void aQuarantineThatOthersCanEnterIsRefused() throws IOException {
         Files.setAttribute(root.resolve(ShareNames.QUARANTINE), "unix:mode", 0755);
         assertThatThrownBy(() -> Quarantine.find(root)).hasMessageContaining("mode 700");
