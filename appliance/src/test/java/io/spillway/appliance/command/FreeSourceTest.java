@@ -25,7 +25,9 @@ import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.Call;
+import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.call.FreeCalls;
+import io.spillway.admin.call.TransferCalls;
 import io.spillway.admin.free.FreeJobAnswer;
 import io.spillway.admin.free.FreedSpaceAnswer;
 import io.spillway.appliance.configuration.Configuration;
@@ -319,6 +321,22 @@ class FreeSourceTest {
 
     @Test
     @Tag("slow")
+    void aRefusedResumeLeavesTheJobWithTheSameEndsAlone() throws Exception {
+        write("file");
+        offload();
+        String paused = startSlowImport();
+        String source = call(TransferCalls.pause(paused)).source();
+        succeed("node", "folder", "add", source);
+        String plan = call(TransferCalls.planImport(Map.of("source", source, "bucket", bucket))).transfer();
+        DisasterScenario.await(() -> call(TransferCalls.show(plan)).state().equals("ready"));
+        free(ExitCode.DONE, "--grace", "0s");
+
+        assertThat(run("job", "resume", plan).err()).containsIgnoringWhitespaces("holds the files of " + share);
+        assertThat(call(TransferCalls.show(paused)).state()).isEqualTo("paused");
+    }
+
+    @Test
+    @Tag("slow")
     void anExportOntoTheShareKeepsAnAclThatAFolderGotAfterItsOffload() throws Exception {
         write("team/file");
         offload();
@@ -344,6 +362,42 @@ class FreeSourceTest {
             assertThat(endGrace(job).deleted().files()).isOne();
             assertThat(s3.getBucketVersioning(get -> get.bucket(bucket)).statusAsString()).isEqualTo("Enabled");
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void anImportThatWasPausedBeforeTheShareWasFreedCannotResume() throws Exception {
+        write("file");
+        offload();
+        String id = startSlowImport();
+        call(TransferCalls.pause(id));
+        free(ExitCode.DONE, "--grace", "0s");
+
+        assertThat(run("job", "resume", id).err()).containsIgnoringWhitespaces("holds the files of " + share);
+        succeed("job", "cancel", id);
+    }
+
+    @Test
+    @Tag("slow")
+    void anImportThatIsRunningFailsWhenTheShareIsFreed() throws Exception {
+        write("file");
+        offload();
+        String id = startSlowImport();
+        free(ExitCode.DONE, "--grace", "0s");
+
+        DisasterScenario.await(() -> call(TransferCalls.show(id)).isOver());
+        assertThat(call(TransferCalls.show(id)).problem()).contains("holds the files of " + share);
+        succeed("bucket", "put-back", bucket, share, "--wait");
+        assertThat(share.resolve("file")).hasBinaryContent(DisasterScenario.content("file"));
+        succeed("job", "cancel", id);
+    }
+
+    /** Starts an import of another folder, which takes minutes to replace the object "file". */
+    private String startSlowImport() throws Exception {
+        Path other = Files.createDirectory(folder.resolve("other-" + bucket));
+        Files.writeString(other.resolve("file"), "x".repeat(20 << 20));
+        return AdminClient.read(succeed("bucket", "import", other, bucket, "--yes", "--rate", "100KB", "--json"),
+                TransferAnswer.class).transfer();
     }
 
     @Test

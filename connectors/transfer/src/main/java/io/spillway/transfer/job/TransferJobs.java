@@ -116,6 +116,10 @@ public final class TransferJobs extends JobRunner<TransferJob> {
             throws JobRefusedException, ObjectStoreException {
         TransferJob job = loadJob(id);
         boolean resumes = action == JobAction.RESUME && stateAfter(job, action).isPresent();
+        if (resumes) {
+            // A share may have been offloaded or freed since the plan. A refusal must leave the other jobs alone.
+            shares.requireNoConflict(job.request());
+        }
         for (TransferJob other : list()) {
             if (resumes && !other.id().equals(id) && other.request().hasSameEnds(job.request())) {
                 alarm(other.id(), Optional.empty());
@@ -128,12 +132,8 @@ public final class TransferJobs extends JobRunner<TransferJob> {
         if (action == JobAction.CANCEL) {
             alarm(id, Optional.empty());
         }
-        if (resumes && job.state() == JobState.READY) {
-            // Another share may have started since this plan was made.
-            shares.requireNoConflict(job.request());
-            if (job.request().offload().isPresent()) {
-                shares.record(job, /* starts= */ true);
-            }
+        if (resumes && job.state() == JobState.READY && job.request().offload().isPresent()) {
+            shares.record(job, /* starts= */ true);
         }
         return super.control(id, action);
     }
@@ -179,7 +179,7 @@ public final class TransferJobs extends JobRunner<TransferJob> {
 
     @Override
     protected PeriodicTask.Work createStep(JobRun<TransferJob> run) {
-        var transfer = new TransferRun(run, store, transfers, host().ticker(),
+        var transfer = new TransferRun(run, store, transfers, shares, host().ticker(),
                 amount -> copied.merge(run.job().request().kind(), amount, Amount::plus));
         return () -> {
             while (!tryAcquireSlot(run)) {

@@ -11,6 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
+import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.job.JobRun;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -55,6 +56,7 @@ final class TransferRun {
     private final Consumer<Tally.Amount> copied;
     private final JobStore store;
     private final Transfers transfers;
+    private final OffloadedShares shares;
     private final Excludes excludes;
     private final Throttle throttle;
     /** Findings that no checkpoint counts yet. */
@@ -64,13 +66,14 @@ final class TransferRun {
     private final long attemptBegun;
     private Progress progress;
 
-    TransferRun(JobRun<TransferJob> run, JobStore store, Transfers transfers, Ticker ticker,
+    TransferRun(JobRun<TransferJob> run, JobStore store, Transfers transfers, OffloadedShares shares, Ticker ticker,
             Consumer<Tally.Amount> copied) {
         this.run = run;
         this.job = run.job();
         this.throttle = run.throttle();
         this.store = store;
         this.transfers = transfers;
+        this.shares = shares;
         this.ticker = ticker;
         this.copied = copied;
         this.progress = job.progress();
@@ -120,6 +123,7 @@ final class TransferRun {
             return;
         }
         if (progress.phase() == Phase.COPY) {
+            failIfShareWasFreed();
             transfer.prepare();
             meter(job).setRemainingBytes(job.toCopy().bytes() - progress.of(Phase.COPY).get(Tally.Count.COPIED)
                     .bytes());
@@ -142,6 +146,21 @@ final class TransferRun {
         });
         LOG.info("transfer {} from {} to {} is {}", job.id(), job.request().source(), job.request().destination(),
                 run.job().state().label());
+    }
+
+    /** Ends an import that could replace the objects of a share that was freed after the import began. */
+    private void failIfShareWasFreed() throws ObjectStoreException {
+        if (progress.phase() != Phase.COPY || job.request().offload().isPresent()) {
+            return;
+        }
+        try {
+            shares.requireNoConflict(job.request());
+        } catch (JobRefusedException e) {
+            LOG.warn("transfer {} failed: {}", job.id(), e.getMessage());
+            // The change of state also stops the files in flight, which an exception would let finish.
+            run.checkpoint(now -> now.withState(JobState.FAILED, Optional.ofNullable(e.getMessage())));
+            throttle.throwIfStopped();
+        }
     }
 
     /** Objects that went straight into packs survive the loss of this site only once a backup names them. */
@@ -265,6 +284,7 @@ final class TransferRun {
             if (now - saved >= CHECKPOINT_INTERVAL.toNanos()) {
                 publish();
                 checkpoint();
+                failIfShareWasFreed();
                 saved = now;
             }
         }
