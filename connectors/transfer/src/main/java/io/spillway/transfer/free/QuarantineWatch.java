@@ -9,8 +9,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -36,10 +38,12 @@ public final class QuarantineWatch {
 
     private final FreeJobs jobs;
     private final AlarmBook alarms;
+    /** The inode of each watched share when it last had entries, which tells it from a bare mount point. */
+    private final Map<String, Long> inodes = new HashMap<>();
     private Set<String> watched = Set.of();
 
     /** @param abandoned the jobs that are not open, and still have files in the quarantine */
-    private record Observation(long shareInode, List<String> abandoned) {}
+    private record Observation(long shareInode, boolean empty, List<String> abandoned) {}
 
     public QuarantineWatch(FreeJobs jobs, AlarmBook alarms) {
         this.jobs = jobs;
@@ -56,6 +60,7 @@ public final class QuarantineWatch {
         }
         watched.stream().filter(share -> !shares.contains(share)).forEach(share -> alarms.clear(SUBJECT + share));
         watched = shares;
+        inodes.keySet().retainAll(shares);
         // A job that ends during the check may leave files that the check skips, so this list is taken first.
         List<FreeJob> ended = jobs.list().stream()
                 .filter(job -> job.state().isOver() && job.progress().get(FreeProgress.Total.QUARANTINED).objects() > 0)
@@ -73,8 +78,12 @@ public final class QuarantineWatch {
             throws IOException, TimeoutException, JobRefusedException, ObjectStoreException {
         Path root = FileNames.path(share);
         Observation seen = FolderWatch.of(root).shortTimeout().call(
-                () -> new Observation(AllowedFolders.inode(root), findAbandoned(root)),
+                () -> new Observation(AllowedFolders.inode(root), isEmpty(root), findAbandoned(root)),
                 IOException.class);
+        if (seen.empty && !Long.valueOf(seen.shareInode).equals(inodes.get(share))) {
+            throw new IOException("the share is empty, and may be unmounted");
+        }
+        inodes.put(share, seen.shareInode);
         if (seen.abandoned.isEmpty()) {
             alarms.clear(SUBJECT + share);
         } else {
@@ -92,12 +101,13 @@ public final class QuarantineWatch {
         }
     }
 
-    private List<String> findAbandoned(Path root) throws IOException {
+    private static boolean isEmpty(Path root) throws IOException {
         try (Stream<Path> entries = Files.list(root)) {
-            if (entries.findAny().isEmpty()) {
-                throw new IOException("the share is empty, and may be unmounted");
-            }
+            return entries.findAny().isEmpty();
         }
+    }
+
+    private List<String> findAbandoned(Path root) throws IOException {
         List<Path> folders;
         try (Stream<Path> entries = Files.walk(root.resolve(ShareNames.QUARANTINE), 1)) {
             folders = entries.skip(1).filter(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)).toList();

@@ -212,6 +212,24 @@ class QuarantineTest {
     }
 
     @Test
+    void theAlarmEndsWhenTheShareIsEmptied() throws Exception {
+        var state = new StateStore.InMemoryStateStore();
+        var granted = new AllowedFolders("free.folders", () -> List.of(root), List::of);
+        var jobs = new FreeJobs(null, null, null, new FreeAccess(granted, granted), null, new FreedSpace(state),
+                new JobRunner.Host(state, () -> true, Clock.systemUTC()), null);
+        var alarms = new AlarmBook(Clock.systemUTC());
+        var watch = new QuarantineWatch(jobs, alarms);
+        moveIn();
+        watch.check(List.of());
+        assertThat(alarms.activeAlarms()).hasSize(1);
+
+        Files.move(root.resolve("a"), outside.resolve("a"));
+        Files.move(root.resolve(ShareNames.QUARANTINE), outside.resolve("rescued"));
+        watch.check(List.of());
+        assertThat(alarms.activeAlarms()).isEmpty();
+    }
+
+    @Test
     void aJobSurvivesItsRow() {
         FreeJob running = job.with(FreeProgress.NONE.begin(FreeProgress.Phase.GRACE).advanceTo("a\nb", List.of(file))
                 .withGraceEnd(Instant.EPOCH).withNotices(List.of("50% + more"))
