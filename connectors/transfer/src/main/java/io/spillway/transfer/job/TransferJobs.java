@@ -116,7 +116,7 @@ public final class TransferJobs extends JobRunner<TransferJob> {
             throws JobRefusedException, ObjectStoreException {
         TransferJob job = loadJob(id);
         boolean resumes = action == JobAction.RESUME && stateAfter(job, action).isPresent();
-        if (resumes) {
+        if (resumes && job.progress().phase() != Phase.COMPARE) {
             // A share may have been offloaded or freed since the plan. A refusal must leave the other jobs alone.
             shares.requireNoConflict(job.request());
         }
