@@ -53,7 +53,16 @@ record NoteComparison(Bucket bucket, Path root, Excludes excludes, Tally tally) 
             throttle.throwIfStopped();
             if (entry.get() instanceof FolderWalk.Entry.Found found && found.status().type() == FileStatus.FOLDER) {
                 compareFolder(top + found.name(), _ -> true);
+            } else if (entry.get() instanceof FolderWalk.Entry.LeftOut left && left.kind() == Kind.UNREADABLE) {
+                reportUnreadable(top + left.name(), left.detail());
             }
+        }
+    }
+
+    /** An unreadable folder may hide notes. The folder lost+found has none, and only root can read it. */
+    private void reportUnreadable(String name, String reason) {
+        if (!excludes.matches(name) && !("/" + name).endsWith("/lost+found")) {
+            report(Kind.NOTE_UNREAD, name, reason + "; make this folder readable, or exclude it");
         }
     }
 

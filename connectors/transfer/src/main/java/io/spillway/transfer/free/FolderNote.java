@@ -90,7 +90,8 @@ record FolderNote(Descriptor folder, int owner) {
             FileStatus status = note.status();
             if (status.type() != FileStatus.FILE || status.links() != 1 || status.uid() != owner
                     || !HEADING.startsWith(UTF_8.decode(note.fill(ByteBuffer.allocate(HEADING.length()))).toString())) {
-                throw new IOException("its folder has a foreign file named " + ShareNames.NOTE + "; rename that file");
+                throw new IOException("its folder has a foreign file named " + ShareNames.NOTE
+                        + "; rename that file, or give an edited note its owner, encoding and line ends back");
             }
             return note;
         } catch (IOException e) {
