@@ -41,6 +41,13 @@ class CopiesInTroubleIT {
         new Random(1).nextBytes(bytes);
     }
 
+    /** An election can leave the outcome of CreateBucket unknown, so this request is retried. */
+    private static void createBucket(Nodes nodes) throws IOException {
+        try (Bucket bucket = nodes.bucket(0, "films")) {
+            bucket.create();
+        }
+    }
+
     /** The bytes. When half of them are read, a node is killed that is writing a copy and is not the one that was asked. */
     private InputStream killing(Nodes nodes, int asked) {
         int half = bytes.length / 2;
@@ -64,9 +71,9 @@ class CopiesInTroubleIT {
     void aWriteOfThreeCopiesGoesOnWithTwoAndGetsTheThirdLater() throws Exception {
         try (Nodes nodes = Nodes.start(folder, 3, WHOLE, "storage-policies.triple=copies(3)",
                 "storage-policy.default=triple")) {
+            createBucket(nodes);
             int leader = nodes.leader(0);
             try (Bucket bucket = nodes.withoutRetries(leader, "films")) {
-                bucket.create();
                 awaitAllTakeWrites(nodes);
 
                 bucket.put("film", killing(nodes, leader), bytes.length);
@@ -82,9 +89,9 @@ class CopiesInTroubleIT {
     @Test
     void aWriteOfTwoCopiesFailsWithOneAndLeavesNothing() throws Exception {
         try (Nodes nodes = Nodes.start(folder, 3, WHOLE)) {
+            createBucket(nodes);
             int leader = nodes.leader(0);
             try (Bucket bucket = nodes.withoutRetries(leader, "films")) {
-                bucket.create();
                 awaitAllTakeWrites(nodes);
 
                 assertThatExceptionOfType(S3Exception.class)

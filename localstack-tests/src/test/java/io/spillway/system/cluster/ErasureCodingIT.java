@@ -238,7 +238,7 @@ class ErasureCodingIT {
             assertThat(spillway(data, "explain", BUCKET + "/key", "--json").toString()).doesNotContain(lost);
 
             AcknowledgedWrites ledger = new AcknowledgedWrites();
-            busy.create();
+            bucket.createAnother("busy");
             try (Writers writers = Writers.start(Writers.Pace.CALM, ledger, busy, 1)) {
                 Poll.awaitThat("writes", TIMEOUT, () -> ledger.acknowledged() > 150);
                 crash.take();

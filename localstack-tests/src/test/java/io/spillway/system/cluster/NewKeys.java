@@ -37,8 +37,11 @@ final class NewKeys implements AutoCloseable {
     NewKeys(Nodes nodes, int node, String name) throws IOException {
         this.nodes = nodes;
         this.name = name;
+        // An election can leave the outcome of CreateBucket unknown, so only this request is retried.
+        try (Bucket retrying = nodes.bucket(node, name)) {
+            retrying.create();
+        }
         this.bucket = nodes.withoutRetries(node, name);
-        bucket.create();
         this.clients = IntStream.range(0, CLIENTS).mapToObj(client -> Thread.ofPlatform().start(() -> put(client)))
                 .toList();
     }
