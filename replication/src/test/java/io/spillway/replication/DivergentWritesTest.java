@@ -1,9 +1,12 @@
 package io.spillway.replication;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
@@ -52,6 +55,36 @@ class DivergentWritesTest extends TwoSites {
         assertThat(b.store().stat(context(), ObjectRef.current(bucket, new ObjectKey("k"))).lock().retention())
                 .contains(years);
         assertThat(behind(a)).isEmpty();
+    }
+
+    /** No write at the primary follows, so nothing but the failure itself can cause another attempt. */
+    @Test
+    void divergentWritesAreSetAsideAlthoughCallsFailDuringTheRejoin() throws Exception {
+        a.create(BUCKET);
+        a.put(BUCKET, "common", text("both"));
+        a.pairWith(b, "*");
+        awaitEqual(a, b, BUCKET);
+        b.pair().promote(false);
+        await("a follows", () -> !a.pair().isPrimary());
+        b.cutOff();
+        b.put(BUCKET, "divergent", text("at b"));
+        a.skip(Duration.ofMinutes(1));
+        a.pair().promote(true);
+
+        // Calls are encrypted, so their length tells their kinds apart. The first of each kind fails.
+        Set<Integer> lengths = ConcurrentHashMap.newKeySet();
+        b.fail((call, bytes) -> {
+            if (lengths.add(bytes.length)) {
+                throw new IOException("the leader has changed");
+            }
+            return call.run();
+        });
+        Instant returned = Instant.now().plus(Duration.ofMinutes(1));
+        await("the recovery point advances", () -> !b.pair().isPrimary()
+                && b.pair().status().orElseThrow().complete().isAfter(returned));
+
+        assertThat(behind(b)).containsExactly("divergent");
+        assertThat(a.pair().leftBehind().unreportedBuckets(ALL_LEFT)).isEmpty();
     }
 
     /** The lost site's writes are later than what both had, and earlier than what clients did at the chosen one. */

@@ -86,8 +86,11 @@ public final class Replicator implements AutoCloseable {
     /** Serializes announcements, so that a later one is never older. */
     private final Lock announceLock = new ReentrantLock();
     private final Map<ContainerRef, String> problems = new ConcurrentHashMap<>();
-    /** The buckets whose state at the peer is unknown, because the request for it failed. */
-    private final Set<ContainerRef> unknownAtPeer = ConcurrentHashMap.newKeySet();
+    /**
+     * The buckets whose first send has not succeeded. Even if they have no pending changes, the peer may lack objects,
+     * or have divergent writes to set aside.
+     */
+    private final Set<ContainerRef> unconfirmed = ConcurrentHashMap.newKeySet();
     /** For each bucket, the position that a reverted secondary has to reach again. */
     private final Map<ContainerRef, Long> resendUpTo = new ConcurrentHashMap<>();
     private volatile Map<String, String> pendingDeletions = Map.of();
@@ -182,9 +185,6 @@ public final class Replicator implements AutoCloseable {
         }
         backfill.due(now).forEach(this::send);
         Map<ContainerRef, Instant> due = new HashMap<>();
-        // A bucket that was just announced has no pending changes, and the other site has not yet said what it lacks.
-        sending.stream().filter(container -> !sender.progress().containsKey(container))
-                .forEach(container -> due.put(container, laggingSince.getOrDefault(container, lastRoundAt)));
         for (ContainerRef container : bucketsToSend()) {
             // During an initial sync the other site has the latest changes, but not all earlier objects.
             Instant there = Optional.ofNullable(sender.progress().get(container))
@@ -259,11 +259,11 @@ public final class Replicator implements AutoCloseable {
                         : functions.problem();
     }
 
-    /** Returns the buckets with pending changes or an unfinished initial sync. */
+    /** Returns the buckets with pending changes, an unfinished initial sync, or no successful send yet. */
     private Set<ContainerRef> bucketsToSend() throws ObjectStoreException {
         Set<ContainerRef> due = changedBuckets();
-        unknownAtPeer.removeIf(container -> sender.progress().containsKey(container) || isDeleted(container));
-        due.addAll(unknownAtPeer);
+        unconfirmed.removeIf(this::isDeleted);
+        due.addAll(unconfirmed);
         sender.progress().forEach((container, progress) -> {
             if (!progress.isFullySynced() && !isDeleted(container)) {
                 due.add(container);
@@ -311,15 +311,23 @@ public final class Replicator implements AutoCloseable {
         return changed;
     }
 
+    private void markIfUnconfirmed(ContainerRef container) {
+        if (!sender.progress().containsKey(container)) {
+            unconfirmed.add(container);
+        }
+    }
+
     private void send(ContainerRef container) {
         if (!sending.add(container)) {
             return;
         }
+        markIfUnconfirmed(container);
         threads.execute(() -> {
             try {
                 bucketPermits.acquire();
                 try {
                     if (sender.send(container)) {
+                        unconfirmed.remove(container);
                         backfill.fetch(container, siteContext.clock().instant());
                         sender.comparePointers(container);
                     }
@@ -329,7 +337,7 @@ public final class Replicator implements AutoCloseable {
                 }
             } catch (IOException | ObjectStoreException e) {
                 problems.put(container, String.valueOf(e.getMessage()));
-                unknownAtPeer.add(container);
+                markIfUnconfirmed(container);
                 boolean _ = Waits.sleep(Intervals.RETRY);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
@@ -554,7 +562,7 @@ public final class Replicator implements AutoCloseable {
             unfollow(container, ChangeSender.FOLLOWER);
             sender.forget(container);
             problems.remove(container);
-            unknownAtPeer.remove(container);
+            unconfirmed.remove(container);
             if (forGood) {
                 stream.retainReplica(container, ChangeSender.FOLLOWER);
             }
