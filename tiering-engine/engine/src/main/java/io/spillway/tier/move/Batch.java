@@ -47,6 +47,11 @@ final class Batch implements AutoCloseable {
                 || cause instanceof ObjectStoreException.InsufficientStorage;
     }
 
+    boolean isShredded(Generation version) {
+        return failures.containsKey(version)
+                && failures.get(version).getCause() instanceof ObjectStoreException.Shredded;
+    }
+
     void discardDownloads() throws IOException {
         downloadedItems.clear();
         while (!buffers.isEmpty()) {

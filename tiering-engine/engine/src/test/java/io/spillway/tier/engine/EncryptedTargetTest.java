@@ -19,11 +19,14 @@ import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.tier.move.PackLimits;
+import io.spillway.tier.move.RecallWriter;
 import io.spillway.tier.node.TestKeys;
 import io.spillway.tier.node.TestNode;
+import io.spillway.tier.recall.RecallRequests;
 import io.spillway.tier.targets.Compression;
 import io.spillway.tier.targets.Target;
 import org.junit.jupiter.api.Test;
@@ -242,6 +245,29 @@ class EncryptedTargetTest extends EngineScenario {
         assertThat(files).isGreaterThan(3);
         assertThat(node.read("merger/plan-of-monday")).isEqualTo(text(20_000));
         assertThat(node.read("merger/small-1")).isEqualTo(text(10));
+    }
+
+    /** An open recall would hold up the wait of every policy run. */
+    @Test
+    void aRecallOfShreddedObjectsIsAbandoned() throws Exception {
+        List<String> names = List.of("large", "small", "small too");
+        for (String name : names) {
+            node.put(name, text(name.equals("large") ? 20_000 : 1));
+        }
+        release();
+        keys.destroyTheAccounts();
+
+        for (String name : names) {
+            assertThat(node.engine().recall(node.bucket().ref(), new ObjectKey(name), "request"))
+                    .isEqualTo(RecallRequests.Answer.PLANNED);
+        }
+
+        assertThat(node.settle(monthAhead(), Duration.ofMinutes(1))).isTrue();
+        for (String name : names) {
+            assertThat(node.directory().transitions().latest(node.bucket().ref(), node.candidate(name).generation())
+                    .flatMap(RecallWriter::failureReason).orElseThrow()).contains("was destroyed");
+        }
+        assertThat(node.engine().alarms()).isEmpty();
     }
 
     @Test
