@@ -92,7 +92,15 @@ public record GroupProposals(DirectoryGroup group) {
                 refusal = new Refusal.Busy(String.valueOf(e.getMessage()));
             }
         } while (DirectoryGroup.pause() && System.nanoTime() < deadline);
-        return entered ? new Outcome.Unknown(refusal.toString()) : new Outcome.Refused(refusal);
+        return entered ? new Outcome.Unknown(describe(refusal)) : new Outcome.Refused(refusal);
+    }
+
+    private static String describe(Refusal refusal) {
+        return switch (refusal) {
+            case Refusal.Busy(String reason) -> reason;
+            case Refusal.NoRoom(String reason) -> reason;
+            default -> "the node that took the change did not report its outcome";
+        };
     }
 
     /**
