@@ -39,6 +39,11 @@ final class Restores {
             return json.path("problems").toString().contains(loss);
         }
 
+        boolean takesFromFormerOwner(ModelBucket bucket) {
+            return json.path("notes").valueStream().map(JsonNode::asText).anyMatch(
+                    note -> note.contains(bucket.name + " of account") && note.contains("comes from the former owner"));
+        }
+
         /** The stated recovery point. One before an acknowledged backup excuses nothing more. */
         Instant point(JsonNode stated, Instant backedUp) {
             return Collections.max(List.of(Instant.parse(stated.asText(json.get("newestCopy").asText())), backedUp));
@@ -186,8 +191,10 @@ final class Restores {
         on.model.buckets.removeIf(
                 bucket -> report.of(bucket).isEmpty() && (report.names(bucket.name) || isOfAnotherSite(on, bucket)));
         for (ModelBucket bucket : on.model.buckets) {
-            Instant point = report.of(bucket).map(entry -> report.point(entry.path("asOf"), bucket.backedUp))
-                    .orElse(settings);
+            // A bucket that never reached the promoted site returns from the lost site's backup.
+            boolean returns = !bucket.existence.exists() && report.takesFromFormerOwner(bucket);
+            Instant backedUp = returns ? Instant.EPOCH : bucket.backedUp;
+            Instant point = report.of(bucket).map(entry -> report.point(entry.path("asOf"), backedUp)).orElse(settings);
             bucket.facts().filter(fact -> !fact.tiered).forEach(fact -> fact.mayRollBackTo(point));
             if (on.protects()) {
                 // A key whose last write did not arrive falls back, but not past the recovery point.
