@@ -2,26 +2,31 @@ package io.spillway.transfer.free;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.folder.FileAcls;
+import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.Xattrs;
 
@@ -38,7 +43,8 @@ record FolderNote(Descriptor folder, int owner) {
             To get one back, ask your administrator to run the command above its name, or
             to use "Put back" on the dashboard. Some may be back already.
             """;
-    private static final Pattern ITEM = Pattern.compile("  - ([^\t]*)\t\\(modified (\\S+), (\\d+) bytes\\)");
+    private static final Pattern ITEM = Pattern.compile("\\s*- ([^\t]*)\t\\(modified (\\S+), (\\d+) bytes\\)");
+    private static final Pattern DAMAGED_ITEM = Pattern.compile("(?:  - |\\s*- (?=.*\\(modified))([^\t]*\t?)");
     private static final int GROUP_AND_OTHER_SEARCH = 0011;
 
     void append(FreeRequest request, String relative, List<CheckedFile> files, Instant now) throws IOException {
@@ -55,8 +61,10 @@ record FolderNote(Descriptor folder, int owner) {
             Files.createFile(folder.child(ShareNames.NOTE));
         }
         try (Descriptor note = open()) {
-            if (note.status().size() == 0) {
-                text.insert(0, HEADING);
+            long size = note.status().size();
+            // A kill may have left only the start of the heading.
+            text.insert(0, HEADING.substring((int) Math.min(size, HEADING.length())));
+            if (size == 0) {
                 // The note must not show names to users who may enter the folder but not list it.
                 int mode = folder.status().mode();
                 boolean hidesNames = (mode & ~(mode >> 2) & GROUP_AND_OTHER_SEARCH) != 0
@@ -90,8 +98,9 @@ record FolderNote(Descriptor folder, int owner) {
             FileStatus status = note.status();
             if (status.type() != FileStatus.FILE || status.links() != 1 || status.uid() != owner
                     || !HEADING.startsWith(UTF_8.decode(note.fill(ByteBuffer.allocate(HEADING.length()))).toString())) {
-                throw new IOException("its folder has a foreign file named " + ShareNames.NOTE
-                        + "; rename that file, or give an edited note its owner, encoding and line ends back");
+                throw new IOException(ShareNames.NOTE + " in its folder is not as Spillway wrote it; repair the note"
+                        + " (its heading and owner, UTF-8 without a BOM, LF line ends, no links), and rename it only if"
+                        + " it is not Spillway's note");
             }
             return note;
         } catch (IOException e) {
@@ -103,24 +112,52 @@ record FolderNote(Descriptor folder, int owner) {
     /** Returns the listed files that are not back. Another file of the same name does not count. */
     List<FreedFile> findMissing(int limit) throws IOException {
         Set<FreedFile> missing = new LinkedHashSet<>();
+        Set<String> cut = new HashSet<>();
         try (Descriptor note = open(); BufferedReader lines = Files.newBufferedReader(note.handle())) {
             for (String line = lines.readLine(); line != null && missing.size() < limit; line = lines.readLine()) {
                 Matcher item = ITEM.matcher(line);
+                Matcher damaged = DAMAGED_ITEM.matcher(line);
                 // A remark that a user has added to the line must not hide its file.
                 if (item.lookingAt()) {
                     var file = new FreedFile(URLDecoder.decode(item.group(1).replace("+", "%2B"), UTF_8),
                             Instant.parse(item.group(2)), Long.parseLong(item.group(3)));
+                    cut.removeIf(start -> isStartOfEntry(start, file.name()));
                     if (!isBack(file)) {
                         missing.add(file);
                     }
-                } else if (line.startsWith("  - ") && line.endsWith(")")) {
-                    throw new IOException("the note was edited");
+                } else if (damaged.lookingAt()) {
+                    if (line.contains("\t") && line.endsWith(")")) {
+                        throw new IOException("the note was edited");
+                    }
+                    cut.add(damaged.group(1));
                 }
             }
         } catch (IllegalArgumentException | DateTimeException e) {
             throw new IOException("the note was edited", e);
         }
+        // A kill cuts an entry before its file moves, so that file is still here, or a later entry lists it.
+        if (!cut.isEmpty() && missing.size() < limit) {
+            try (Stream<Path> files = Files.list(folder.handle())) {
+                files.map(FileNames::name).forEach(name -> cut.removeIf(start -> isStartOfEntry(start, name)));
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            }
+            if (!cut.isEmpty()) {
+                throw new IOException("the note was edited or cut short");
+            }
+        }
         return List.copyOf(missing);
+    }
+
+    private static boolean isStartOfEntry(String start, String name) {
+        return (escape(name) + "\t").startsWith(start);
+    }
+
+    /** Returns whether the note ends before its heading does: it was emptied, or its first append has not finished. */
+    boolean lacksHeading() throws IOException {
+        try (Descriptor note = open()) {
+            return note.status().size() < HEADING.length();
+        }
     }
 
     private boolean isBack(FreedFile file) throws IOException {

@@ -94,7 +94,7 @@ public final class Quarantine implements Closeable {
             try {
                 note.append(job.request(), folder, files, now);
             } catch (IOException e) {
-                removeOutdatedNote(folder);
+                removeOutdatedNote(folder, /* evenIfEmpty= */ true);
                 throw e;
             }
             for (CheckedFile file : files) {
@@ -200,16 +200,42 @@ public final class Quarantine implements Closeable {
             FileStatus owned = share.has(ShareNames.QUARANTINE)
                     ? FileStatus.of(share.child(ShareNames.QUARANTINE))
                     : FileStatus.read(Path.of("/proc/self"));
-            return new FolderNote(opened, owned.uid()).findMissing(limit);
+            var note = new FolderNote(opened, owned.uid());
+            if (note.lacksHeading() && !hasJobIn(root, folder)) {
+                throw new IOException("the note was emptied");
+            }
+            return note.findMissing(limit);
         } catch (NoSuchFileException _) {
             return List.of();
         }
     }
 
+    /** A job has its own copy of a folder from before it creates the note until it has removed an empty one. */
+    private static boolean hasJobIn(Path root, String folder) throws IOException {
+        try (Quarantine quarantine = find(root).orElse(null)) {
+            if (quarantine != null) {
+                for (String job : quarantine.listJobs()) {
+                    if (Files.isDirectory(FileNames.path(FileNames.text(quarantine.jobs.child(job)) + "/" + folder))) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        }
+    }
+
     /** Deletes the note of a folder, given relative to the root, if all files that it lists are back. */
     public void removeOutdatedNote(String folder) {
+        removeOutdatedNote(folder, /* evenIfEmpty= */ false);
+    }
+
+    /** Only the job that may have left a note empty removes it. To any other, it is the sign of a lost list. */
+    private void removeOutdatedNote(String folder, boolean evenIfEmpty) {
         try (Descriptor opened = share.openFolder(folder)) {
-            new FolderNote(opened, jobs.status().uid()).deleteIfNothingIsMissing();
+            var note = new FolderNote(opened, jobs.status().uid());
+            if (evenIfEmpty || !note.lacksHeading()) {
+                note.deleteIfNothingIsMissing();
+            }
         } catch (IOException _) {
             // The folder has no note of ours, or the note stays, which its text allows for.
         }
@@ -221,7 +247,8 @@ public final class Quarantine implements Closeable {
         Files.walkFileTree(top, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException failure) throws IOException {
-                removeOutdatedNote(FileNames.text(folder).substring(FileNames.text(top).length()));
+                removeOutdatedNote(FileNames.text(folder).substring(FileNames.text(top).length()),
+                        /* evenIfEmpty= */ true);
                 if (!folder.equals(top)) {
                     deleteIfEmpty(folder);
                 }

@@ -160,6 +160,65 @@ class QuarantineTest {
         assertThat(Quarantine.findMissing(root, "a/", 10)).extracting(FreedFile::name).containsExactly("file");
     }
 
+    /** Frees the file for good, ends the job and returns the note. */
+    private Path free() throws IOException {
+        Files.delete(moveIn());
+        quarantine.removeNotesAndEmptyFolders("job");
+        quarantine.removeJob("job");
+        return root.resolve("a/" + ShareNames.NOTE);
+    }
+
+    private static void cutBefore(String rest, Path note) throws IOException {
+        String text = Files.readString(note);
+        Files.writeString(note, text.substring(0, text.lastIndexOf(rest)));
+    }
+
+    @Test
+    void aReindentedEntryStillCounts() throws IOException {
+        Path note = free();
+        Files.writeString(note, Files.readString(note).replace("  - ", "- "));
+        quarantine.removeOutdatedNote("a/");
+        assertThat(Quarantine.findMissing(root, "a/", 10)).extracting(FreedFile::name).containsExactly("file");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"The files", "listed below", "le\t", " bytes)"})
+    void aNoteThatWasCutAfterItsFileLeftIsKeptAndReported(String rest) throws IOException {
+        Path note = free();
+        cutBefore(rest, note);
+        quarantine.removeOutdatedNote("a/");
+        assertThat(note).exists();
+        assertThatThrownBy(() -> Quarantine.findMissing(root, "a/", 10)).hasMessageContaining("the note");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"The files", "listed below", "le\t", " bytes)"})
+    void aNoteThatAKillCutHindersNeitherPutBackNorCancelNorResume(String rest) throws IOException {
+        Path note = root.resolve("a/" + ShareNames.NOTE);
+        killDuringAppend(rest, note);
+        assertThat(Quarantine.findMissing(root, "a/", 10)).isEmpty();
+        quarantine.removeNotesAndEmptyFolders("job");
+        assertThat(note).doesNotExist();
+
+        killDuringAppend(rest, note);
+        free();
+        assertThat(Quarantine.findMissing(root, "a/", 10)).extracting(FreedFile::name).containsExactly("file");
+    }
+
+    private void killDuringAppend(String rest, Path note) throws IOException {
+        Files.move(moveIn(), root.resolve("a/file"));
+        file = new CheckedFile("a/file", FileStatus.of(root.resolve("a/file")));
+        cutBefore(rest, note);
+    }
+
+    @Test
+    void theAdviceForANoteWithOtherLineEndsIsToRepairIt() throws IOException {
+        Path note = free();
+        Files.writeString(note, Files.readString(note).replace("\n", "\r\n"));
+        assertThatThrownBy(() -> Quarantine.findMissing(root, "a/", 10))
+                .hasMessageMatching(".*repair.*rename it only if.*");
+    }
+
     @Test
     void aQuarantineThatOthersCanEnterIsRefused() throws IOException {
         Files.setAttribute(root.resolve(ShareNames.QUARANTINE), "unix:mode", 0755);
