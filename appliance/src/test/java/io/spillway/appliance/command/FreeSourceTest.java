@@ -151,6 +151,10 @@ class FreeSourceTest {
         assertThat(run("bucket", "import", share.resolve("a"), bucket, "--yes").err()).as("an import of other files")
                 .containsIgnoringWhitespaces("holds the files of " + share);
         succeed("bucket", "import", share.resolve("a"), bucket + "/a", "--plan");
+
+        String id = Stream.of(call(TransferCalls.shares())).filter(one -> one.folder().equals(share.toString()))
+                .findFirst().orElseThrow().share();
+        assertThat(succeed("bucket", "source", "remove", id)).containsIgnoringWhitespaces("freed files");
     }
 
     @Test

@@ -35,11 +35,14 @@ public final class SourceCommand {
         return answer.show(appliance, TransferCalls.unschedule(share), SourceCommand::format);
     }
 
-    @Command(description = "Forgets a share, its schedule and its mounts. Its files and objects stay.",
+    @Command(description = {"Forgets a share, its schedule and its mounts. Its files and objects stay.",
+            "An import may then replace the objects of its freed files, which may be their only copies."},
             footer = {"%nExample:", "  spillway bucket source remove 3f9a1c07b2e4"})
     int remove(@Parameters(paramLabel = "SHARE", description = SHARE) String share, @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, TransferCalls.forget(share), SourceCommand::format);
+        return answer.show(appliance, TransferCalls.forget(share), shares -> Paragraph.of(
+                "The share is forgotten, so an import may now replace the objects of any freed files.")
+                + format(shares));
     }
 
     private static String format(OffloadedShareAnswer[] shares) {
