@@ -88,7 +88,8 @@ public final class TransferText {
 
     /** The progress of an open job, or the report of a finished one. */
     public static String result(TransferAnswer job) {
-        StringBuilder text = new StringBuilder("The %s is %s%s.%n".formatted(job.kind(),
+        StringBuilder text = new StringBuilder("The %s %s %s%s.%n".formatted(job.kind(),
+                job.state().equals("failed") ? "has" : "is",
                 job.state().replace("ready", "ready to start"),
                 !job.state().equals("done")
                         ? ""
