@@ -214,10 +214,22 @@ class MemberRecoveryTest {
         Files.writeString(checkpoint, "2 1000000 \n");
         CompletableFuture<Boolean> hadCheckpoint = new CompletableFuture<>();
         BlockingQueue<String> asked = new LinkedBlockingQueue<>();
-        a.observe(call -> call.parameter("file").ifPresent(name -> {
-            hadCheckpoint.complete(Files.exists(checkpoint));
-            asked.add(name);
-        }));
+        CompletableFuture<String> refusal = new CompletableFuture<>();
+        NodeCall.Service real = a.engine().service();
+        a.serveWith(call -> {
+            call.parameter("file").ifPresent(name -> {
+                hadCheckpoint.complete(Files.exists(checkpoint));
+                asked.add(name);
+            });
+            try {
+                real.serve(call);
+            } catch (RefusedCall e) {
+                if (String.valueOf(e.getMessage()).contains("no intact file " + bucket.value())) {
+                    refusal.complete(e.getMessage());
+                }
+                throw e;
+            }
+        });
 
         c.open();
 
@@ -225,6 +237,7 @@ class MemberRecoveryTest {
                 .as("the checkpoint goes first, and the copy starts over at the missing file")
                 .isEqualTo(List.of(false, FileTransfer.WORK_INDEX_FILE, bucket.value(), FileTransfer.WORK_INDEX_FILE));
         assertThat(file(c.path(), bucket)).exists();
+        assertThat(refusal.get()).contains("start the remaining node");
     }
 
     @Test

@@ -195,11 +195,14 @@ public final class DirectoryService implements NodeCall.Service {
      * so for a damaged bucket, of which the caller may hold the last intact file.
      */
     private RefusedCall missingFileError(NodeCall call, String name) {
-        boolean isGone = group.leads() || DiscardedLog.fromParameters(call).isPresent()
+        boolean isOnlySource = DiscardedLog.fromParameters(call).isPresent();
+        boolean isGone = group.leads() || isOnlySource
                 && (name.equals(FileTransfer.RESTORED_MARK_FILE)
                         || group.files().containers().isAbandoned(new ContainerRef(name)));
         return new RefusedCall(isGone ? RefusedCall.GONE : RefusedCall.CONFLICT,
-                "the other node has no intact file " + name);
+                "the other node has no intact file " + name + (isOnlySource && !isGone
+                        ? ". If this repeats, start the remaining node, and do not remove any"
+                        : ""));
     }
 
     private void requireApplied(NodeCall call) throws RefusedCall {
