@@ -214,7 +214,8 @@ public final class StateMetrics {
                             ? sources.directory()
                             : sources.directory().resolveSibling(".")).getUsableSpace()));
             long silent = status.nodes().stream().filter(ClusterView.NodeReport::isSilent).count();
-            up.put(Tags.empty(), silent == 0 || 2 * silent < status.nodes().size() ? 1 : 0);
+            up.put(Tags.empty(),
+                    (silent == 0 || 2 * silent < status.nodes().size()) && !status.lacksQuorumDuringCopy() ? 1 : 0);
         } catch (ObjectStoreException | IOException _) {
             up.put(Tags.empty(), 0);
         }

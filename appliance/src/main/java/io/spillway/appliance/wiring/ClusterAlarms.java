@@ -17,6 +17,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.membership.ClusterMembership;
@@ -65,21 +66,27 @@ final class ClusterAlarms implements Alerts.Source {
         return Optional.of(notices);
     }
 
-    /** The reachable node with the lowest ID reports. */
+    /** The reachable node with the lowest ID reports, unless it is copying the metadata. */
     @Override
     public Optional<AlarmNotice> lostQuorum() {
         NodeId self = identity.node();
         var nodes = membership.nodes();
-        List<String> reachable = nodes.stream().filter(node -> node.answers() || node.node().equals(self))
-                .map(node -> node.node().toString()).sorted().toList();
-        GroupMap map = membership.cluster().directory().groups().map();
+        Groups groups = membership.cluster().directory().groups();
+        List<NodeId> answering = nodes.stream().filter(node -> node.answers() || node.node().equals(self))
+                .map(ClusterMembership.NodeState::node).toList();
+        List<String> reachable = answering.stream().filter(node -> !groups.isCopyingRoot(node)).map(NodeId::toString)
+                .sorted().toList();
+        GroupMap map = groups.map();
         if (!map.exists() || map.tolerableNodeFailures(map.group(GroupMap.ROOT_GROUP), reachable::contains) >= 0
                 || reachable.indexOf(self.toString()) != 0) {
             return Optional.empty();
         }
         return Optional.of(new Alarm("cluster quorum",
-                "This node reaches only " + reachable.size() + " of " + nodes.size()
-                        + " nodes, so "
+                "This node reaches only " + answering.size() + " of " + nodes.size() + " nodes"
+                        + (answering.size() > reachable.size()
+                                ? ", and a node does not vote while it copies the metadata"
+                                : "")
+                        + ", so "
                         + (map.groups().size() > 1
                                 ? "it stops serving within five minutes"
                                 : "it can neither read nor write")

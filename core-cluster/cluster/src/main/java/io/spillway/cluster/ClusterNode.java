@@ -289,7 +289,7 @@ public final class ClusterNode implements AutoCloseable {
             if (call.path().startsWith(ChunkService.PATH)) {
                 ofChunks.serve(call);
             } else if (call.path().equals(PeerMonitor.STATUS_PATH)) {
-                PeerMonitor.serveStatus(call, conscience);
+                PeerMonitor.serveStatus(call, conscience, directory);
             } else if (call.path().equals(PeerMonitor.LEADER_PROBE_PATH)) {
                 PeerMonitor.serveLeaderProbe(call, conscience, clients, peers.map(PeerMonitor::gossip).orElse(""));
             } else if (call.path().equals(PeerMonitor.READS_PATH)) {

@@ -62,6 +62,12 @@ public final class PeerMonitor implements AutoCloseable {
     public static final String LEADER_PROBE_PATH = "/for-leader";
     private static final String UNREACHED = "unreached";
     private static final String IN_USE = "in-use";
+    /**
+     * Precedes the status of a node that is copying the root's metadata. It is sent only to callers that ask with
+     * {@link #ASKS_COPYING}, because earlier releases cannot parse it. They ignore the parameter.
+     */
+    private static final String COPYING_LINE = "copying\n";
+    private static final String ASKS_COPYING = "copying";
     private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
     /** Connections to a node are aborted once it has been silent for this long. */
     private static final long DISCONNECT_AFTER_NANOS = Duration.ofSeconds(5).toNanos();
@@ -135,6 +141,9 @@ public final class PeerMonitor implements AutoCloseable {
                 return isGone;
             });
             conscience.updatePeers(volumes, present);
+            directory.groups().setCopyingPeers(peers.values().stream()
+                    .filter(peer -> peer.isCopying && conscience.isReachable(peer.node)).map(peer -> peer.node)
+                    .collect(Collectors.toSet()));
             hasProbed = true;
             conscience.setMarks(Marks.load(directory));
             handOverIfUnreached(members.size());
@@ -203,6 +212,7 @@ public final class PeerMonitor implements AutoCloseable {
         private volatile OptionalLong readsFailSince = OptionalLong.empty();
         private volatile boolean isDisconnected;
         private volatile boolean cannotReachThisNode;
+        private volatile boolean isCopying;
 
         MonitoredPeer(NodeId node, NodeClient client) {
             this.node = node;
@@ -252,8 +262,11 @@ public final class PeerMonitor implements AutoCloseable {
         }
 
         private void probe() throws IOException {
-            NodeFacts answer = NodeFacts.decode(
-                    new String(client.call("GET", STATUS_PATH, new byte[0], TIMEOUT), StandardCharsets.UTF_8));
+            String status = new String(
+                    client.call("GET", STATUS_PATH + "?" + ASKS_COPYING + "=true", new byte[0], TIMEOUT),
+                    StandardCharsets.UTF_8);
+            isCopying = status.startsWith(COPYING_LINE);
+            NodeFacts answer = NodeFacts.decode(isCopying ? status.substring(COPYING_LINE.length()) : status);
             lastReport = Optional.of(answer);
             lastHeardNanos = System.nanoTime();
             if (isDisconnected) {
@@ -261,7 +274,7 @@ public final class PeerMonitor implements AutoCloseable {
             }
             isDisconnected = false;
             isSuspect = false;
-            recordStateDigest(1 + answer.volumes().values().stream()
+            recordStateDigest((isCopying ? 2 : 1) + answer.volumes().values().stream()
                     .mapToInt(volume -> (volume.volume() + " " + volume.state() + (volume.freeBytes() > 0)).hashCode())
                     .sum());
             answer.volumes().keySet().forEach(id -> volumes.computeIfAbsent(id,
@@ -336,8 +349,12 @@ public final class PeerMonitor implements AutoCloseable {
     }
 
     /** Responds with the status of this node and its volumes. */
-    public static void serveStatus(NodeCall call, Conscience conscience) throws IOException {
-        call.respond(200, conscience.facts().encode().getBytes(StandardCharsets.UTF_8));
+    public static void serveStatus(NodeCall call, Conscience conscience, MemberDirectory directory)
+            throws IOException {
+        String copying = call.parameter(ASKS_COPYING).isPresent() && directory.groups().isCopyingRoot()
+                ? COPYING_LINE
+                : "";
+        call.respond(200, (copying + conscience.facts().encode()).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Answers {@link #LEADER_PROBE_PATH}. */

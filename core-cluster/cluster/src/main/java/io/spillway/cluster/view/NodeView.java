@@ -66,6 +66,7 @@ public final class NodeView implements ClusterView {
     private final Repair repair;
     private final Map<Integer, Instant> stoppedSince = new ConcurrentHashMap<>();
     private volatile Optional<Instant> writesStoppedSince = Optional.empty();
+    private volatile Optional<Instant> rootStoppedSince = Optional.empty();
     private final Authoriser authoriser;
 
     public NodeView(VolumeOwner identity, StoragePolicies policies, Conscience conscience,
@@ -118,7 +119,7 @@ public final class NodeView implements ClusterView {
     private List<DamageReport> damageReports(Optional<Damage> standstill) {
         return Stream.of(
                 standstill.or(directory::writeBlockerOnAnyNode).stream().map(stands -> report("the directory", stands)),
-                stoppedGroups(), stoppedWrites().stream(),
+                stoppedRoot().stream(), stoppedGroups(), stoppedWrites().stream(),
                 conscience.volumes().stream().map(volume -> volume.node()).distinct()
                         .flatMap(node -> Stream.concat(NodeGeneration.report(directory, node).stream(),
                                 UnlistedDamage.report(directory, node).stream())),
@@ -169,6 +170,17 @@ public final class NodeView implements ClusterView {
         } catch (ObjectStoreException e) {
             return Optional.of("the default storage policy " + e.getMessage());
         }
+    }
+
+    /** A copying member answers, so the alarms for unreachable nodes do not show this outage. */
+    private Optional<DamageReport> stoppedRoot() {
+        Optional<NodeId> copying = directory.groups().copiesBlockingQuorum(conscience::isReachable).stream()
+                .findFirst();
+        Instant since = rootStoppedSince.orElseGet(directory::time);
+        rootStoppedSince = copying.map(_ -> since);
+        return copying.map(node -> new DamageReport(ClusterStatus.QUORUM, "node " + node
+                + " does not vote until it has copied the metadata, so there is no quorum. Start the nodes that are"
+                + " down, and do not remove any", since, 1));
     }
 
     private Stream<DamageReport> stoppedGroups() {

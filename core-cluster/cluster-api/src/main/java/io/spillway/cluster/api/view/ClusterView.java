@@ -71,11 +71,19 @@ public interface ClusterView {
     public record ClusterStatus(ClusterId cluster, StoragePolicyName defaultStoragePolicy, List<AccountUsage> accounts,
             List<VolumeReport> volumes, List<NodeReport> nodes, boolean writable, List<DamageReport> damages,
             Optional<FaultTolerance> tolerance) {
+        /** The subject of the alarm that the root group has no quorum. */
+        public static final String QUORUM = "cluster quorum";
+
         public ClusterStatus {
             accounts = List.copyOf(accounts);
             volumes = List.copyOf(volumes);
             nodes = List.copyOf(nodes);
             damages = List.copyOf(damages);
+        }
+
+        /** Whether the root group has no quorum while a member is copying the metadata, and so does not vote. */
+        public boolean lacksQuorumDuringCopy() {
+            return damages.stream().anyMatch(damage -> damage.subject().equals(QUORUM));
         }
     }
 

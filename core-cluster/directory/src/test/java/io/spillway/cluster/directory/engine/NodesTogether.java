@@ -98,6 +98,12 @@ final class NodesTogether implements AutoCloseable {
             return id;
         }
 
+        /** Names the member as an appliance does. Call it before the node founds or joins a group. */
+        Node namedAfterId() {
+            member = new GroupMember(id.toString(), address, certificates);
+            return this;
+        }
+
         void serveWith(NodeCall.Service other) {
             service.set(other);
         }

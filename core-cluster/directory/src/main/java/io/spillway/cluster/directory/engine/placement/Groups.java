@@ -59,6 +59,7 @@ public final class Groups {
     private final BucketMoves moves;
     private volatile boolean mayLead = true;
     private volatile List<NodeCalls.Report> reports = List.of();
+    private volatile Set<NodeId> copyingPeers = Set.of();
 
     public Groups(DirectoryRouter router) {
         this.router = router;
@@ -338,13 +339,40 @@ public final class Groups {
                 map.with(group.recoveredBy(Replica.newOnNode(survivor.orElseGet(root.others().self()::node)))));
     }
 
+    /** Whether this node is copying the root's metadata from another member. It does not vote meanwhile. */
+    public boolean isCopyingRoot() {
+        return root.replica().filter(replica -> replica.catchUp().isCopying()).isPresent();
+    }
+
+    /** Whether a node is copying the root's metadata. For another node, this is what it last reported. */
+    public boolean isCopyingRoot(NodeId node) {
+        return copyingPeers.contains(node)
+                || isCopyingRoot() && GroupMember.nodeOf(root.others().self().name()).equals(node);
+    }
+
+    /** Sets the other nodes that answer and report that they are copying the root's metadata. */
+    public void setCopyingPeers(Set<NodeId> nodes) {
+        copyingPeers = Set.copyOf(nodes);
+    }
+
+    /** Returns the copying members of the root if it lacks a quorum without them, and otherwise none. */
+    public List<NodeId> copiesBlockingQuorum(Predicate<NodeId> reachable) {
+        GroupMap map = map();
+        return map.groups().stream().limit(1).filter(group -> tolerableNodeFailures(map, group, reachable) < 0)
+                .flatMap(group -> group.members().stream()).map(member -> GroupMember.nodeOf(member.node()))
+                .filter(this::isCopyingRoot).toList();
+    }
+
     /** How many more nodes can fail before some group lacks a quorum; negative if one does. */
     public int tolerableNodeFailures(Predicate<NodeId> reachable) {
         GroupMap map = map();
         return map.groups().stream().filter(group -> !group.forming())
-                .mapToInt(group -> map.tolerableNodeFailures(group,
-                        node -> reachable.test(GroupMember.nodeOf(node))))
-                .min().orElse(0);
+                .mapToInt(group -> tolerableNodeFailures(map, group, reachable)).min().orElse(0);
+    }
+
+    private int tolerableNodeFailures(GroupMap map, Group group, Predicate<NodeId> reachable) {
+        Predicate<NodeId> votes = reachable.and(node -> group.id() != GroupMap.ROOT_GROUP || !isCopyingRoot(node));
+        return map.tolerableNodeFailures(group, node -> votes.test(GroupMember.nodeOf(node)));
     }
 
     /** Applies a change to the current map. */

@@ -1,0 +1,76 @@
+package io.spillway.cluster.directory.engine;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+import io.spillway.cluster.account.ClientActivity;
+import io.spillway.cluster.chunk.BlockBuffers;
+import io.spillway.cluster.conscience.Conscience;
+import io.spillway.cluster.conscience.NodeFacts;
+import io.spillway.cluster.conscience.Scoring;
+import io.spillway.cluster.directory.engine.NodesTogether.Node;
+import io.spillway.cluster.directory.engine.placement.Groups;
+import io.spillway.cluster.link.NodeClient;
+import io.spillway.cluster.link.RefusedCall;
+import io.spillway.cluster.upkeep.PeerMonitor;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What the other nodes know of a member that answers, but does not vote because it is copying the metadata. */
+@Timeout(120)
+@Tag("slow")
+class CopyingMemberTest {
+    private static Conscience withoutVolumes() {
+        return new Conscience(List.of(), NodeFacts.UNKNOWN, Scoring.DEFAULT, Set.of(), Clock.systemUTC());
+    }
+
+    private static int awaitTolerance(Groups groups, int wanted) throws InterruptedException {
+        for (int i = 0; i < 600 && groups.tolerableNodeFailures(_ -> true) != wanted; i++) {
+            Thread.sleep(50);
+        }
+        return groups.tolerableNodeFailures(_ -> true);
+    }
+
+    @Test
+    void aMemberCountsAsAVoterOnlyOnceItsCopyIsComplete(@TempDir Path folder) throws Exception {
+        try (NodesTogether nodes = new NodesTogether(folder, 0)) {
+            Node a = nodes.found("a").namedAfterId();
+            nodes.found(a);
+            Node b = nodes.new Node("b");
+            b.join(b.id().toString(), "");
+            Conscience ofB = withoutVolumes();
+            b.serveWith(call -> PeerMonitor.serveStatus(call, ofB, b.engine()));
+            a.serveWith(_ -> {
+                throw new RefusedCall(RefusedCall.BUSY, "the copy is stuck");
+            });
+            Groups groups = a.engine().groups();
+
+            b.engine().group().catchUp().onFallenBehind();
+
+            try (var _ = new PeerMonitor(a.member(), a.engine(), withoutVolumes(),
+                    new BlockBuffers(1, Duration.ofSeconds(1)), new ClientActivity((_, _, _, _) -> {}));
+                    NodeClient earlierRelease = new NodeClient(b.member().address(), b.id(),
+                            a.member().certificates())) {
+                assertThat(awaitTolerance(groups, -1)).isEqualTo(-1);
+                assertThat(groups.copiesBlockingQuorum(_ -> true)).containsExactly(b.id());
+                assertThat(b.engine().groups().isCopyingRoot(b.id())).isTrue();
+                assertThat(new String(
+                        earlierRelease.call("GET", PeerMonitor.STATUS_PATH, new byte[0], Duration.ofSeconds(30)),
+                        StandardCharsets.UTF_8)).doesNotContain("copying");
+
+                a.serveWith(a.engine().service());
+
+                assertThat(awaitTolerance(groups, 0)).isZero();
+                assertThat(groups.copiesBlockingQuorum(_ -> true)).isEmpty();
+            }
+        }
+    }
+}
