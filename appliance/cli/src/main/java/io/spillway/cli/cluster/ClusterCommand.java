@@ -42,7 +42,7 @@ public final class ClusterCommand extends ConsoleCommand {
         return answer.show(appliance, ClusterCalls.nodes(), ClusterCommand::format);
     }
 
-    private static String format(ClusterAnswer cluster) {
+    static String format(ClusterAnswer cluster) {
         if (cluster.nodes().isEmpty()) {
             return "this appliance has one node; \"spillway node invite\" lets another one join%n".formatted();
         }
@@ -54,10 +54,15 @@ public final class ClusterCommand extends ConsoleCommand {
                             : node.leads()
                                     ? "leader"
                                     : Objects.requireNonNullElse(node.role(), "root").replace("root", "follower"),
-                    String.valueOf(node.behind()), String.valueOf(node.volumes()));
+                    isCopying(node) ? "?" : String.valueOf(node.behind()), String.valueOf(node.volumes()));
         }
         long away = cluster.nodes().stream().filter(node -> !node.answers()).count();
-        int more = (cluster.nodes().size() - 1) / 2 - (int) away;
+        long copying = cluster.nodes().stream().filter(ClusterCommand::isCopying).count();
+        int more = (cluster.nodes().size() - 1) / 2 - (int) (away + copying);
+        if (more < 0 && copying > 0 && cluster.tolerance() == null) {
+            return table + ("%nA node does not vote while it copies the metadata, so there is no quorum, and nothing"
+                    + " can be read or written. Start the nodes that are away, and do not remove any.%n").formatted();
+        }
         return table + "%n%s%n%s%n".formatted(cluster.outlook().map(text -> text + " See \"spillway cluster groups\".")
                 .orElse(cluster.nodes().size() == 1
                         ? "There is one node. \"spillway node invite\" lets another one join."
@@ -83,6 +88,10 @@ public final class ClusterCommand extends ConsoleCommand {
                                 : ("%nReplicas on an unreachable node still count for ten minutes. Then they"
                                         + " are rebuilt.")
                                         .formatted()));
+    }
+
+    private static boolean isCopying(NodeAnswer node) {
+        return node.answers() && "copying".equals(node.role());
     }
 
     private static String format(@Nullable RepairAnswer repair) {
