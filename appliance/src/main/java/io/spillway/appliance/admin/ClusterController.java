@@ -56,7 +56,7 @@ class ClusterController {
                 .map(node -> new ClusterAnswer.NodeAnswer(node.node().toString(), node.address().toString(),
                         node.leads(), node.answers(),
                         survey.map(all -> all.entriesBehind(map, node.node().toString())).orElse(node.behind()),
-                        node.volumes(), groups.isCopyingRoot(node.node()) ? "copying" : roleOfNode(map, node.node())))
+                        node.volumes(), roleOfNode(map, node.node()), groups.isCopyingRoot(node.node())))
                 .toList(),
                 repair(), RecurringJobSettings.of(membership.cluster().registry().stateStore(), Repair.NAME).isPaused(),
                 survey.map(_ -> groups.tolerableNodeFailures(membership.cluster().conscience()::isReachable))

@@ -38,10 +38,16 @@ public record ClusterAnswer(List<NodeAnswer> nodes, @Nullable RepairAnswer repai
      * @param leads whether it leads the root group
      * @param role root (a member of the root group), metadata (of other groups only) or storage (of none)
      * @param behind entries of the directory's log that it has not got yet
+     * @param copying whether it is copying the root group's metadata, and so does not vote
      */
     @Serdeable
     public record NodeAnswer(String node, String address, boolean leads, boolean answers, long behind, int volumes,
-            @Nullable String role) {}
+            @Nullable String role, boolean copying) {
+        public NodeAnswer(String node, String address, boolean leads, boolean answers, long behind, int volumes,
+                @Nullable String role) {
+            this(node, address, leads, answers, behind, volumes, role, false);
+        }
+    }
 
     /**
      * The result of a repair scan. Small objects are stored with the metadata and are not counted.

@@ -124,7 +124,7 @@ public class NodePages {
             }
             int all = Math.max(1, cluster.nodes().size());
             long more = (all - 1) / 2
-                    - cluster.nodes().stream().filter(node -> !node.answers() || "copying".equals(node.role())).count();
+                    - cluster.nodes().stream().filter(node -> !node.answers() || node.copying()).count();
             if (all == 1) {
                 return "If it is lost, service stops until it is restored. Three nodes tolerate the failure of one.";
             }

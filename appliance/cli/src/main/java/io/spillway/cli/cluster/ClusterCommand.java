@@ -53,7 +53,7 @@ public final class ClusterCommand extends ConsoleCommand {
                             ? "away"
                             : node.leads()
                                     ? "leader"
-                                    : Objects.requireNonNullElse(node.role(), "root").replace("root", "follower"),
+                                    : describeRole(node),
                     isCopying(node) ? "?" : String.valueOf(node.behind()), String.valueOf(node.volumes()));
         }
         long away = cluster.nodes().stream().filter(node -> !node.answers()).count();
@@ -90,8 +90,12 @@ public final class ClusterCommand extends ConsoleCommand {
                                         .formatted()));
     }
 
+    private static String describeRole(NodeAnswer node) {
+        return node.copying() ? "copying" : Objects.requireNonNullElse(node.role(), "root").replace("root", "follower");
+    }
+
     private static boolean isCopying(NodeAnswer node) {
-        return node.answers() && "copying".equals(node.role());
+        return node.answers() && node.copying();
     }
 
     private static String format(@Nullable RepairAnswer repair) {

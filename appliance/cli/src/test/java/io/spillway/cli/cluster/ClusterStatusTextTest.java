@@ -13,7 +13,7 @@ class ClusterStatusTextTest {
         return ClusterCommand.format(new ClusterAnswer(
                 List.of(new NodeAnswer("n1", "a:1", firstAnswers, firstAnswers, 0, 1, "root"),
                         new NodeAnswer("n2", "b:1", false, true, 0, 1, "root"),
-                        new NodeAnswer("n3", "c:1", false, true, 0, 1, "copying")),
+                        new NodeAnswer("n3", "c:1", false, true, 0, 1, "root", true)),
                 null, false, null));
     }
 
