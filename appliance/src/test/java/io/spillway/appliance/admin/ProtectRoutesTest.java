@@ -133,9 +133,15 @@ class ProtectRoutesTest {
         new Random(1).nextBytes(noise);
         tier.put("raw-1", "a", noise);
         apply(author, plan(text("*", "{ target: cold }")));
-        tier.routes().engine().protector().runRoundsNow();
 
-        TierStatistics.TargetTotals there = tier.routes().census().recent(Optional.empty()).of("cold");
+        // A round that is running in the background makes the call skip its bucket.
+        Instant deadline = Instant.now().plus(Duration.ofMinutes(3));
+        TierStatistics.TargetTotals there;
+        do {
+            tier.routes().engine().protector().runRoundsNow();
+            there = tier.routes().census().recent(Optional.empty()).of("cold");
+        } while (there.objects() == 0 && Instant.now().isBefore(deadline));
+
         assertThat(there.objects()).isOne();
         assertThat(there.bytes()).isBetween(20_000L, 21_000L);
         assertThat(there.bytesOnlyThere()).isZero();
