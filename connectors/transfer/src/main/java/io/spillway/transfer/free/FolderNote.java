@@ -135,7 +135,8 @@ record FolderNote(Descriptor folder, int owner) {
         } catch (IllegalArgumentException | DateTimeException e) {
             throw new IOException("the note was edited", e);
         }
-        // A kill cuts an entry before its file moves, so that file is still here, or a later entry lists it.
+        // An entry is written before its file moves. If a crash truncated the entry, the file is therefore still in the
+        // folder, or a later entry lists it. Any other truncated entry means that the note was damaged.
         if (!cut.isEmpty() && missing.size() < limit) {
             try (Stream<Path> files = Files.list(folder.handle())) {
                 files.map(FileNames::name).forEach(name -> cut.removeIf(start -> isStartOfEntry(start, name)));

@@ -210,7 +210,10 @@ public final class Quarantine implements Closeable {
         }
     }
 
-    /** A job has its own copy of a folder from before it creates the note until it has removed an empty one. */
+    /**
+     * Returns whether the quarantine of any job has this folder. Such a job may have been killed while it wrote the
+     * folder's note, which explains an empty one.
+     */
     private static boolean hasJobIn(Path root, String folder) throws IOException {
         try (Quarantine quarantine = find(root).orElse(null)) {
             if (quarantine != null) {
@@ -229,7 +232,12 @@ public final class Quarantine implements Closeable {
         removeOutdatedNote(folder, /* evenIfEmpty= */ false);
     }
 
-    /** Only the job that may have left a note empty removes it. To any other, it is the sign of a lost list. */
+    /**
+     * Deletes the note of a folder if none of its files is missing.
+     *
+     * @param evenIfEmpty true only for the job that writes the note; otherwise an empty note stays, so that a put-back
+     *     can report that its list of files was lost
+     */
     private void removeOutdatedNote(String folder, boolean evenIfEmpty) {
         try (Descriptor opened = share.openFolder(folder)) {
             var note = new FolderNote(opened, jobs.status().uid());
