@@ -70,6 +70,7 @@ public final class Evacuator {
         /** All moves of a scan have one cause, so that they can share packs. */
         private final Cause cause;
         private final TargetVersionScanner versions;
+        private final MoveRetries retries;
         private final Instant notBefore;
         /** Counts the walks in a row that have found nothing, with this one. */
         private final int idleScans;
@@ -77,10 +78,12 @@ public final class Evacuator {
         private final List<Intent> sampleIntents = new ArrayList<>();
         private long plannedMoves;
 
-        Scan(String to, Cause cause, TargetVersionScanner versions, Instant notBefore, int idleScans) {
+        Scan(String to, Cause cause, TargetVersionScanner versions, MoveRetries retries, Instant notBefore,
+                int idleScans) {
             this.to = to;
             this.cause = cause;
             this.versions = versions;
+            this.retries = retries;
             this.notBefore = notBefore;
             this.idleScans = idleScans;
         }
@@ -91,9 +94,10 @@ public final class Evacuator {
         boolean any = false;
         for (String name : targets.names()) {
             Optional<Evacuation> evacuation = targets.evacuation(name);
-            if (evacuation.isEmpty()) {
+            if (evacuation.isEmpty() || evacuation.get().paused()) {
+                // A resumed evacuation starts afresh, so that it retries repaired objects at once.
                 scans.remove(name);
-            } else if (!evacuation.get().paused()) {
+            } else {
                 // Do not call the target here: it may hang, and block the engine.
                 Optional<Target> to = targets.find(evacuation.get().to())
                         .filter(target -> !breaker.isPaused(target.name()));
@@ -114,7 +118,9 @@ public final class Evacuator {
         Instant now = directory.time().instant();
         Scan known = scans.get(from);
         // The operator may have changed the destination.
-        Scan scan = known != null && known.to.equals(to.name()) ? known : newScan(from, to, now, 1);
+        Scan scan = known != null && known.to.equals(to.name())
+                ? known
+                : newScan(from, to, new MoveRetries(directory.transitions()), now, 1);
         scans.put(from, scan);
         if (scan.notBefore.isAfter(now) || isStalled(scan)) {
             return false;
@@ -124,10 +130,10 @@ public final class Evacuator {
         while (scan.plannedMoves - before < MAX_PLANNED_PER_BATCH) {
             Optional<TargetVersionScanner.Page> page = scan.versions.next();
             if (page.isEmpty()) {
-                scans.put(from,
-                        scan.plannedMoves > 0
-                                ? newScan(from, to, now, 1)
-                                : newScan(from, to, now.plus(IDLE_BACKOFF.after(scan.idleScans)), scan.idleScans + 1));
+                boolean idle = scan.plannedMoves == 0;
+                Instant next = idle ? now.plus(IDLE_BACKOFF.after(scan.idleScans)) : now;
+                scan.retries.endScan(now, next);
+                scans.put(from, newScan(from, to, scan.retries, next, idle ? scan.idleScans + 1 : 1));
                 break;
             }
             try {
@@ -139,9 +145,10 @@ public final class Evacuator {
         return scan.plannedMoves > before;
     }
 
-    private Scan newScan(String from, Target to, Instant notBefore, int idleScans) {
+    private Scan newScan(String from, Target to, MoveRetries retries, Instant notBefore, int idleScans) {
         return new Scan(to.name(), new Cause.ByRequest(Evacuation.requestId(from, to.name()), notBefore),
-                new TargetVersionScanner(directory.candidates(), directory.objects(), from), notBefore, idleScans);
+                new TargetVersionScanner(directory.candidates(), directory.objects(), from), retries, notBefore,
+                idleScans);
     }
 
     /** Returns whether the last batch has not started, which means that a target is unavailable. */
@@ -166,7 +173,8 @@ public final class Evacuator {
         List<Generation> copies = new ArrayList<>();
         List<Intent> plannedMoves = new ArrayList<>();
         for (Candidate candidate : page.versions()) {
-            if (candidate.target().equals(Optional.of(from))) {
+            if (candidate.target().equals(Optional.of(from))
+                    && scan.retries.admit(container.ref(), candidate, directory.time().instant())) {
                 if (!candidate.local() && !candidate.intended()) {
                     there.add(candidate.generation());
                 } else if (candidate.hasProtectionCopy()) {

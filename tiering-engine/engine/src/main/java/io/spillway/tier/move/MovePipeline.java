@@ -188,8 +188,7 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
 
     private MoveResult moveRemainder(Batch batch, List<Intent> intents, Set<IntentId> done, Runnable heartbeat) {
         MoveResult last = moveSingly(intents.stream().filter(intent -> !done.contains(intent.id()))
-                .filter(intent -> !batch.isDeferred(intent.generation())
-                        || (intent.movement() instanceof Movement.Recall && batch.isShredded(intent.generation())))
+                .filter(intent -> !batch.isDeferred(intent.generation()) || batch.isShredded(intent.generation()))
                 .toList(), heartbeat);
         return done.isEmpty() ? last : new MoveResult.Finished(intents.getFirst());
     }
@@ -221,11 +220,11 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
                 || cause instanceof ObjectStoreException.NoSuchContainer) {
             return committer.abandon(intent, VERSION_GONE);
         }
+        // A destroyed key never returns, and its loss was intended, so it needs neither a retry nor an alarm.
+        if (cause instanceof ObjectStoreException.Shredded) {
+            return committer.abandon(intent, String.valueOf(e.getMessage()));
+        }
         if (intent.movement() instanceof Movement.Recall(String source)) {
-            // A destroyed key never returns, and its loss was intended, so it needs neither a retry nor an alarm.
-            if (cause instanceof ObjectStoreException.Shredded) {
-                return committer.abandon(intent, String.valueOf(e.getMessage()));
-            }
             if (!(cause instanceof ObjectStoreException.Damaged)) {
                 return new MoveResult.Waiting(e);
             }

@@ -333,6 +333,35 @@ class BetweenTargetsTest extends EngineScenario {
         assertThat(node.engine().alarms()).anyMatch(alarm -> "cold".equals(alarm.damagedSource()));
     }
 
+    /** Each attempt downloads from the source target, which costs money. */
+    @Test
+    void anEvacuationRetriesUnreadableObjectsWithABackoffUntilTheyAreRepaired() throws Exception {
+        tierAll();
+        faults.onOpen((_, ref, _) -> {
+            throw new CloudException.NotFound(ref.key() + " is missing");
+        });
+        node.empty(false);
+
+        int attempts = 0;
+        for (int minute = 0; minute < 120; minute += 5) {
+            for (int round = 0; round < 3 && node.engine().evacuate(); round++) {
+                assertThat(node.settle(now())).isTrue();
+                attempts++;
+            }
+            node.clock().advance(Duration.ofMinutes(5));
+        }
+        assertThat(attempts).as("the attempts in two hours").isBetween(3, 20);
+        assertThat(node.engine().alarms()).anyMatch(alarm -> "cold".equals(alarm.damagedSource()));
+
+        faults.none();
+        node.empty(true);
+        assertThat(node.engine().evacuate()).isFalse();
+        node.empty(false);
+        evacuate();
+        assertThat(targets()).as("resuming retries at once").containsExactly("deep");
+        everythingReads();
+    }
+
     @Test
     void aCopyThatFailsItsLastProofIsLeftForTheFormerOne() throws Exception {
         tierAll();

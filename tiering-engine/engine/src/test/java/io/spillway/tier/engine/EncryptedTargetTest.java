@@ -271,6 +271,31 @@ class EncryptedTargetTest extends EngineScenario {
     }
 
     @Test
+    void anEvacuationAbandonsShreddedObjectsAndMovesTheOthers() throws Exception {
+        List<String> names = List.of("large", "small", "small too");
+        for (String name : names) {
+            node.put(name, text(name.equals("large") ? 20_000 : 1));
+        }
+        release();
+        keys.destroyTheAccounts();
+        node.put("written later", text(2));
+        release();
+
+        node.empty(false);
+        for (int round = 0; node.engine().evacuate(); round++) {
+            assertThat(round).as("the rounds before the evacuation rests").isLessThan(3);
+            assertThat(node.settle(now(), Duration.ofSeconds(20))).isTrue();
+        }
+
+        assertThat(node.candidate("written later").target()).contains("deep");
+        for (String name : names) {
+            assertThat(node.candidate(name).target()).contains("cold");
+            assertThat(node.candidate(name).intended()).isFalse();
+        }
+        assertThat(node.engine().alarms()).isEmpty();
+    }
+
+    @Test
     void aDestroyedKeyMakesRemoteBytesUnreadableAndKeepsLocalOnes() throws Exception {
         node.put("gone", text(1));
         node.put("gone too", text(2));
