@@ -2,10 +2,11 @@ package io.spillway.transfer.free;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -21,7 +22,6 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.transfer.ShareNames;
@@ -138,16 +138,28 @@ record FolderNote(Descriptor folder, int owner) {
         // An entry is written before its file moves. If a crash truncated the entry, the file is therefore still in the
         // folder, or a later entry lists it. Any other truncated entry means that the note was damaged.
         if (!cut.isEmpty() && missing.size() < limit) {
-            try (Stream<Path> files = Files.list(folder.handle())) {
-                files.map(FileNames::name).forEach(name -> cut.removeIf(start -> isStartOfEntry(start, name)));
-            } catch (UncheckedIOException e) {
-                throw e.getCause();
-            }
+            removeEntriesOfUnmovedFiles(cut);
             if (!cut.isEmpty()) {
                 throw new IOException("the note was edited or cut short");
             }
         }
         return List.copyOf(missing);
+    }
+
+    /** A file whose status has changed since the note was last written may have been put back, and does not count. */
+    private void removeEntriesOfUnmovedFiles(Set<String> cut) throws IOException {
+        Instant written = FileStatus.of(folder.child(ShareNames.NOTE)).modified();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.handle())) {
+            for (Path file : files) {
+                String name = FileNames.name(file);
+                if (!name.equals(ShareNames.NOTE) && cut.stream().anyMatch(start -> isStartOfEntry(start, name))
+                        && !FileStatus.of(file).changed().isAfter(written)) {
+                    cut.removeIf(start -> isStartOfEntry(start, name));
+                }
+            }
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
     }
 
     private static boolean isStartOfEntry(String start, String name) {

@@ -205,6 +205,21 @@ class QuarantineTest {
         assertThat(Quarantine.findMissing(root, "a/", 10)).extracting(FreedFile::name).containsExactly("file");
     }
 
+    /** The entries after the cut are lost, even if the file of the cut entry is back. */
+    @ParameterizedTest
+    @ValueSource(strings = {"file\t", "le\t", " bytes)"})
+    void aFileThatIsPutBackDoesNotExcuseItsCutEntry(String rest) throws IOException {
+        Path note = free();
+        cutBefore(rest, note);
+        Files.setLastModifiedTime(note, FileTime.from(Instant.now().minusSeconds(60)));
+        Files.writeString(root.resolve("a/file"), "old");
+
+        quarantine.removeOutdatedNote("a/");
+
+        assertThat(note).exists();
+        assertThatThrownBy(() -> Quarantine.findMissing(root, "a/", 10)).hasMessageContaining("cut short");
+    }
+
     private void killDuringAppend(String rest, Path note) throws IOException {
         Files.move(moveIn(), root.resolve("a/file"));
         file = new CheckedFile("a/file", FileStatus.of(root.resolve("a/file")));
