@@ -72,7 +72,7 @@ public final class OnlineCopy {
             try (Database reader = file.connect()) {
                 reader.runWhile(proceed);
                 attachDestination(reader, copy, maxBytes);
-                done = new OnlineCopy(file, reader, content).run(content);
+                done = new OnlineCopy(file, reader, content).runUnlessMigrated(content);
             }
         } while (!done);
     }
@@ -99,6 +99,19 @@ public final class OnlineCopy {
 
     private static long readPragma(Database reader, String name) {
         return reader.queryFirst("PRAGMA main." + name, row -> row.number(1)).orElseThrow();
+    }
+
+    /** Returns false if the file was migrated during the copy, which then has to start over. */
+    private boolean runUnlessMigrated(Content content) {
+        try {
+            return run(content);
+        } catch (DamagedFileException | IllegalStateException e) {
+            if (reader.version() == schemaVersion) {
+                throw e;
+            }
+            // The copy lacks a table or a column that the migration has added; the original is intact.
+            return false;
+        }
     }
 
     private boolean run(Content content) {

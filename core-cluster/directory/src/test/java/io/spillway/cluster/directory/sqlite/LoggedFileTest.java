@@ -7,9 +7,12 @@ import java.util.LongSummaryStatistics;
 import java.util.Random;
 import java.util.function.Supplier;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -142,6 +145,34 @@ class LoggedFileTest {
 
             assertThatThrownBy(() -> file.copyTo(folder.resolve("copy"), () -> false))
                     .isInstanceOf(VolumeExhaustedException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CREATE TABLE added (id INTEGER PRIMARY KEY, n INTEGER); CREATE INDEX added_n ON added (n)",
+            "ALTER TABLE kept ADD n INTEGER"})
+    void aCopyStartsOverIfTheFileIsMigratedMeanwhile(String migration) {
+        FileFormat newer = new FileFormat(FORMAT.kind(), FORMAT.applicationId(), FORMAT.base(), FORMAT.schema(),
+                List.of(new FileFormat.Migration(FormatLevel.V24, List.of(migration))));
+        String schema = "SELECT sql FROM sqlite_schema ORDER BY name";
+        Path copy = folder.resolve("copy");
+        try (LoggedFile file = LoggedFile.open(path, newer)) {
+            OnlineCopy.write(file, copy, new OnlineCopy.Content() {
+                @Override
+                public boolean includesSchemaObject(String type, String name) {
+                    return file.write(writer -> writer.inTransaction(() -> {
+                        newer.migrate(writer, FormatLevel.V24);
+                        return true;
+                    }));
+                }
+            }, Long.MAX_VALUE, () -> true);
+
+            List<String> expected = file.read(original -> original.queryAll(schema, row -> row.text(1)));
+            try (Database copied = Database.open(copy, newer)) {
+                assertThat(copied.version()).isEqualTo(newer.newest());
+                assertThat(copied.queryAll(schema, row -> row.text(1))).isEqualTo(expected);
+                assertThat(copied.queryFirst("SELECT count(*) FROM kept", row -> row.integer(1))).contains(ROWS);
+            }
         }
     }
 
