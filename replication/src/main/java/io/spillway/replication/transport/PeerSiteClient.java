@@ -143,7 +143,7 @@ public final class PeerSiteClient implements AutoCloseable {
         HttpRequest request = HttpRequest.newBuilder(endpoint.resolve(path)).timeout(timeout)
                 .header("Authorization", PeerCall.SCHEME + call.ticket())
                 .POST(new SealedPublisher(call.sealed())).build();
-        try (ResponseBody body = new ResponseBody()) {
+        try (ResponseBody body = new ResponseBody(responseMemory)) {
             int status = sendAndAwait(endpoint, request, body, timeout);
             Lane.answered(status);
             if (status != 200) {
@@ -235,13 +235,19 @@ public final class PeerSiteClient implements AutoCloseable {
 
     /**
      * Collects a response. It reserves memory for the bytes received rather than those announced, and releases it on
-     * close.
+     * close. It must not refer to the enclosing client: the JDK's cleaner keeps an HTTP client's last exchanges for as
+     * long as that HTTP client is reachable, so such a reference would keep both in memory for ever.
      */
-    private final class ResponseBody implements Consumer<Optional<byte[]>>, AutoCloseable {
+    private static final class ResponseBody implements Consumer<Optional<byte[]>>, AutoCloseable {
+        private final Semaphore responseMemory;
         private final List<byte[]> parts = new ArrayList<>();
         private int size;
         private int held;
         private boolean closed;
+
+        ResponseBody(Semaphore responseMemory) {
+            this.responseMemory = responseMemory;
+        }
 
         @Override
         public synchronized void accept(Optional<byte[]> part) {

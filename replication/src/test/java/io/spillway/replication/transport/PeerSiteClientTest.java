@@ -3,6 +3,7 @@ package io.spillway.replication.transport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -38,7 +39,11 @@ class PeerSiteClientTest {
     @BeforeEach
     void open() throws IOException {
         stranger = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
-        link = new PeerSiteClient(List.of(URI.create("http://127.0.0.1:" + stranger.getLocalPort())),
+        link = newClient();
+    }
+
+    private PeerSiteClient newClient() {
+        return new PeerSiteClient(List.of(URI.create("http://127.0.0.1:" + stranger.getLocalPort())),
                 new PairKey(new Secret("01234567890123456789"), new SecureRandom()));
     }
 
@@ -87,6 +92,22 @@ class PeerSiteClientTest {
         Future<Long> _ = answer("" + PeerSiteClient.MAX_RESPONSE_BYTES, PeerSiteClient.MAX_RESPONSE_BYTES);
         assertThatThrownBy(() -> link.call(PATH, LONG, ByteBuffer.allocate(1)))
                 .hasMessageContaining("is not the other site");
+    }
+
+    /** Each change of leader closes a client, whose idle connections hold the bodies of earlier requests. */
+    @Test
+    void aClosedClientCanBeGarbageCollected() throws Exception {
+        Future<Long> _ = answer("4", 4);
+        assertThatThrownBy(() -> link.call(PATH, LONG, ByteBuffer.allocate(1))).isInstanceOf(IOException.class);
+        link.close();
+        WeakReference<PeerSiteClient> closed = new WeakReference<>(link);
+        link = newClient();
+
+        for (int attempt = 0; attempt < 30 && !closed.refersTo(null); attempt++) {
+            System.gc();
+            Thread.sleep(10L * attempt);
+        }
+        assertThat(closed.get()).isNull();
     }
 
     /** On a busy machine, the time may be over before the head. */
