@@ -12,7 +12,8 @@ import io.spillway.line.pace.Backoff;
 
 /**
  * Decides which scans of one evacuation retry abandoned moves. A damaged or shredded version fails every time, and each
- * attempt may download it from the source target at a price, so the retries back off. Other versions are not delayed.
+ * attempt may download it from the source target at a price, so the retries back off. The backoff applies to every
+ * version whose last move was abandoned recently, whatever the reason.
  */
 final class MoveRetries {
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(5), Duration.ofHours(6));
