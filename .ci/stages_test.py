@@ -67,11 +67,13 @@ class StagesTest(unittest.TestCase):
     def test_the_total_counts_this_run_and_gives_each_reason_once(self) -> None:
         skipped = "<testcase><skipped message='not run: LocalStack needs Python 3.13'/></testcase>"
         self.write("report", f"<testsuite><testcase/>{skipped * 2}<testcase><skipped/></testcase>"
-                             "<testcase classname='p.ATest' name='b'><error/></testcase></testsuite>")
+                             "<testcase classname='p.ATest' name='b'><error>boom\n\tat java.base/List.get\n"
+                             "\tat io.spillway.ATest.b</error></testcase></testsuite>")
         self.write("module/target/surefire-reports/TEST-Earlier.xml", "<testsuite><testcase/></testsuite>")
         done = self.script("total", "sh", "-c", "sleep 0.1; cp report module/target/surefire-reports/TEST-A.xml; exit 3")
         self.assertEqual((done.returncode, done.stdout.splitlines()[1:]),
-                         (3, ["Skipped 2 tests: LocalStack needs Python 3.13", "Failed: ATest#b", "1 passed, 1 failed, 3 skipped"]))
+                         (3, ["Skipped 2 tests: LocalStack needs Python 3.13", "Failed: ATest#b", "    boom",
+                              "    at io.spillway.ATest.b", "1 passed, 1 failed, 3 skipped"]))
 
 
 if __name__ == "__main__":
