@@ -30,6 +30,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -112,6 +113,7 @@ final class SiteOnDisk implements AutoCloseable {
     private final VolumeOwner owner;
     private final Others others;
     private final HttpServer server;
+    private final ExecutorService handlers = Executors.newVirtualThreadPerTaskExecutor();
     private volatile LocalSettings settings = LocalSettings.NONE;
     private volatile Fault fault = Fault.NONE;
     private volatile BucketSelector choice = (_, _, _) -> false;
@@ -195,7 +197,7 @@ final class SiteOnDisk implements AutoCloseable {
         DirectoryChunkVolume.initialise(folder.resolve("volume"),
                 new VolumeIdentity(owner.cluster(), owner.node(), new VolumeId(UUID.randomUUID())));
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
+        server.setExecutor(handlers);
         server.createContext(PeerCall.PREFIX, this::answer);
         server.start();
         open();
@@ -544,6 +546,15 @@ final class SiteOnDisk implements AutoCloseable {
     public void close() {
         stop();
         server.stop(0);
+        // A call that is still being answered would create SQLite files while JUnit deletes the folder.
+        handlers.shutdownNow();
+        try {
+            if (!handlers.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                throw new AssertionError("a call of the other site has not ended");
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     static final class Bytes implements ObjectSource {
