@@ -46,6 +46,7 @@ class ProtectionPagesIT {
                     """));
             Poll.awaitThat("the history", Duration.ofMinutes(2),
                     () -> cli.done("bucket protection photos").contains("reaches back"));
+            avoidPeriodBoundary();
             keys.subList(0, 15).forEach(key -> bucket.put(key, new byte[]{2}));
             keys.subList(15, 22).forEach(bucket::delete);
             assertThat(cli.done("status")).contains("LOSING THIS SITE LOSES", "1 bucket is not protected");
@@ -82,12 +83,14 @@ class ProtectionPagesIT {
             ui.submit("Browse");
             ui.shows("photos as of");
             assertThat(cli.done("bucket protection photos")).doesNotContain("wave");
+            avoidPeriodBoundary();
             keys.forEach(key -> bucket.put(key, new byte[]{3}));
             console.go("/protection/photos");
             ui.shows("22 overwrites");
             ui.button("Dismiss the wave…").click();
             ui.submit("These changes were intended");
             assertThat(cli.done("bucket protection photos")).doesNotContain("wave");
+            avoidPeriodBoundary();
             keys.forEach(key -> bucket.put(key, new byte[]{4}));
             assertThat(cli.done("bucket protection photos")).contains("22 overwrites");
             assertThat(cli.done("bucket history dismiss photos")).contains("no open wave");
@@ -111,6 +114,15 @@ class ProtectionPagesIT {
             // An alarm's link means the same bucket, whichever namespace is selected.
             console.go("/protection/photos");
             ui.shows("In target cold");
+        }
+    }
+
+    /** Changes are counted in periods of ten minutes, and neither part of a burst that spans two would be a wave. */
+    private static void avoidPeriodBoundary() throws InterruptedException {
+        long period = Duration.ofMinutes(10).toMillis();
+        Duration left = Duration.ofMillis(period - System.currentTimeMillis() % period);
+        if (left.compareTo(Duration.ofSeconds(20)) < 0) {
+            Thread.sleep(left.plusSeconds(1));
         }
     }
 
