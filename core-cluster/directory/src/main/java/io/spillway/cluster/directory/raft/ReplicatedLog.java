@@ -30,7 +30,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogBase;
@@ -53,7 +52,6 @@ public final class ReplicatedLog implements AutoCloseable {
     private static final Duration READ_INDEX_TIMEOUT = Duration.ofSeconds(1);
     /** In a group, an entry costs messages, a sync and a transaction on every node, so fuller ones are worth a wait. */
     private static final Duration LINGER = Duration.ofMillis(100);
-    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration MEMBERSHIP_CHANGE_TIMEOUT = Duration.ofSeconds(40);
     private static final Duration PURGE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -513,19 +511,9 @@ public final class ReplicatedLog implements AutoCloseable {
         if (membership instanceof Membership.Alone || !leading.leads()) {
             return;
         }
-        Optional<Peer> next = peers().stream().filter(peer -> !peer.name().equals(leading.id().toString()))
-                .filter(eligible).max(Comparator.comparingLong(Peer::commit));
-        if (next.isEmpty()) {
-            return;
-        }
-        try {
-            var _ = leading.server()
-                    .transferLeadershipAsync(new TransferLeadershipRequest(client, leading.id(), LogFolder.GROUP,
-                            callIdCounter.incrementAndGet(), RaftPeerId.valueOf(next.get().name()),
-                            HANDOVER_TIMEOUT.toMillis()));
-        } catch (IOException e) {
-            LOG.warn("leadership cannot be transferred to another node: {}", e.getMessage());
-        }
+        peers().stream().filter(peer -> !peer.name().equals(leading.id().toString()))
+                .filter(eligible).max(Comparator.comparingLong(Peer::commit))
+                .ifPresent(next -> new LeadershipTransfer(leading).start(next.name()));
     }
 
     /** Writes the queued operations, then stops. Close the applier's files afterwards. */

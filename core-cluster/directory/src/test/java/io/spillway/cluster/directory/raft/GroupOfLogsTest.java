@@ -1,6 +1,7 @@
 package io.spillway.cluster.directory.raft;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import io.spillway.cluster.directory.raft.Membership.Member;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.link.NodeCertificates;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -208,6 +210,49 @@ class GroupOfLogsTest {
         first.log.changeMembers(first.log.peers(), List.of(first.peer(), joining.peer()));
         joining.log.awaitCurrent(PATIENCE);
         assertThat(joining.log.peers()).extracting(Peer::name).containsExactlyInAnyOrder("a", "b");
+    }
+
+    @Test
+    void aGroupAcceptsWritesAfterALeadershipTransferThatFailsAtOnce() throws Exception {
+        Node first = founder();
+        join("b", first);
+        Node stopped = join("c", first);
+        first.write("before");
+        while (first.log.peers().stream().anyMatch(peer -> peer.commit() < first.log.appliedIndex())) {
+            Thread.sleep(10);
+        }
+        stopped.log.close();
+        stopped.log = null;
+
+        handOverWithoutSecondThread(first, "c");
+
+        long end = System.nanoTime() + Duration.ofSeconds(40).toNanos();
+        while (!acceptsWrite(leader())) {
+            assertThat(end - System.nanoTime()).as("the time left for the group to accept a write").isPositive();
+            Thread.sleep(50);
+        }
+    }
+
+    /** Ratis asks the successor on another thread. This forces the rare order in which that thread ends first. */
+    private static void handOverWithoutSecondThread(Node leader, String successor) throws Exception {
+        Object division = leader.log.member.division();
+        Field executor = division.getClass().getDeclaredField("serverExecutor");
+        executor.setAccessible(true);
+        Object original = executor.get(division);
+        executor.set(division, MoreExecutors.newDirectExecutorService());
+        try {
+            leader.log.handOver(peer -> peer.name().equals(successor));
+        } finally {
+            executor.set(division, original);
+        }
+    }
+
+    private static boolean acceptsWrite(Node node) {
+        try {
+            return node.log.propose(new byte[]{1}, Duration.ofSeconds(2)).length == 1;
+        } catch (ProposalOutcomeUnknown | ProposalRefused _) {
+            return false;
+        }
     }
 
     @Test

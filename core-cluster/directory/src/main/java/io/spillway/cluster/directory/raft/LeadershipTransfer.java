@@ -1,0 +1,62 @@
+package io.spillway.cluster.directory.raft;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
+import org.apache.ratis.rpc.CallId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes the leadership of a group to another member. The leader refuses writes while a transfer is pending. */
+final class LeadershipTransfer {
+    private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    /**
+     * After these results, Ratis 3.3 leaves the transfer pending without a timeout, and only an election ends it. They
+     * occur when the successor has just stopped or restarted. Only the exception's message names the result.
+     */
+    private static final Pattern FAILED_AT_ONCE = Pattern
+            .compile("COMPLETED_EXCEPTIONALLY|NULL_LOG_APPENDER|NULL_FOLLOWER");
+
+    private final RaftMember leader;
+    private final ClientId client = ClientId.randomId();
+
+    LeadershipTransfer(RaftMember leader) {
+        this.leader = leader;
+    }
+
+    /** Begins the transfer, and does not wait for its result. */
+    void start(String successor) {
+        var _ = request(RaftPeerId.valueOf(successor)).thenAcceptAsync(reply -> {
+            if (staysPending(reply)) {
+                LOG.info("Member {} could not pass its leadership to {}, and steps down for an election", leader.id(),
+                        successor);
+                var _ = request(null);
+            }
+        }, Thread::startVirtualThread);
+    }
+
+    private static boolean staysPending(RaftClientReply reply) {
+        TransferLeadershipException failure = reply.getTransferLeadershipException();
+        return failure != null && FAILED_AT_ONCE.matcher(String.valueOf(failure.getMessage())).find();
+    }
+
+    /** @param successor null makes the leader step down */
+    private CompletableFuture<RaftClientReply> request(@Nullable RaftPeerId successor) {
+        try {
+            return leader.server().transferLeadershipAsync(new TransferLeadershipRequest(client, leader.id(),
+                    LogFolder.GROUP, CallId.getAndIncrement(), successor, TIMEOUT.toMillis()));
+        } catch (IOException e) {
+            LOG.warn("leadership cannot be transferred to another node: {}", e.getMessage());
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+}
