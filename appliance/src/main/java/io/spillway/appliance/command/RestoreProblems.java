@@ -45,8 +45,8 @@ final class RestoreProblems {
                                     .orElse(""));
         }
         if (rebuilt.totals().abortedUploads() > 0) {
-            problems.add("%d multipart uploads, whose parts are lost; clients must restart them"
-                    .formatted(rebuilt.totals().abortedUploads()));
+            problems.add(Plural.count(rebuilt.totals().abortedUploads(), "multipart upload")
+                    + ", whose parts are lost; clients must upload them again");
         }
         report.unusable().forEach(copy -> problems
                 .add("copy " + copy.key() + " in target " + copy.target() + " cannot be used: " + copy.reason()

@@ -38,7 +38,7 @@ public final class BackupCommand extends ClientCommand {
             BackupAnswer result = Waiting.until(now -> !now.state().equals("running"),
                     System.nanoTime() + TIMEOUT.toNanos(), begun,
                     () -> client.call(TargetCalls.backup(begun.backup())),
-                    now -> "%,d buckets sent, %,d unchanged, %s so far".formatted(now.sent(), now.unchanged(),
+                    now -> "%s sent, %,d unchanged, %s so far".formatted(count(now.sent(), "bucket"), now.unchanged(),
                             new DataSize(now.bytes())),
                     watch, err());
             answer.print(AdminClient.write(result), () -> formatResult(result) + watch.summary());
