@@ -292,8 +292,17 @@ class ManyGroupsTest {
             }
         }
         writer.verify(storage);
-        await("one file on each of three nodes", () -> files(bucket).size() == 3);
+        await("one file on each of three nodes", () -> {
+            expireLogLeases();
+            return files(bucket).size() == 3;
+        });
         awaitEqualReplicas(groups().groupOf(bucket));
+    }
+
+    /** A member that stops during a copy leaves its lease, which keeps dropped files for ten minutes. */
+    private void expireLogLeases() {
+        nodes.running().stream().flatMap(node -> node.engine().router().hosted().all().values().stream())
+                .forEach(replica -> replica.members().forEach(member -> replica.flusher().releaseLease(member.name())));
     }
 
     /** Walks and scans, whose state travels with each call. */
