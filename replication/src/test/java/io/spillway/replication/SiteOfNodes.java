@@ -16,8 +16,6 @@ import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.chunk.VolumeOwner;
-import io.spillway.cluster.directory.NamespaceCommand;
-import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.engine.placement.NodeAdmission;
 import io.spillway.cluster.link.NodeAddress;
@@ -25,8 +23,6 @@ import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.link.NodeCertificates;
 import io.spillway.cluster.link.NodeServer;
 import io.spillway.cluster.link.RefusedCall;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** One site of several nodes in this process. */
 final class SiteOfNodes implements AutoCloseable {
@@ -80,9 +76,6 @@ final class SiteOfNodes implements AutoCloseable {
         public void meet(ClusterNode opened) throws IOException {
             service.set(opened.service());
             if (first) {
-                // Ratis cannot start a group that was founded before the log's first entry counted as applied.
-                assertThat(opened.directory().propose(new NamespaceCommand.KeepSetting("unused", Optional.empty())))
-                        .isInstanceOf(Outcome.Applied.class);
                 opened.bootstrapCluster(self);
             } else {
                 opened.directory().join(self, addresses(), "");

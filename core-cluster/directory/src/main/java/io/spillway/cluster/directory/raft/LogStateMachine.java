@@ -255,7 +255,15 @@ final class LogStateMachine extends BaseStateMachine {
     @Override
     public void notifyLeaderReady() {
         isLeader = true;
-        ready.complete(null);
+    }
+
+    /** Ratis reports a leader as ready just before it reports the leader's first entry as applied. */
+    @Override
+    public void notifyTermIndexUpdated(long term, long index) {
+        super.notifyTermIndexUpdated(term, index);
+        if (isLeader) {
+            ready.complete(null);
+        }
     }
 
     @Override

@@ -27,8 +27,6 @@ import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.schedule.PeriodicTask;
-import io.spillway.cluster.directory.NamespaceCommand;
-import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.engine.placement.GroupBalancer;
 import io.spillway.cluster.directory.engine.placement.NodeAdmission;
 import io.spillway.cluster.directory.engine.recovery.DirectoryService;
@@ -42,8 +40,6 @@ import io.spillway.cluster.link.NodeCertificates;
 import io.spillway.cluster.link.NodeClient;
 import io.spillway.cluster.link.NodeServer;
 import io.spillway.cluster.link.RefusedCall;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Several nodes in one process, each with its own directory. */
 final class NodesTogether implements AutoCloseable {
@@ -205,13 +201,7 @@ final class NodesTogether implements AutoCloseable {
         return node;
     }
 
-    /**
-     * Ratis reports a leader as ready before it counts the log's first entry as applied, and cannot start a group that
-     * was founded before that entry. An appliance has written by then, so this node writes too.
-     */
     void found(Node alone) throws IOException {
-        assertThat(alone.engine.propose(new NamespaceCommand.KeepSetting("unused", Optional.empty())))
-                .isInstanceOf(Outcome.Applied.class);
         alone.engine.bootstrapGroup(alone.member);
     }
 

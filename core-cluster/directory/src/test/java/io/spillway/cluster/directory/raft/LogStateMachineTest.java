@@ -20,4 +20,18 @@ class LogStateMachineTest {
         machine.setPurgeLimit(105);
         assertThat(machine.takeSnapshot()).isEqualTo(100);
     }
+
+    /** A group that is founded before entry 0 stores its members at index -1, and Ratis cannot start it. */
+    @Test
+    void aNewLogIsReadyOnlyOnceItsFirstEntryCountsAsApplied(@TempDir Path folder) {
+        LogStateMachine machine = new LogStateMachine((_, operations) -> operations, new DurablePosition(folder),
+                null, new LogFolder(folder), () -> {});
+        var appliedWhenReady = machine.ready().thenApply(_ -> machine.getLastAppliedTermIndex().getIndex());
+
+        // Ratis reports a leader's first entry in this order.
+        machine.notifyLeaderReady();
+        machine.notifyTermIndexUpdated(1, 0);
+
+        assertThat(appliedWhenReady).isCompletedWithValue(0L);
+    }
 }
