@@ -46,7 +46,7 @@ final class RestoreProblems {
         }
         if (rebuilt.totals().abortedUploads() > 0) {
             problems.add(Plural.count(rebuilt.totals().abortedUploads(), "multipart upload")
-                    + ", whose parts are lost; clients must upload them again");
+                    + ", whose parts are lost; clients must start each upload again");
         }
         report.unusable().forEach(copy -> problems
                 .add("copy " + copy.key() + " in target " + copy.target() + " cannot be used: " + copy.reason()
