@@ -3,13 +3,13 @@ package io.spillway.cluster.directory.raft;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
-import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.apache.ratis.rpc.CallId;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,18 +35,19 @@ final class LeadershipTransfer {
 
     /** Begins the transfer, and does not wait for its result. */
     void start(String successor) {
-        var _ = request(RaftPeerId.valueOf(successor)).thenAcceptAsync(reply -> {
-            if (staysPending(reply)) {
-                LOG.info("Member {} could not pass its leadership to {}, and steps down for an election", leader.id(),
-                        successor);
-                var _ = request(null);
+        var _ = request(RaftPeerId.valueOf(successor)).thenComposeAsync(reply -> {
+            Matcher result = FAILED_AT_ONCE.matcher(String.valueOf(reply.getTransferLeadershipException()));
+            if (!result.find()) {
+                return CompletableFuture.completedFuture(reply);
             }
-        }, Thread::startVirtualThread);
-    }
-
-    private static boolean staysPending(RaftClientReply reply) {
-        TransferLeadershipException failure = reply.getTransferLeadershipException();
-        return failure != null && FAILED_AT_ONCE.matcher(String.valueOf(failure.getMessage())).find();
+            LOG.info("Member {} could not pass its leadership to {} ({}), and steps down for an election", leader.id(),
+                    successor, result.group());
+            return request(null);
+        }, Thread::startVirtualThread).whenComplete((_, failure) -> {
+            if (failure != null && leader.stopCause() == null) {
+                LOG.warn("Member {} could not give up its leadership: {}", leader.id(), failure.getMessage());
+            }
+        });
     }
 
     /** @param successor null makes the leader step down */
@@ -55,7 +56,6 @@ final class LeadershipTransfer {
             return leader.server().transferLeadershipAsync(new TransferLeadershipRequest(client, leader.id(),
                     LogFolder.GROUP, CallId.getAndIncrement(), successor, TIMEOUT.toMillis()));
         } catch (IOException e) {
-            LOG.warn("leadership cannot be transferred to another node: {}", e.getMessage());
             return CompletableFuture.failedFuture(e);
         }
     }

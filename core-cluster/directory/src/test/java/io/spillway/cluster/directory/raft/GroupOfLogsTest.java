@@ -223,6 +223,7 @@ class GroupOfLogsTest {
         }
         stopped.log.close();
         stopped.log = null;
+        long term = first.log.term();
 
         handOverWithoutSecondThread(first, "c");
 
@@ -231,6 +232,7 @@ class GroupOfLogsTest {
             assertThat(end - System.nanoTime()).as("the time left for the group to accept a write").isPositive();
             Thread.sleep(50);
         }
+        assertThat(leader().log.term()).as("an election ended the transfer, and not its timeout").isGreaterThan(term);
     }
 
     /** Ratis asks the successor on another thread. This forces the rare order in which that thread ends first. */
