@@ -147,9 +147,23 @@ final class OperatorActions {
             on.primary.run(Site.DEFAULT, "target evacuate --yes", ends.getFirst(), "--to", ends.getLast());
             disturb(on, Site.DEFAULT, "evacuation:" + ends.getFirst());
         }
-        on.primary.run(Site.DEFAULT, "target evacuate --yes --wait --limit 2m", ends.getFirst(), "--to",
-                ends.getLast());
+        if (on.model.shredded.isEmpty()) {
+            on.primary.run(Site.DEFAULT, "target evacuate --yes --wait --limit 2m", ends.getFirst(), "--to",
+                    ends.getLast());
+        } else {
+            Unavailable.await("the evacuation of all but the shredded objects",
+                    () -> on.primary.json(Site.DEFAULT, "target evacuate --yes", ends.getFirst(), "--to",
+                            ends.getLast()),
+                    OperatorActions::hasMovedAllReadableObjects);
+        }
         on.primary.run(Site.DEFAULT, "target evacuate --stop", ends.getFirst());
+    }
+
+    /** Shredded objects stay in the target, so the evacuation's own wait would last until its timeout. */
+    private static boolean hasMovedAllReadableObjects(JsonNode evacuation) {
+        String onlyShredded = evacuation.get("objects").asLong() + " objects? of shredded accounts .*";
+        return evacuation.get("state").asText().equals("done")
+                || evacuation.path("waits").valueStream().anyMatch(reason -> reason.asText().matches(onlyShredded));
     }
 
     private static void shred(Deployment on) throws Exception {
