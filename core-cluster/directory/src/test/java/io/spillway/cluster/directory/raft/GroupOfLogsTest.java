@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.spillway.cluster.api.FreePorts;
@@ -218,24 +219,30 @@ class GroupOfLogsTest {
         join("b", first);
         Node stopped = join("c", first);
         first.write("before");
-        while (first.log.peers().stream().anyMatch(peer -> peer.commit() < first.log.appliedIndex())) {
-            Thread.sleep(10);
-        }
+        await("the followers to commit",
+                () -> first.log.peers().stream().allMatch(peer -> peer.commit() >= first.log.appliedIndex()));
         stopped.log.close();
         stopped.log = null;
         long term = first.log.term();
 
         handOverWithoutSecondThread(first, "c");
 
-        long end = System.nanoTime() + Duration.ofSeconds(40).toNanos();
-        while (!acceptsWrite(leader())) {
-            assertThat(end - System.nanoTime()).as("the time left for the group to accept a write").isPositive();
-            Thread.sleep(50);
-        }
+        await("the group to accept a write", () -> acceptsWrite(leader()));
         assertThat(leader().log.term()).as("an election ended the transfer, and not its timeout").isGreaterThan(term);
     }
 
-    /** Ratis asks the successor on another thread. This forces the rare order in which that thread ends first. */
+    private static void await(String what, Callable<Boolean> condition) throws Exception {
+        long end = System.nanoTime() + Duration.ofSeconds(40).toNanos();
+        while (!condition.call()) {
+            assertThat(end - System.nanoTime()).as("the time left for " + what).isPositive();
+            Thread.sleep(20);
+        }
+    }
+
+    /**
+     * Ratis calls the successor on another thread, and leaves the transfer pending if that call has already failed when
+     * it checks. Making the call on this thread forces that order.
+     */
     private static void handOverWithoutSecondThread(Node leader, String successor) throws Exception {
         Object division = leader.log.member.division();
         Field executor = division.getClass().getDeclaredField("serverExecutor");
