@@ -64,9 +64,22 @@ final class MachineFaults {
         OperatorActions.tier(on);
         Map<Site.Node, Path> snapshots = snapshot(on, on.primary.nodes);
         ClientActions.write(on);
+        if (on.pairing.isPresent()) {
+            changeAccounts(on);
+        }
         ProtectionActions.awaitRecoveryPoint(on);
         on.secure();
         return snapshots;
+    }
+
+    /**
+     * Makes the primary announce its accounts in every namespace, which outdates earlier snapshots at the secondary.
+     * Writes alone may not, because they may all go to unreplicated buckets.
+     */
+    private static void changeAccounts(Deployment on) throws Exception {
+        Tenant tenant = on.tenants.getFirst();
+        Client key = Client.of(on.primary.json(tenant.namespace, "key create --account", tenant.account));
+        on.primary.run(tenant.namespace, "key delete", key.keyId());
     }
 
     /** Destroys the data of a copy, as a tester would who believes that it is separate. The model ignores all of it. */
