@@ -43,6 +43,8 @@ final class DataFaults {
             new Action("fill-target", 6, on -> on.hidesFaults() && on.fillTarget.isPresent(), DataFaults::fillTarget),
             new Action("rot-chunks", 6, Deployment::hidesFaults, DataFaults::rotChunks));
 
+    private static final String BUCKET_BACKUP = ".*/[0-9a-f]{64}/.*";
+
     private interface Harm {
         /** Returns what undoes it. */
         AutoCloseable to(Path file) throws IOException;
@@ -136,12 +138,22 @@ final class DataFaults {
                 new TargetProviders(on.folder.resolve("no-node"), List.of()));
     }
 
+    /** An audit replaces the namespace's backup only in such a target, so the others are spared. */
+    private static boolean holdsBucketBackup(Deployment on, Deployment.Target target) throws Exception {
+        try (RestoreSource source = open(on, target)) {
+            return source.target().store().listAll(ownBackups(on), 1000).stream().anyMatch(
+                    item -> item instanceof Listing.Stored stored && stored.key().value().matches(BUCKET_BACKUP));
+        }
+    }
+
     private static void deleteBackups(Deployment on) throws Exception {
         ClientActions.write(on);
         ProtectionActions.awaitRecoveryPoint(on);
-        String pattern = on.any(List.of(".*", ".*/namespace/.*", ".*/[0-9a-f]{64}/.*"));
+        String pattern = on.any(List.of(".*", ".*/namespace/.*", BUCKET_BACKUP));
         for (Deployment.Target target : on.random.nextBoolean() ? on.targets : List.of(on.any(on.targets))) {
-            deleteBackups(on, target, pattern);
+            if (holdsBucketBackup(on, target)) {
+                deleteBackups(on, target, pattern);
+            }
         }
         Claims.auditAndCheck(on);
     }
@@ -162,7 +174,12 @@ final class DataFaults {
     private static void damageBackup(Deployment on) throws Exception {
         ClientActions.write(on);
         ProtectionActions.awaitRecoveryPoint(on);
-        List<Path> backups = files(folders(on), ".*/" + ownBackups(on) + ".*");
+        List<Path> backups = new ArrayList<>();
+        for (Deployment.Target target : on.targets) {
+            if (target.folder().isPresent() && holdsBucketBackup(on, target)) {
+                backups.addAll(files(List.of(target.folder().get()), ".*/" + ownBackups(on) + ".*"));
+            }
+        }
         if (!backups.isEmpty()) {
             Path ofOneFile = on.any(backups).getParent();
             var _ = harm(on, backups.stream().filter(file -> file.startsWith(ofOneFile)).toList(), DataFaults::rot);
