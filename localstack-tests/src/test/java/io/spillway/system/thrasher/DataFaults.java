@@ -153,6 +153,8 @@ final class DataFaults {
         for (Deployment.Target target : on.random.nextBoolean() ? on.targets : List.of(on.any(on.targets))) {
             if (holdsBucketBackup(on, target)) {
                 deleteBackups(on, target, pattern);
+            } else {
+                on.note("spare " + target.name() + ", which holds no bucket's backup");
             }
         }
         Claims.auditAndCheck(on);
