@@ -43,6 +43,10 @@ class RevertedSiteTest extends TwoSites {
         writeAfterRevert();
         await("both sites raise an alarm",
                 () -> a.alarms().containsKey("site b, timeline") && b.alarms().containsKey("site a, timeline"));
+        assertThat(List.of(a.alarms().get("site b, timeline"), b.alarms().get("site a, timeline")))
+                .as("an original whose clone replicated first looks the same as a reverted primary")
+                .allSatisfy(alarm -> assertThat(alarm).containsSubsequence("came from a clone", "do not fail over",
+                        "deletes", "promote --lost"));
         assertThat(b.contents(BUCKET)).isEqualTo(replicated);
         assertThat(b.contents("empty")).isNotNull();
         assertThatThrownBy(() -> a.pair().verify()).hasMessageContaining("reverted");

@@ -26,13 +26,18 @@ import org.slf4j.LoggerFactory;
  * sent everything that it has lost.
  */
 public final class SiteTimeline {
+    /** Neither site can tell a reverted primary from an original whose clone has replicated first. */
+    private static final String CLONE_WARNING = "If those changes came from a clone of the primary, do not fail over,"
+            + " because the original would adopt them, including deletes. Stop the clone instead, and run at the"
+            + " original: spillway site remove.";
     static final String PEER_DIVERGED_MESSAGE = "the primary was reverted to a snapshot or cloned, and lacks changes"
-            + " that this site has, so replication has stopped. To continue with this site's data, run here: spillway"
-            + " site promote --lost";
+            + " that this site has, so replication has stopped. " + CLONE_WARNING
+            + " Otherwise, to continue with this site's data, run here: spillway site promote --lost";
     private static final String SELF_DIVERGED_MESSAGE = "the other site has changes from this one that this one does"
-            + " not remember, so this site was reverted to a snapshot or cloned, and replication has stopped. To"
-            + " catch up, run at the other site: spillway site promote --lost; later writes here are then kept as"
-            + " divergent writes. To continue alone with this site's data, run here: spillway site remove";
+            + " not remember, so this site was reverted to a snapshot or cloned, and replication has stopped. "
+            + CLONE_WARNING + " Otherwise, to catch up, run at the other site: spillway site promote --lost; later"
+            + " writes here are then kept as divergent writes. To continue alone with this site's data, run here:"
+            + " spillway site remove";
     /** One refused heartbeat may have been delayed, or may come from a clone beside the sound primary. */
     private static final int REFUSALS_BEFORE_ALARM = 4;
     private static final String ROW = "timeline";
