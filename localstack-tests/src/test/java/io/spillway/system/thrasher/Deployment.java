@@ -48,6 +48,8 @@ final class Deployment {
     final Set<String> formerRecoveryKeys = new LinkedHashSet<>();
     /** How to deploy each function again. */
     final List<Action.Body> functions = new ArrayList<>();
+    /** Whether a promotion has left the leaver's key at the former primary, which alone could shred it. */
+    boolean leaverKeyStayedBehind;
     int largeObjects;
     int rottenObjects;
     Site primary;
