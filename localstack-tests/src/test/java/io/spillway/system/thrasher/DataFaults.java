@@ -138,7 +138,7 @@ final class DataFaults {
                 new TargetProviders(on.folder.resolve("no-node"), List.of()));
     }
 
-    /** An audit replaces the namespace's backup only in such a target, so the others are spared. */
+    /** An audit replaces a lost namespace backup only in a target that also holds a bucket's backup. */
     private static boolean holdsBucketBackup(Deployment on, Deployment.Target target) throws Exception {
         try (RestoreSource source = open(on, target)) {
             return source.target().store().listAll(ownBackups(on), 1000).stream().anyMatch(

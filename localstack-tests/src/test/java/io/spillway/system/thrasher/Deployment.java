@@ -48,7 +48,7 @@ final class Deployment {
     final Set<String> formerRecoveryKeys = new LinkedHashSet<>();
     /** How to deploy each function again. */
     final List<Action.Body> functions = new ArrayList<>();
-    /** Whether a promotion has left the leaver's key at the former primary, which alone could shred it. */
+    /** Whether a promoted site may lack the encryption key of {@link Tenant#LEAVER}, and so cannot shred it. */
     boolean leaverKeyStayedBehind;
     int largeObjects;
     int rottenObjects;

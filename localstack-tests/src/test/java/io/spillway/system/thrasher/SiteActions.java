@@ -92,7 +92,7 @@ final class SiteActions {
         }
         on.pairing = Optional.of(new Deployment.Pairing(on.primary, before.link()));
         on.primary = before.secondary();
-        // An account's key reaches the secondary only with a replicated bucket.
+        // An account's encryption key reaches the secondary only with a replicated bucket.
         on.leaverKeyStayedBehind |= on.model.buckets.stream().noneMatch(bucket -> bucket.tenant.isLeaver()
                 && bucket.home.isEmpty() && !bucket.existence.changedSince(on.model.replicated));
         if (on.hasLevel25()) {
