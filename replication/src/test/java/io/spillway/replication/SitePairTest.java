@@ -336,7 +336,9 @@ class SitePairTest extends TwoSites {
         }
         int made = calls.get();
         long rounds = (System.nanoTime() - begun) / Intervals.POLL.toNanos();
-        assertThat(made).as("calls for " + puts + " writes").isBetween(3, (int) rounds + 5);
+        // A section holds a little more than 100 of these writes, so a fast writer needs several calls in one round.
+        int fullSections = puts / 100;
+        assertThat(made).as("calls for " + puts + " writes").isBetween(3, (int) rounds + fullSections + 5);
         awaitEqual(a, b, BUCKET);
     }
 
