@@ -336,8 +336,10 @@ class SitePairTest extends TwoSites {
         }
         int made = calls.get();
         long rounds = (System.nanoTime() - begun) / Intervals.POLL.toNanos();
-        // A section holds a little more than 100 of these writes, so a fast writer needs several calls in one round.
-        int fullSections = puts / 100;
+        // A fast writer fills several sections in one round. SectionBuilder counts 1,000 bytes for each write, three
+        // for each character of its key, and its body.
+        int bytesPerWrite = 1_000 + 3 * ("k" + puts).length() + 100;
+        int fullSections = puts / (b.node().directory().stream().sectionBytes() / bytesPerWrite);
         assertThat(made).as("calls for " + puts + " writes").isBetween(3, (int) rounds + fullSections + 5);
         awaitEqual(a, b, BUCKET);
     }
