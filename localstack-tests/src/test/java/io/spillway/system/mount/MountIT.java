@@ -10,6 +10,7 @@ import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.util.List;
 
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.transfer.AttributeTree;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -63,6 +64,17 @@ class MountIT extends MountScenario {
         assertThat(bucket.keys()).contains("tree/latin\u201BE9");
         String describe = "; stat -c '%N %A %u %g %y' *";
         assertThat(mount.sh("cd tree" + describe)).isEqualTo(mount.sh("cd ../exported" + describe));
+    }
+
+    @Test
+    void anImportedAclShowsAsANarrowerMode() throws Exception {
+        Path share = AttributeTree.create(folder.resolve("share"));
+        CommandProcess imported = CommandProcess.within("bucket", "import", share, BUCKET + "/imported", "--wait",
+                "--data", data());
+
+        assertThat(imported.code()).as(imported.toString()).isZero();
+        assertThat(mount.sh("cd ../share; stat -c %a salaries team").lines()).containsExactly("770", "770");
+        assertThat(mount.sh("cd imported; stat -c %a salaries team").lines()).containsExactly("700", "700");
     }
 
     @Test

@@ -53,6 +53,7 @@ class OffloadPagesIT {
         byte[] plan = file(ODD_FOLDER + "plan.pdf", MIB, 2000);
         file("films/draft.mov", MIB, 2);
         file(".snapshot/daily/harbour.mov", 1000, 400);
+        openTheSurveyFile();
         var launch = ApplianceProcess.Launch.on(folder.resolve("data")).with("import.folders=" + share);
         appliance = ApplianceProcess.start(Files.getAttribute(folder, "unix:uid").equals(0)
                 ? launch.startedBy("setpriv", "--bounding-set=-dac_override,-dac_read_search")
@@ -80,6 +81,21 @@ class OffloadPagesIT {
                     .forEach(step -> visited.put("offload-" + step, "/offload?step=" + step));
             console.readable(visited);
         }
+    }
+
+    /** Opens the page that {@code policy survey --html} writes for a manager, who has no appliance. */
+    private void openTheSurveyFile() {
+        Path report = folder.resolve("survey.html");
+        CommandProcess survey = CommandProcess.within("policy", "survey", share, "--html", report);
+        assertThat(survey.code()).as(survey.err()).isZero();
+
+        page.navigate(report.toUri().toString());
+
+        Locator folders = page.locator(".chart:has(h2:text('By top folder')) tbody tr");
+        assertThat(folders.locator("th").allTextContents()).containsExactlyInAnyOrder("films/", ODD_FOLDER);
+        Locator oddFolder = folders.filter(new Locator.FilterOptions().setHasText(ODD_FOLDER));
+        assertThat(oddFolder.locator("i.cold").boundingBox().width).as("width of its bar").isGreaterThan(12);
+        assertThat(console.errors()).isEmpty();
     }
 
     private void survey() throws IOException {

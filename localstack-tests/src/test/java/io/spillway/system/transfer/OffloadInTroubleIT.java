@@ -3,9 +3,11 @@ package io.spillway.system.transfer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.cluster.api.FreePorts;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
@@ -75,7 +77,8 @@ class OffloadInTroubleIT {
         }
         sh(share, "head -c 1100M /dev/urandom > 0/huge; touch -d 2015-01-01 0/huge");
         Operator restored = new Operator(folder.resolve("restored"));
-        try (LoopDisk disk = LoopDisk.make(LoopDisk.Kind.EXT4, folder, 520L << 20)) {
+        long diskBytes = 520L << 20;
+        try (LoopDisk disk = LoopDisk.make(LoopDisk.Kind.EXT4, folder, diskBytes)) {
             Launch launch = Launch.on(disk.mountPoint().resolve("data"));
             Operator operator = new Operator(launch.data());
             String id;
@@ -86,8 +89,9 @@ class OffloadInTroubleIT {
                 appliance.kill();
             }
             try (ApplianceProcess appliance = ApplianceProcess.start(launch)) {
-                assertThat(objects(operator.ask("transfers", "show", id, "--wait"), "/report/identical"))
-                        .isEqualTo(2021);
+                JsonNode done = operator.ask("transfers", "show", id, "--wait");
+                assertThat(objects(done, "/report/identical")).isEqualTo(2021);
+                assertThat(done.requiredAt("/report/identical/bytes").asLong()).isGreaterThan(20 * diskBytes);
                 appliance.kill();
             }
             CommandProcess restore = restored.run("restore", "--from", "cold", "--type", "directory", "--path",
@@ -122,6 +126,21 @@ class OffloadInTroubleIT {
 
             assertThat(operator.refusal("bucket", "offload", share, "archive", "--yes"))
                     .contains("nothing is mounted at");
+        }
+    }
+
+    @Test
+    void aScheduleOffloadsANewFileWithoutACommand() throws Exception {
+        Path share = oldFile(folder, "share/first", 1000).getParent();
+        Operator operator = new Operator(folder.resolve("data"));
+        try (RunningAppliance _ = EmbeddedAppliance.start(Launch.on(operator.data()))) {
+            addTargetAndPolicy(operator);
+            operator.ask("bucket", "offload", share, "archive", "--every", "1m", "--wait");
+
+            Files.move(oldFile(folder, "second", 1000), share.resolve("second"));
+
+            Poll.awaitThat("the new file in the target", Duration.ofMinutes(5),
+                    () -> operator.run("object", "explain", "archive/second").out().contains(".pack"));
         }
     }
 

@@ -1,0 +1,150 @@
+package io.spillway.system.transfer;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.List;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
+import io.spillway.system.appliance.RunningAppliance;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static io.spillway.system.transfer.Operator.oldFile;
+import static io.spillway.system.transfer.Operator.sh;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/**
+ * Offloads shares with special attributes, or on special file systems. A ramfs has neither ACLs nor extended
+ * attributes, and the appliance treats it as it does NFS and SMB, because it does not know the type to be local.
+ */
+class ShareFileSystemsIT {
+    private Path folder;
+    private Path share;
+    private Operator operator;
+    @AutoClose
+    private RunningAppliance appliance;
+    private volatile Duration ahead = Duration.ZERO;
+
+    @BeforeEach
+    void start(@TempDir Path temporary) throws IOException {
+        folder = temporary.toRealPath();
+        share = Files.createDirectory(folder.resolve("share"));
+        operator = new Operator(folder.resolve("data"));
+        InstantSource time = () -> Instant.now().plus(ahead);
+        appliance = EmbeddedAppliance.start(Launch.on(operator.data()), time.withZone(ZoneOffset.UTC));
+        operator.ask("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+        operator.apply("archive", "{ name: old, when: object.age > days(730), then: { tier: cold } }");
+    }
+
+    @Test
+    void freedFilesReturnWithTheirAttributesAfterARestore() throws Exception {
+        Path original = folder.resolve("original");
+        sh(AttributeTree.create(share), "rsync -aHAXS ./ " + original);
+        String receipt = offloadAndAllowFreeing();
+        free(receipt, "0s");
+        for (String name : List.of("salaries", "tool", "tagged", "sparse", "team/plain/note")) {
+            assertThat(share.resolve(name)).doesNotExist();
+        }
+        appliance.close();
+
+        var restored = new Operator(folder.resolve("restored"));
+        restored.ask("backup", "restore", "--from", "cold", "--type", "directory", "--path", folder.resolve("cold"),
+                "--master-key", operator.data().resolve("master.key"), "--yes");
+        appliance = EmbeddedAppliance.start(Launch.on(restored.data()));
+        restored.ask("bucket", "put-back", "archive", share, "--yes", "--wait");
+
+        // The empty quarantine stays, and a folder that lost and regained a file has a new modification time.
+        sh(share, "rmdir .spillway-quarantine; touch -r ../original/team/plain team/plain");
+        AttributeTree.assertSame(original, share);
+    }
+
+    @Test
+    void anExportToAFileSystemWithoutAclsNarrowsTheModes() throws Exception {
+        operator.ask("bucket", "import", AttributeTree.create(share), "archive", "--wait");
+        Path copy = folder.resolve("copy");
+        try (var _ = mountRamfs(copy)) {
+            JsonNode export = operator.ask("bucket", "export", "archive", copy, "--wait", "--yes");
+
+            assertThat(operator.findings(export)).contains("acl salaries", "acl team/");
+            assertThat(sh(share, "stat -c %a salaries team").lines()).containsExactly("770", "770");
+            assertThat(sh(copy, "stat -c %a salaries team").lines()).containsExactly("700", "700");
+        }
+    }
+
+    @Test
+    void whereWritersCannotBeSeenADayOfGraceReturnsTheFileOfOne() throws Exception {
+        try (var _ = mountRamfs(share)) {
+            Path idle = oldFile(share, "team/idle", 1000);
+            Path written = oldFile(share, "team/written", 1000);
+            String receipt = offloadAndAllowFreeing();
+            assertThat(operator.refusal("bucket", "free-source", share, "archive", "--rehearsal", receipt, "--grace",
+                    "23h", "--yes")).contains("--grace must be at least 1d");
+
+            String job;
+            try (FileChannel writer = FileChannel.open(written, StandardOpenOption.WRITE)) {
+                JsonNode quarantined = free(receipt, "1d");
+                assertThat(quarantined.toString()).contains("open files cannot be seen");
+                assertThat(written).doesNotExist();
+                writer.write(ByteBuffer.wrap(Operator.bytes("newer", 1000)));
+                job = quarantined.get("id").asText();
+            }
+            ahead = Duration.ofDays(1);
+
+            assertThat(operator.ask("job", "wait", job).toString()).contains("deleted: 1 file");
+            assertThat(idle).doesNotExist();
+            assertThat(written).hasBinaryContent(Operator.bytes("newer", 1000));
+        }
+    }
+
+    @Test
+    void filesOfANestedMountAndOfACopiedSnapshotStay() throws Exception {
+        try (var _ = mountRamfs(share.resolve("nested"))) {
+            Path nested = oldFile(share, "nested/file", 1000);
+            Path snapshot = oldFile(share, ".snapshot/daily/file", 1000);
+            Path plain = oldFile(share, "file", 1000);
+            String receipt = offloadAndAllowFreeing();
+            JsonNode snapshots = operator.ask("bucket", "offload", share, "archive", "--include-snapshots", "--wait");
+            assertThat(Operator.objects(snapshots, "/selection/due")).isEqualTo(3);
+
+            assertThat(free(receipt, "0s").findValuesAsText("outcome")).contains("other_file_system");
+
+            assertThat(plain).doesNotExist();
+            assertThat(nested).exists();
+            assertThat(snapshot).exists();
+        }
+    }
+
+    private AutoCloseable mountRamfs(Path mountPoint) throws IOException, InterruptedException {
+        String refusal = sh(Files.createDirectories(mountPoint), "mount -t ramfs ramfs '" + mountPoint + "' || true");
+        assumeTrue(refusal.isEmpty(), "not run: a ramfs cannot be mounted here: " + refusal);
+        return () -> sh(folder, "umount --lazy '" + mountPoint + "'");
+    }
+
+    /** Returns the receipt of a rehearsed restore. */
+    private String offloadAndAllowFreeing() throws IOException {
+        operator.ask("bucket", "offload", share, "archive", "--wait", "--yes");
+        assertThat(operator.run("node", "folder", "add", "--free", share).code()).isZero();
+        String rehearsal = new Operator(folder.resolve("rehearsal")).run("backup", "restore", "--rehearse", "--from",
+                "cold", "--type", "directory", "--path", folder.resolve("cold"), "--json").out();
+        return new ObjectMapper().readTree(rehearsal).required("receipt").asText();
+    }
+
+    private JsonNode free(String receipt, String grace) {
+        return operator.ask("bucket", "free-source", share, "archive", "--rehearsal", receipt, "--idle", "0s",
+                "--grace", grace, "--yes", "--wait");
+    }
+}
