@@ -77,6 +77,21 @@ final class Audit {
         assertThat(counted).isEqualTo(found);
     }
 
+    /** Returns whether a recall was interrupted, and no new intent has taken its place yet. */
+    boolean hasUnresumedRecall() throws Exception {
+        Transitions transitions = node.directory().transitions();
+        for (Intent listed : transitions.listIntents(node.bucket().ref(), Optional.empty(), 1000)) {
+            if (listed.movement() instanceof Intent.Movement.Recall) {
+                TransitionState latest = transitions.latest(listed.container(), listed.generation()).orElseThrow()
+                        .state();
+                if (latest instanceof TransitionState.Fetching || latest instanceof TransitionState.Abandoned) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     /** All pieces of a version are in the same places, and what is in the target alone stands there. */
     void remoteBytesStand() throws Exception {
         for (Candidate candidate : candidates()) {

@@ -101,6 +101,9 @@ public abstract class CrashMatrix {
             audit.remoteBytesStand();
             audit.everyRemoteObjectHasAnOwner();
             node.inForce(Policies.archive(2));
+            // An interrupted recall is abandoned in one commit and planned again in the next. In between, the node has
+            // no open intent, and would count as settled.
+            node.workUntil(() -> !audit.hasUnresumedRecall());
             assertThat(node.settle(node.clock().instant())).as("recovery comes to an end").isTrue();
             audit.objectsAreWhole();
             audit.remoteBytesStand();
