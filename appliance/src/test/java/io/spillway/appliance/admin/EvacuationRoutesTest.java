@@ -28,6 +28,7 @@ import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.wiring.ChangingTree;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
@@ -216,7 +217,7 @@ class EvacuationRoutesTest {
     }
 
     private List<Path> keysIn(String target) throws Exception {
-        try (Stream<Path> files = Files.walk(folder.resolve(target))) {
+        try (Stream<Path> files = ChangingTree.files(folder.resolve(target))) {
             return files.filter(file -> file.getParent().endsWith("keys")).toList();
         }
     }

@@ -50,6 +50,7 @@ import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.wiring.ChangingTree;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cloud.api.probe.LineSpeed;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
@@ -679,7 +680,7 @@ class TierRoutesTest {
         client.post("/v1/policies/archive/runs/" + run.run() + "/settle", Map.of("seconds", 30));
         assertThat(audited().troubles()).isEmpty();
         assertThat(lost()).isEmpty();
-        try (Stream<Path> files = Files.walk(folder.resolve("target"))) {
+        try (Stream<Path> files = ChangingTree.files(folder.resolve("target"))) {
             for (Path pack : files.filter(file -> file.toString().endsWith(".pack.object")).toList()) {
                 Files.delete(pack);
             }
@@ -918,7 +919,7 @@ class TierRoutesTest {
     }
 
     private long packs() throws Exception {
-        try (Stream<Path> files = Files.walk(folder.resolve("target"))) {
+        try (Stream<Path> files = ChangingTree.files(folder.resolve("target"))) {
             return files.filter(file -> file.toString().endsWith(".pack.object")).count();
         }
     }

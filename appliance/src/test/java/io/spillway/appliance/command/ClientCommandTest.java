@@ -24,6 +24,7 @@ import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.wiring.ChangingTree;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.Secret;
@@ -363,7 +364,7 @@ class ClientCommandTest {
     }
 
     private static List<Path> chunks() throws Exception {
-        try (Stream<Path> files = Files.walk(folder.resolve("data/volume/chunks"))) {
+        try (Stream<Path> files = ChangingTree.files(folder.resolve("data/volume/chunks"))) {
             return files.filter(Files::isRegularFile).toList();
         }
     }

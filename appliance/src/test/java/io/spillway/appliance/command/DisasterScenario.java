@@ -17,6 +17,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
+import io.spillway.appliance.wiring.ChangingTree;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -169,7 +170,7 @@ abstract class DisasterScenario {
     }
 
     List<Path> files(String target, String part) throws IOException {
-        try (Stream<Path> all = Files.walk(folder.resolve(target))) {
+        try (Stream<Path> all = ChangingTree.files(folder.resolve(target))) {
             return all.filter(file -> file.toString().contains(part) && Files.isRegularFile(file)).sorted().toList();
         }
     }

@@ -32,6 +32,7 @@ import io.spillway.admin.free.FreeJobAnswer;
 import io.spillway.admin.free.FreedSpaceAnswer;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.wiring.Appliance;
+import io.spillway.appliance.wiring.ChangingTree;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cluster.api.account.CredentialsFile;
 import io.spillway.cluster.api.file.FileTrees;
@@ -602,7 +603,7 @@ class FreeSourceTest {
     }
 
     private static List<String> listFiles(Path root) throws IOException {
-        try (Stream<Path> all = Files.walk(root)) {
+        try (Stream<Path> all = ChangingTree.files(root)) {
             return all.filter(Files::isRegularFile).map(file -> root.relativize(file).toString()).toList();
         }
     }

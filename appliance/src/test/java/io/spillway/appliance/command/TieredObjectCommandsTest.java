@@ -19,6 +19,7 @@ import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.metrics.Metrics;
+import io.spillway.appliance.wiring.ChangingTree;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.datadirectory.AdminToken;
 import io.spillway.cluster.datadirectory.NodeIdentity;
@@ -88,7 +89,7 @@ class TieredObjectCommandsTest {
     }
 
     private static Path pack(String target) throws Exception {
-        try (Stream<Path> files = Files.walk(folder.resolve(target))) {
+        try (Stream<Path> files = ChangingTree.files(folder.resolve(target))) {
             return files.filter(file -> file.toString().endsWith(".pack.object")).findFirst().orElseThrow();
         }
     }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.spillway.appliance.wiring.ChangingTree;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -96,7 +97,7 @@ class MissingTargetTest {
     }
 
     private long packs(String target) throws IOException {
-        try (Stream<Path> files = Files.walk(folder.resolve(target))) {
+        try (Stream<Path> files = ChangingTree.files(folder.resolve(target))) {
             return files.filter(file -> file.toString().contains(".pack")).count();
         }
     }

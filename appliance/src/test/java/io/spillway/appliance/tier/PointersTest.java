@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.spillway.appliance.wiring.ChangingTree;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location;
@@ -263,7 +264,7 @@ class PointersTest {
     }
 
     private List<String> packNames() throws IOException {
-        try (Stream<Path> files = Files.walk(folder.resolve("cold"))) {
+        try (Stream<Path> files = ChangingTree.files(folder.resolve("cold"))) {
             return files.map(Path::toString).filter(file -> file.contains(".pack")).sorted().toList();
         }
     }

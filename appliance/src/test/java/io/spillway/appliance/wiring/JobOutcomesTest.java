@@ -88,7 +88,7 @@ class JobOutcomesTest {
     @Test
     void aRecallOfLostObjectsEndsWithErrors() throws Exception {
         tier("lost", "0s");
-        try (Stream<Path> files = Files.walk(folder.resolve("lost"))) {
+        try (Stream<Path> files = ChangingTree.files(folder.resolve("lost"))) {
             List<Path> copies = files.filter(file -> file.toFile().length() > FILM.length() / 2).toList();
             assertThat(copies).isNotEmpty();
             for (Path copy : copies) {
