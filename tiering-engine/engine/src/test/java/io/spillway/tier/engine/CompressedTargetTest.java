@@ -262,9 +262,10 @@ class CompressedTargetTest extends EngineScenario {
         node.workUntil(() -> !node.cloud().uploads("", ListCursor.START, 10).uploads().isEmpty());
         assertThat(node.cloud().uploads("", ListCursor.START, 10).uploads()).hasSize(1);
         assertThat(remoteKeys()).isEmpty();
-        faults.none();
 
+        // The fault must outlast the first node, which could otherwise finish the upload with the former bytes.
         reopen(Compression.off());
+        faults.none();
         node.inForce(Policies.archive(1));
         node.clock().advance(Duration.ofMinutes(10));
         assertThat(node.settle(now())).isTrue();
