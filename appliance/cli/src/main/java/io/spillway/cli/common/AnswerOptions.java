@@ -7,8 +7,12 @@ import java.util.function.Supplier;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.Call;
 import io.spillway.cli.text.Paragraph;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.Claim;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -51,6 +55,16 @@ public final class AnswerOptions {
     public <T> void print(AdminClient client, Call<T> call, Function<T, String> text)
             throws UnreachableException, RefusedException {
         print(client.json(call), call.response(), text);
+    }
+
+    /** Ends a command with the verdict on what the appliance has sent about a claim, and returns the exit code. */
+    public int conclude(Claim claim, @Nullable AssessmentAnswer sent) {
+        return conclude(AssessmentAnswer.read(claim, sent));
+    }
+
+    /** Ends a command with its verdict, and returns the exit code. */
+    public int conclude(Assessment assessment) {
+        return Verdict.conclude(assessment, spec.commandLine(), json);
     }
 
     /** Connects, sends one request, prints the response and returns the exit code. */
