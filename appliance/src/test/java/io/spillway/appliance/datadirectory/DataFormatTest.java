@@ -38,9 +38,9 @@ class DataFormatTest {
                     .collect(Collectors.toCollection(TreeSet::new));
             assertThat(versions)
                     .as("when one of these changes, add a FormatLevel too; it is now " + NodeIdentity.FORMAT)
-                    .containsExactly("container 24", "directory.db 13", "group.db 4");
+                    .containsExactly("container 24", "directory.db 14", "group.db 4");
         }
-        assertThat(NodeIdentity.FORMAT).isEqualTo(26);
+        assertThat(NodeIdentity.FORMAT).isEqualTo(27);
     }
 
     private static int version(Path file) {

@@ -8,7 +8,11 @@ import java.util.stream.Stream;
 
 /** Every release. Add one here, then run {@code localstack-tests/releases/record.sh FORMAT}. */
 public enum Release {
-    FORMAT_1(1, "e18dc15f"), FORMAT_23(23, "0f749e55"), FORMAT_24(24, "7221cdcc"), FORMAT_25(25, "f57017f11");
+    FORMAT_1(1, "e18dc15f"),
+    FORMAT_23(23, "0f749e55"),
+    FORMAT_24(24, "7221cdcc"),
+    FORMAT_25(25, "f57017f11"),
+    FORMAT_26(26, "7627cb8ba");
 
     private static final Path FOLDER = Path.of("releases").toAbsolutePath();
 

@@ -20,12 +20,14 @@ public enum FormatLevel {
      * its moves and packs. Offloads select files, stream them to a target, and remember their shares. Files can
      * be freed from a share and put back.
      */
-    V26(26);
+    V26(26),
+    /** Settings that keep the defaults safe, which a node of level 26 would ignore. */
+    V27(27);
 
     /** The level of data and peers that name none. */
     public static final FormatLevel BASE = V23;
     /** The highest level that this release reads and writes. New installations start at it. */
-    public static final FormatLevel NEWEST = V26;
+    public static final FormatLevel NEWEST = V27;
 
     private final int number;
 

@@ -80,7 +80,8 @@ final class NamespaceSchema {
             OperationTable.SCHEMA),
             List.of(new FileFormat.Migration(FormatLevel.V24, List.of(AccountTotals.MIGRATION_SQL)),
                     new FileFormat.Migration(FormatLevel.V25, List.of("ALTER TABLE usage ADD counted_after INTEGER")),
-                    new FileFormat.Migration(FormatLevel.V26, List.of())));
+                    new FileFormat.Migration(FormatLevel.V26, List.of()),
+                    new FileFormat.Migration(FormatLevel.V27, List.of())));
 
     private NamespaceSchema() {}
 }
