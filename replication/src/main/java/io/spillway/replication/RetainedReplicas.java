@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.location.Location;
@@ -127,7 +129,7 @@ final class RetainedReplicas {
         }
         long end = System.nanoTime() + MAX_READ_TIME_PER_CALL.toNanos();
         List<Copy> copies = new ArrayList<>();
-        String subject = "copy of bucket " + container.get().name();
+        AlarmSubject subject = AlarmKind.REPLICA_DAMAGED.of(container.get().name());
         boolean damaged = false;
         long read = asked.read();
         for (CopyClaim claim : asked.versions()) {

@@ -6,6 +6,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.DivergentChange;
@@ -195,35 +197,35 @@ final class SiteAlarms {
         alarms.clear(settingsSubject(site));
     }
 
-    private static String subject(Site site) {
-        return "site " + site.name();
+    private static AlarmSubject subject(Site site) {
+        return AlarmKind.SITE.of(site.name());
     }
 
-    private static String lateObjectsSubject(Site site) {
-        return subject(site) + ", late objects";
+    private static AlarmSubject lateObjectsSubject(Site site) {
+        return AlarmKind.SITE_LATE_OBJECTS.of(site.name());
     }
 
-    private static String bucketsSubject(Site site) {
-        return subject(site) + ", buckets";
+    private static AlarmSubject bucketsSubject(Site site) {
+        return AlarmKind.SITE_BUCKETS.of(site.name());
     }
 
-    private static String targetsSubject(Site site) {
-        return subject(site) + ", targets";
+    private static AlarmSubject targetsSubject(Site site) {
+        return AlarmKind.SITE_TARGETS.of(site.name());
     }
 
-    private static String functionsSubject(Site site) {
-        return subject(site) + ", functions";
+    private static AlarmSubject functionsSubject(Site site) {
+        return AlarmKind.SITE_FUNCTIONS.of(site.name());
     }
 
-    private static String leftBehindSubject(Site site) {
-        return subject(site) + ", left behind";
+    private static AlarmSubject leftBehindSubject(Site site) {
+        return AlarmKind.SITE_LEFT_BEHIND.of(site.name());
     }
 
-    private static String settingsSubject(Site site) {
-        return subject(site) + ", settings";
+    private static AlarmSubject settingsSubject(Site site) {
+        return AlarmKind.SITE_SETTINGS.of(site.name());
     }
 
-    private static String timelineSubject(Site site) {
-        return subject(site) + ", timeline";
+    private static AlarmSubject timelineSubject(Site site) {
+        return AlarmKind.SITE_TIMELINE.of(site.name());
     }
 }

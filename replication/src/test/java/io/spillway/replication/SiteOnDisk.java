@@ -45,6 +45,7 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.AccountName;
@@ -250,13 +251,13 @@ final class SiteOnDisk implements AutoCloseable {
 
     private final class AlarmMap implements AlarmSink {
         @Override
-        public void raise(String subject, String message) {
-            alarms.put(subject, message);
+        public void raise(AlarmSubject subject, String message) {
+            alarms.put(subject.toString(), message);
         }
 
         @Override
-        public void clear(String subject) {
-            alarms.remove(subject);
+        public void clear(AlarmSubject subject) {
+            alarms.remove(subject.toString());
         }
     }
 

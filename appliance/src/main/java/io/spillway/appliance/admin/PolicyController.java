@@ -31,6 +31,7 @@ import io.spillway.admin.RunAnswer;
 import io.spillway.admin.RunAnswer.AskedAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -264,7 +265,7 @@ public class PolicyController {
                     .ifPresent(newest -> waitsFor.addAll(describeDelays(newest.policy())));
         }
         if (!settled) {
-            engine.alarms().stream().filter(alarm -> alarm.subject().startsWith("target "))
+            engine.alarms().stream().filter(alarm -> alarm.kind() == AlarmKind.TARGET)
                     .forEach(alarm -> waitsFor.add(alarm.subject() + ", which " + alarm.message()));
         }
         return toAnswer(found, counts, settled, waitsFor);

@@ -24,6 +24,7 @@ import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.protect.ProtectionSurvey;
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.cluster.api.name.Namespace;
 import io.spillway.cluster.api.name.Namespaces;
@@ -145,7 +146,7 @@ public class StatusController {
         TierStatistics.TargetTotals there = count.map(counted -> counted.of(name))
                 .orElse(TierStatistics.TargetTotals.NONE);
         Moves moved = MeteredTransitions.totalFor(today, name);
-        boolean alarmed = alarms.stream().anyMatch(notice -> notice.alarm().subject().equals("target " + name));
+        boolean alarmed = alarms.stream().anyMatch(notice -> notice.alarm().about().equals(AlarmKind.TARGET.of(name)));
         return new Target(name, there.objects(), there.bytes(), there.bytesOnlyThere(), moved.moved(), moved.bytes(),
                 moved.givenUp(),
                 there.moving(), there.releasing(), alarmed

@@ -30,6 +30,8 @@ import io.spillway.cloud.api.MeteredCloudStore.CloudOperation;
 import io.spillway.cloud.api.MeteredCloudStore.CloudUsage;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.SealedSite;
@@ -215,8 +217,8 @@ public class TargetController {
         Optional<OpenTargets.Use> use = targets.clusterUsage(target.record().name());
         CloudUsage usage = use.map(OpenTargets.Use::calls).orElse(new CloudUsage(Map.of()));
         Compression.Sent sent = use.map(OpenTargets.Use::sent).orElse(new Compression.Sent(0, 0));
-        String subject = "target " + target.record().name();
-        Optional<String> alarm = engine.alarms().stream().filter(one -> one.subject().equals(subject))
+        AlarmSubject subject = AlarmKind.TARGET.of(target.record().name());
+        Optional<String> alarm = engine.alarms().stream().filter(one -> one.about().equals(subject))
                 .map(Alarm::message).findFirst();
         return new TargetAnswer(target.record().name(), target.record().kind(), target.where(), target.shownClass(),
                 target.record().fingerprint(), target.record().ownerEpoch(), target.owner(),

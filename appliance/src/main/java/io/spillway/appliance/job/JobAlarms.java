@@ -14,6 +14,8 @@ import java.util.Set;
 
 import io.spillway.admin.BackgroundJobAnswer;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -37,7 +39,7 @@ public final class JobAlarms {
     private final AlarmBook alarms;
     private final Clock clock;
     /** When each listed job was last seen neither blocked nor failed, by the subject of its alarm. */
-    private final Map<String, Instant> lastHealthy = new HashMap<>();
+    private final Map<AlarmSubject, Instant> lastHealthy = new HashMap<>();
 
     JobAlarms(List<JobSource> sources, AlarmBook alarms, Clock clock) {
         this.allSources = sources;
@@ -48,7 +50,7 @@ public final class JobAlarms {
 
     /** Checks the jobs of these namespaces, and clears the alarms of all other jobs. */
     public void check(Collection<NamespaceName> namespaces) {
-        Set<String> gone = new HashSet<>(lastHealthy.keySet());
+        Set<AlarmSubject> gone = new HashSet<>(lastHealthy.keySet());
         for (NamespaceName namespace : namespaces) {
             for (JobSource source : sources) {
                 try {
@@ -69,13 +71,13 @@ public final class JobAlarms {
     }
 
     /** Takes jobs newest first, and returns the subjects of all of them. */
-    private List<String> check(NamespaceName namespace, List<JobView> jobs) {
+    private List<AlarmSubject> check(NamespaceName namespace, List<JobView> jobs) {
         Instant now = clock.instant();
-        List<String> subjects = new ArrayList<>();
+        List<AlarmSubject> subjects = new ArrayList<>();
         Set<String> titles = new HashSet<>();
         for (JobView view : jobs) {
             BackgroundJobAnswer job = view.toAnswer(List.of());
-            String subject = "job " + job.id() + (namespace.isDefault() ? "" : ", namespace " + namespace.value());
+            AlarmSubject subject = AlarmKind.JOB.of(job.id()).in(namespace);
             String title = job.kind() + " (" + job.title() + ")";
             boolean failed = titles.add(title) && view.state() == JobState.FAILED;
             if (!failed && !view.isBlocked()) {
@@ -97,8 +99,8 @@ public final class JobAlarms {
     }
 
     /** Raises an alarm that lasts as long as the job's row is unreadable, and returns its subject. */
-    private String raiseUnreadable(JobView job) {
-        String subject = "job " + job.id();
+    private AlarmSubject raiseUnreadable(JobView job) {
+        AlarmSubject subject = AlarmKind.JOB.of(job.id());
         lastHealthy.putIfAbsent(subject, clock.instant());
         alarms.raise(subject, job.toAnswer(List.of()).problem() + ". To delete it: spillway job cancel " + job.id());
         return subject;

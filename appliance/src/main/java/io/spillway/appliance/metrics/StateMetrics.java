@@ -32,6 +32,7 @@ import io.spillway.cloud.api.MeteredCloudStore.CloudOperation;
 import io.spillway.cloud.api.MeteredCloudStore.CloudUsage;
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
@@ -43,7 +44,6 @@ import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
-import io.spillway.cluster.api.view.ClusterView.DamageReport;
 import io.spillway.cluster.api.view.FaultTolerance;
 import io.spillway.cluster.directory.sqlite.DirectoryCounters;
 import io.spillway.cluster.upkeep.Job;
@@ -171,12 +171,12 @@ public final class StateMetrics {
             setAlarmSeverityGauges(
                     new ActiveAlarms(sources.engine(), sources.targets(), sources.keys(), sources.clock())
                             .list(status, count));
-            clusterAlarmSubjects = status.damages().stream().map(DamageReport::subject).toList();
+            clusterAlarmSubjects = status.damages().stream().map(Alarm::subject).toList();
             setGauge("buckets.lost",
                     "Buckets known to have lost their metadata on every node, until they are discarded.",
-                    untagged(status.damages().stream().filter(damage -> damage.subject().startsWith("salvage of ")
+                    untagged(status.damages().stream().filter(damage -> damage.kind() == AlarmKind.BUCKET_SALVAGE
                             || damage.message().contains(ObjectStoreException.Damaged.LOST_BUCKET))
-                            .map(damage -> damage.subject().replace("salvage of ", "")).distinct().count()));
+                            .map(damage -> damage.about().names()).distinct().count()));
             Map<Tags, Number> score = new LinkedHashMap<>();
             Map<Tags, Number> capacity = new LinkedHashMap<>();
             Map<Tags, Number> free = new LinkedHashMap<>();

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import io.spillway.admin.ProtectionAnswer;
 import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -75,7 +76,7 @@ public final class ProtectionReport {
             return List.of();
         }
         Set<ContainerEntry> deleted = Set.copyOf(history.deletedBuckets());
-        Map<String, String> alarms = alarms();
+        Map<AlarmSubject, String> alarms = alarms();
         return listed.stream()
                 .sorted(Comparator.<ContainerEntry, Boolean>comparing(deleted::contains)
                         .thenComparing(bucket -> bucket.name().value()))
@@ -113,11 +114,11 @@ public final class ProtectionReport {
         return toAnswer(found.bucket, found.deleted, alarms());
     }
 
-    private Map<String, String> alarms() {
-        return engine.alarms().stream().collect(Collectors.toMap(Alarm::subject, Alarm::message, (one, _) -> one));
+    private Map<AlarmSubject, String> alarms() {
+        return engine.alarms().stream().collect(Collectors.toMap(Alarm::about, Alarm::message, (one, _) -> one));
     }
 
-    private ProtectionAnswer toAnswer(ContainerEntry bucket, boolean deleted, Map<String, String> alarms) {
+    private ProtectionAnswer toAnswer(ContainerEntry bucket, boolean deleted, Map<AlarmSubject, String> alarms) {
         try {
             // Read the clock first, so that a concurrent write falls after this time.
             Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -81,7 +82,7 @@ public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, Tieri
 
     @Override
     public Optional<String> targetAlarm() {
-        return engine.alarms().stream().filter(alarm -> alarm.subject().startsWith("target "))
+        return engine.alarms().stream().filter(alarm -> alarm.kind() == AlarmKind.TARGET)
                 .map(alarm -> alarm.subject() + ": " + alarm.message()).findFirst();
     }
 

@@ -32,6 +32,7 @@ import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.UsageCounter;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.restore.RemoteRemains;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.datadirectory.DataDirectory;
@@ -103,7 +104,7 @@ public final class Appliance implements AutoCloseable {
         context.getBean(Bootstrap.class).finish(context.getBean(ClusterMembership.class));
         // Data moves only once nothing can fail the start.
         if (view.isPresent()) {
-            context.getBean(AlarmBook.class).raise("read-only view", view.get().notice());
+            context.getBean(AlarmBook.class).raise(AlarmKind.READ_ONLY_VIEW.of(), view.get().notice());
         } else {
             context.getBean(TieringEngine.class).start();
             context.getBean(PolicyScheduler.class).start();

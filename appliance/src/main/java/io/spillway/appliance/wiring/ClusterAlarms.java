@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
@@ -81,7 +82,7 @@ final class ClusterAlarms implements Alerts.Source {
                 || reachable.indexOf(self.toString()) != 0) {
             return Optional.empty();
         }
-        return Optional.of(new Alarm("cluster quorum",
+        return Optional.of(new Alarm(AlarmKind.CLUSTER_QUORUM.of(),
                 "This node reaches only " + answering.size() + " of " + nodes.size() + " nodes"
                         + (answering.size() > reachable.size()
                                 ? ", and a node does not vote while it copies the metadata"

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import io.micronaut.context.annotation.Factory;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -97,7 +98,7 @@ final class FunctionTriggerFactory {
         }
 
         @Override
-        public void alarm(String subject, Optional<String> message) {
+        public void alarm(AlarmSubject subject, Optional<String> message) {
             message.ifPresentOrElse(text -> alarms.raise(subject, text), () -> alarms.clear(subject));
         }
     }

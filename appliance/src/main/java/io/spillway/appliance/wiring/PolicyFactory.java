@@ -10,6 +10,7 @@ import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.ClusterConfiguration;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -83,8 +84,8 @@ final class PolicyFactory {
     @Singleton
     PolicyScheduler scheduler(TieringEngine engine, PolicyRegistry policies, PolicyRecords records,
             PriceContract contract, AlarmBook alarms, ClusterMembership membership) {
-        contract.alarm().ifPresent(alarm -> alarms.raise("prices", alarm));
-        policies.frozen().forEach((policy, why) -> alarms.raise("policy " + policy, why));
+        contract.alarm().ifPresent(alarm -> alarms.raise(AlarmKind.PRICES.of(), alarm));
+        policies.frozen().forEach((policy, why) -> alarms.raise(AlarmKind.POLICY_FROZEN.of(policy), why));
         policies.updateEvacuationAlarms(alarms);
         var scheduler = shutdown.add("policy scheduler",
                 new PolicyScheduler(engine, policies, records, clock, directory::isLeader,

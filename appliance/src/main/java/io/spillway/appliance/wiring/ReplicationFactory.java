@@ -18,6 +18,7 @@ import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.account.SealedStateStore;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -154,17 +155,16 @@ final class ReplicationFactory {
     }
 
     static AlarmSink alarms(NamespaceName namespace, AlarmBook book) {
-        String suffix = namespace.isDefault() ? "" : ", namespace " + namespace;
         String option = namespace.isDefault() ? "" : " (with --namespace " + namespace + ")";
         return new AlarmSink() {
             @Override
-            public void raise(String subject, String message) {
-                book.raise(subject + suffix, message + option);
+            public void raise(AlarmSubject subject, String message) {
+                book.raise(subject.in(namespace), message + option);
             }
 
             @Override
-            public void clear(String subject) {
-                book.clear(subject + suffix);
+            public void clear(AlarmSubject subject) {
+                book.clear(subject.in(namespace));
             }
         };
     }

@@ -14,6 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.event.MissedEvent;
@@ -252,7 +254,7 @@ public final class Webhooks implements AutoCloseable {
         }
 
         private void raise(Webhook webhook, MissedEvent event) {
-            alarms.raise("webhook " + webhook.name() + ", missed events", "has missed events of bucket "
+            alarms.raise(AlarmKind.WEBHOOK_MISSED_EVENTS.of(webhook.name()), "has missed events of bucket "
                     + event.bucket() + " (" + event.reason() + "); see spillway webhook failures " + webhook.name()
                     + ". This alarm ends with: spillway webhook test " + webhook.name());
         }
@@ -262,7 +264,7 @@ public final class Webhooks implements AutoCloseable {
             Failures now = failures.merge(webhook.name(), new Failures(1, reason),
                     (before, _) -> new Failures(before.count + 1, reason));
             if (now.count >= FAILURES_BEFORE_ALARM) {
-                alarms.raise("webhook " + webhook.name(), "accepts no events: " + reason
+                alarms.raise(AlarmKind.WEBHOOK.of(webhook.name()), "accepts no events: " + reason
                         + ". Events are queued until it recovers; try: spillway webhook test " + webhook.name());
             }
         }
@@ -270,13 +272,13 @@ public final class Webhooks implements AutoCloseable {
         @Override
         public void onHealthy(Webhook webhook) {
             if (failures.remove(webhook.name()) != null) {
-                alarms.clear("webhook " + webhook.name());
+                alarms.clear(AlarmKind.WEBHOOK.of(webhook.name()));
             }
         }
 
         @Override
         public void onBacklog(Webhook webhook, Optional<Instant> since) {
-            String subject = "webhook " + webhook.name() + ", late events";
+            AlarmSubject subject = AlarmKind.WEBHOOK_LATE_EVENTS.of(webhook.name());
             if (since.filter(clock.instant().minus(LAG_ALARM_THRESHOLD)::isAfter).isEmpty()) {
                 if (late.remove(webhook.name())) {
                     alarms.clear(subject);
@@ -291,9 +293,9 @@ public final class Webhooks implements AutoCloseable {
         void clear(String name) {
             failures.remove(name);
             late.remove(name);
-            alarms.clear("webhook " + name + ", late events");
-            alarms.clear("webhook " + name);
-            alarms.clear("webhook " + name + ", missed events");
+            alarms.clear(AlarmKind.WEBHOOK_LATE_EVENTS.of(name));
+            alarms.clear(AlarmKind.WEBHOOK.of(name));
+            alarms.clear(AlarmKind.WEBHOOK_MISSED_EVENTS.of(name));
         }
     }
 }

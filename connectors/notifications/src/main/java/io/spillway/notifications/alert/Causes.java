@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmNotice;
 
 /** Groups alarms by cause, and delays their start and end so that flapping is one incident. */
@@ -28,8 +29,7 @@ final class Causes {
 
     /** Damage hits objects by the thousand, and their alarms change subject as they are grouped. */
     static String causeNameOf(AlarmNotice notice) {
-        String subject = notice.alarm().subject();
-        return subject.startsWith("object ") ? "objects" : AlertMessage.line(subject, 150);
+        return notice.alarm().kind() == AlarmKind.OBJECT ? "objects" : AlertMessage.line(notice.alarm().subject(), 150);
     }
 
     void observe(List<AlarmNotice> alarms, Set<String> reported, Instant time) {

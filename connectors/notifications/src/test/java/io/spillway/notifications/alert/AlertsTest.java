@@ -15,7 +15,9 @@ import java.util.stream.Stream;
 import com.sun.net.httpserver.HttpServer;
 import io.spillway.cluster.account.SealedStateStore;
 import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmNotice;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeySource;
@@ -81,7 +83,7 @@ class AlertsTest implements Alerts.Source {
 
     @Test
     void theWorstAlarmComesFirstWithEffectRemedyLinkAndCause() throws Exception {
-        pass(60, "node a", "backups in target cold");
+        pass(60, AlarmKind.NODE_DOWN.of("a"), AlarmKind.BACKUPS_OUTDATED.of("cold"));
         assertThat(received).singleElement().asString().containsSubsequence("Alarm: backups in target cold",
                 "(critical)",
                 "ALARM node a is down", "(warning)", "Start the node", "https://store1.example.com/nodes",
@@ -91,7 +93,7 @@ class AlertsTest implements Alerts.Source {
     @Test
     void flappingIsOneIncident() throws Exception {
         for (int i = 0; i < 20; i++) {
-            pass(20, "node a");
+            pass(20, AlarmKind.NODE_DOWN.of("a"));
             pass(100);
         }
         assertThat(received).singleElement().asString().contains("ALARM node a");
@@ -101,18 +103,18 @@ class AlertsTest implements Alerts.Source {
 
     @Test
     void aBriefAlarmIsNotSent() throws Exception {
-        pass(20, "node a");
+        pass(20, AlarmKind.NODE_DOWN.of("a"));
         pass(3600);
         assertThat(received).isEmpty();
     }
 
     @Test
     void consequencesShareAMessageAndARestartRepeatsNothing() throws Exception {
-        pass(15, "node a");
-        pass(600, "node a", "object x");
+        pass(15, AlarmKind.NODE_DOWN.of("a"));
+        pass(600, AlarmKind.NODE_DOWN.of("a"), AlarmKind.OBJECT.of("x"));
         restart();
         pass(600);
-        pass(600, "node a", "object y and 7 more");
+        pass(600, AlarmKind.NODE_DOWN.of("a"), AlarmKind.OBJECT.of("y and 7 more"));
         assertThat(received).singleElement().asString().contains("node a", "object x");
         restart();
         pass(1000);
@@ -122,18 +124,18 @@ class AlertsTest implements Alerts.Source {
     @Test
     void aFailureIsRetriedAndShowsNoSecret() throws Exception {
         status = 503;
-        pass(120, "node a");
+        pass(120, AlarmKind.NODE_DOWN.of("a"));
         assertThat(alerts.list().getFirst().problem()).contains("503");
         assertThat(alerts.list() + " " + texts.list("")).doesNotContain("secret-path");
         status = 200;
-        pass(600, "node a");
+        pass(600, AlarmKind.NODE_DOWN.of("a"));
         assertThat(received).hasSize(3);
         assertThat(alerts.list().getFirst().problem()).isEmpty();
     }
 
     @Test
     void namesStayText() throws Exception {
-        pass(60, "object ```<!channel>\r\nBcc: x");
+        pass(60, AlarmKind.OBJECT.of("```<!channel>\r\nBcc: x"));
         assertThat(received.getFirst()).contains("Alarm: object '''&lt;!channel&gt; Bcc: x").doesNotContain("<");
     }
 
@@ -154,7 +156,7 @@ class AlertsTest implements Alerts.Source {
         alerts = new Alerts(store, texts, this, () -> now);
     }
 
-    private void pass(int seconds, String... subjects) throws Exception {
+    private void pass(int seconds, AlarmSubject... subjects) throws Exception {
         active = Stream.of(subjects).map(subject -> new Alarm(subject, "has failed", now, 1)).map(AlarmNotice::of)
                 .toList();
         for (Instant end = now.plusSeconds(seconds); now.isBefore(end); now = now.plus(Alerts.CHECK_INTERVAL)) {

@@ -61,7 +61,9 @@ class BucketReportsTest {
     };
 
     private final Map<String, String> standing = new HashMap<>();
-    private final DeliveryAlarms alarms = new DeliveryAlarms(catalog, standing::put, standing::remove);
+    private final DeliveryAlarms alarms = new DeliveryAlarms(catalog,
+            (subject, message) -> standing.put(subject.toString(), message),
+            subject -> standing.remove(subject.toString()));
 
     private Map<String, String> alarms() {
         alarms.broadcastResults(alarms::applyResults);

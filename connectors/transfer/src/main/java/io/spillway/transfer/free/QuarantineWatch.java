@@ -18,6 +18,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.timeout.FolderWatch;
@@ -33,7 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class QuarantineWatch {
     public static final Duration INTERVAL = Duration.ofMinutes(1);
-    private static final String SUBJECT = "quarantine of share ";
     private static final Logger LOG = LoggerFactory.getLogger(QuarantineWatch.class);
 
     private final FreeJobs jobs;
@@ -58,7 +58,8 @@ public final class QuarantineWatch {
             jobs.freed().list().forEach(row -> shares.add(row.folder()));
             jobs.access().writable().roots().get().forEach(root -> shares.add(FileNames.text(root)));
         }
-        watched.stream().filter(share -> !shares.contains(share)).forEach(share -> alarms.clear(SUBJECT + share));
+        watched.stream().filter(share -> !shares.contains(share))
+                .forEach(share -> alarms.clear(AlarmKind.SHARE_QUARANTINE.of(share)));
         watched = shares;
         inodes.keySet().retainAll(shares);
         // A job that ends during the check may leave files that the check skips, so this list is taken first.
@@ -85,9 +86,9 @@ public final class QuarantineWatch {
         }
         inodes.put(share, seen.shareInode);
         if (seen.abandoned.isEmpty()) {
-            alarms.clear(SUBJECT + share);
+            alarms.clear(AlarmKind.SHARE_QUARANTINE.of(share));
         } else {
-            alarms.raise(SUBJECT + share, ShareNames.QUARANTINE + "/" + seen.abandoned.getFirst()
+            alarms.raise(AlarmKind.SHARE_QUARANTINE.of(share), ShareNames.QUARANTINE + "/" + seen.abandoned.getFirst()
                     + " holds files of a job that has ended, or that this appliance does not know. They may be the"
                     + " only copies, so move them back by hand. Repeating the free-source command with its earlier"
                     + " options also returns those whose names are free, and then removes all safe files again");

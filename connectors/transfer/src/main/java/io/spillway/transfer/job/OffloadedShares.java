@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.job.JobState;
@@ -35,11 +37,11 @@ public final class OffloadedShares {
     private final Transfers transfers;
     private final JobRunner.Host host;
     private final TypedTable<OffloadedShare> rows;
-    private final BiConsumer<String, Optional<String>> alarms;
+    private final BiConsumer<AlarmSubject, Optional<String>> alarms;
     private final Set<String> alarmed = ConcurrentHashMap.newKeySet();
 
     OffloadedShares(TransferJobs jobs, Transfers transfers, JobRunner.Host host,
-            BiConsumer<String, Optional<String>> alarms) {
+            BiConsumer<AlarmSubject, Optional<String>> alarms) {
         this.jobs = jobs;
         this.transfers = transfers;
         this.host = host;
@@ -194,6 +196,6 @@ public final class OffloadedShares {
 
     private void alarm(String id, Optional<String> message) {
         boolean _ = message.isPresent() ? alarmed.add(id) : alarmed.remove(id);
-        alarms.accept("offloaded share " + id, message);
+        alarms.accept(AlarmKind.OFFLOADED_SHARE.of(id), message);
     }
 }

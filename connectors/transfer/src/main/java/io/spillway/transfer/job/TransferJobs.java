@@ -10,6 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.job.JobAction;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.job.JobRun;
@@ -40,7 +42,7 @@ public final class TransferJobs extends JobRunner<TransferJob> {
 
     private final JobStore store;
     private final Transfers transfers;
-    private final BiConsumer<String, Optional<String>> alarms;
+    private final BiConsumer<AlarmSubject, Optional<String>> alarms;
     private final RandomGenerator random;
     private final OffloadedShares shares;
     /** The runs that are between attempts. They hold no buffers, so they give up their slots. */
@@ -49,7 +51,8 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     private final Map<String, Amount> copied = new ConcurrentHashMap<>();
 
     /** @param alarms raises the alarm of a subject, or clears it if there is no message */
-    public TransferJobs(JobStore store, Transfers transfers, Host host, BiConsumer<String, Optional<String>> alarms,
+    public TransferJobs(JobStore store, Transfers transfers, Host host,
+            BiConsumer<AlarmSubject, Optional<String>> alarms,
             RandomGenerator random) {
         super("transfer", RowLayout.TRANSFER.of(JobText::read, JobText::write), HISTORY_SIZE, host);
         this.store = store;
@@ -249,6 +252,6 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     }
 
     void alarm(String id, Optional<String> message) {
-        alarms.accept("transfer " + id, message);
+        alarms.accept(AlarmKind.TRANSFER.of(id), message);
     }
 }

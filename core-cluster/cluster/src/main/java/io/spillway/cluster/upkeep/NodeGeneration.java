@@ -8,13 +8,14 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
-import io.spillway.cluster.api.view.ClusterView.DamageReport;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.SharedState;
 import io.spillway.cluster.directory.engine.port.ChunkDirectory;
@@ -101,11 +102,12 @@ public final class NodeGeneration {
     }
 
     /** Reports a reverted node until all of its chunks have been checked. */
-    public static Optional<DamageReport> report(SharedState directory, NodeId node) {
+    public static Optional<Alarm> report(SharedState directory, NodeId node) {
         return REVERTS.in(directory.stateStore()).find(node.toString())
-                .map(since -> new DamageReport("reverted node " + node, "It was reverted to an earlier state, and lacks"
-                        + " the chunks written since. They are rebuilt from other nodes; spillway job show verify has"
-                        + " the progress, and spillway object lost names objects without another copy",
+                .map(since -> new Alarm(AlarmKind.NODE_REVERTED.of(node),
+                        "It was reverted to an earlier state, and lacks"
+                                + " the chunks written since. They are rebuilt from other nodes; spillway job show verify has"
+                                + " the progress, and spillway object lost names objects without another copy",
                         since, 1));
     }
 }

@@ -3,11 +3,12 @@ package io.spillway.cluster.upkeep;
 import java.time.Instant;
 import java.util.Optional;
 
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
-import io.spillway.cluster.api.view.ClusterView.DamageReport;
 import io.spillway.cluster.directory.SharedState;
 
 /**
@@ -18,9 +19,9 @@ public record UnlistedDamage(SharedState directory, NodeId node) {
     private static final RowCodec<Instant> ROWS = RowLayout.UNLISTED_DAMAGE.ofTime();
 
     /** Reports the node until one of its scrubs has listed all damage that it found. */
-    public static Optional<DamageReport> report(SharedState directory, NodeId node) {
+    public static Optional<Alarm> report(SharedState directory, NodeId node) {
         return new UnlistedDamage(directory, node).foundAt()
-                .map(since -> new DamageReport("unlisted damage on node " + node, "More objects are damaged than"
+                .map(since -> new Alarm(AlarmKind.UNLISTED_DAMAGE.of(node), "More objects are damaged than"
                         + " spillway object lost lists, so keep the sources of imports. Upload the listed objects"
                         + " again or delete them; the scrub then starts over and lists the next ones", since, 1));
     }

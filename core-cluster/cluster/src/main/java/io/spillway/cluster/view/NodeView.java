@@ -13,6 +13,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.AccountUsage;
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -116,20 +119,21 @@ public final class NodeView implements ClusterView {
         return Stream.concat(absent, policies).toList();
     }
 
-    private List<DamageReport> damageReports(Optional<Damage> standstill) {
+    private List<Alarm> damageReports(Optional<Damage> standstill) {
         return Stream.of(
-                standstill.or(directory::writeBlockerOnAnyNode).stream().map(stands -> report("the directory", stands)),
+                standstill.or(directory::writeBlockerOnAnyNode).stream()
+                        .map(stands -> report(AlarmKind.DIRECTORY.of(), stands)),
                 stoppedRoot().stream(), stoppedGroups(), stoppedWrites().stream(),
                 conscience.volumes().stream().map(volume -> volume.node()).distinct()
                         .flatMap(node -> Stream.concat(NodeGeneration.report(directory, node).stream(),
                                 UnlistedDamage.report(directory, node).stream())),
-                directory.clockSkewWarning().stream().map(wrong -> report("the clock", wrong)),
-                directory.namespaceDamages().stream().map(damage -> report("the directory", damage)),
+                directory.clockSkewWarning().stream().map(wrong -> report(AlarmKind.CLOCK.of(), wrong)),
+                directory.namespaceDamages().stream().map(damage -> report(AlarmKind.DIRECTORY.of(), damage)),
                 ChunkScrubber.damage(directory).entrySet().stream()
-                        .map(lost -> new DamageReport("object " + lost.getKey(), lost.getValue().text(),
+                        .map(lost -> new Alarm(AlarmKind.OBJECT.of(lost.getKey()), lost.getValue().text(),
                                 lost.getValue().since(), 1)),
                 repair.lastCompletedPass().filter(pass -> pass.count(Repair.LOST) > 0).stream()
-                        .map(pass -> new DamageReport("objects without a copy",
+                        .map(pass -> new Alarm(AlarmKind.OBJECTS_WITHOUT_COPY.of(),
                                 "%,d parts of objects were lost with a node or volume"
                                         .formatted(pass.count(Repair.LOST))
                                         + ". \"spillway object lost\" names them. If the old disks still exist, bring"
@@ -137,7 +141,7 @@ public final class NodeView implements ClusterView {
                                         + " otherwise put the objects again, or delete them",
                                 pass.begun(), 1)),
                 repair.lastCompletedPass().filter(pass -> pass.count(Repair.UNAVAILABLE) > 0).stream()
-                        .map(pass -> new DamageReport("unavailable objects", Plural
+                        .map(pass -> new Alarm(AlarmKind.UNAVAILABLE_OBJECTS.of(), Plural
                                 .count(pass.count(Repair.UNAVAILABLE), "chunk")
                                 + " cannot be read or rebuilt until a failed disk or node returns. If a disk is"
                                 + " permanently lost, run \"spillway volume abandon VOLUME\"; then \"spillway object"
@@ -145,22 +149,22 @@ public final class NodeView implements ClusterView {
                                 pass.begun(), 1)),
                 SalvageStatus.list(directory.stateStore()).stream()
                         .filter(salvage -> directory.findContainer(salvage.ref()).isPresent())
-                        .map(salvage -> new DamageReport("salvage of bucket " + salvage.bucket(), salvage.summary(),
+                        .map(salvage -> new Alarm(AlarmKind.BUCKET_SALVAGE.of(salvage.bucket()), salvage.summary(),
                                 salvage.begun(), 1)),
                 directory.damages().entrySet().stream()
-                        .map(met -> report("bucket " + nameOf(met.getKey()), met.getValue())))
-                .flatMap(reports -> reports).sorted(Comparator.comparing(DamageReport::subject)).toList();
+                        .map(met -> report(AlarmKind.BUCKET_DAMAGED.of(nameOf(met.getKey())), met.getValue())))
+                .flatMap(reports -> reports).sorted(Comparator.comparing(Alarm::subject)).toList();
     }
 
     /** A volume that an operator has locked or drains has no alarm of its own, but too many of them stop all writes. */
-    private Optional<DamageReport> stoppedWrites() {
+    private Optional<Alarm> stoppedWrites() {
         Optional<String> refusal = policies.find(policies.defaultForNodeCount(conscience.nodeCount()))
                 .filter(_ -> conscience.scores().stream().anyMatch(volume -> volume.score() == 0
                         && hasOperatorMark(volume)))
                 .flatMap(this::placementError);
         Instant since = writesStoppedSince.orElseGet(directory::time);
         writesStoppedSince = refusal.map(_ -> since);
-        return refusal.map(why -> new DamageReport("writes", why, since, 1));
+        return refusal.map(why -> new Alarm(AlarmKind.WRITES.of(), why, since, 1));
     }
 
     private Optional<String> placementError(StoragePolicy policy) {
@@ -173,30 +177,30 @@ public final class NodeView implements ClusterView {
     }
 
     /** A copying member answers, so the alarms for unreachable nodes do not show this outage. */
-    private Optional<DamageReport> stoppedRoot() {
+    private Optional<Alarm> stoppedRoot() {
         Optional<NodeId> copying = directory.groups().copiesBlockingQuorum(conscience::isReachable).stream()
                 .findFirst();
         Instant since = rootStoppedSince.orElseGet(directory::time);
         rootStoppedSince = copying.map(_ -> since);
-        return copying.map(node -> new DamageReport(ClusterStatus.QUORUM, "node " + node
+        return copying.map(node -> new Alarm(AlarmKind.CLUSTER_QUORUM.of(), "node " + node
                 + " does not vote until it has copied the metadata, so there is no quorum. Start the nodes that are"
                 + " down, and do not remove any", since, 1));
     }
 
-    private Stream<DamageReport> stoppedGroups() {
+    private Stream<Alarm> stoppedGroups() {
         GroupMap map = directory.groups().map();
         List<Integer> stopped = map.groups().stream().skip(1).filter(group -> !group.forming()
                 && map.tolerableNodeFailures(group, node -> conscience.isReachable(GroupMember.nodeOf(node))) < 0)
                 .map(GroupMap.Group::id).toList();
         stoppedSince.keySet().retainAll(stopped);
-        return stopped.stream().map(id -> new DamageReport("directory group " + id,
+        return stopped.stream().map(id -> new Alarm(AlarmKind.GROUP_QUORUM.of(id),
                 "it has no quorum, so its buckets are unavailable. Start its nodes, which \"spillway cluster groups\""
                         + " names. If they are permanently lost: spillway cluster recover-group " + id,
                 stoppedSince.computeIfAbsent(id, _ -> directory.time()), 1));
     }
 
-    private static DamageReport report(String subject, Damage damage) {
-        return new DamageReport(subject, damage.message(), damage.since(), damage.times());
+    private static Alarm report(AlarmSubject subject, Damage damage) {
+        return new Alarm(subject, damage.message(), damage.since(), damage.times());
     }
 
     private String nameOf(ContainerRef ref) {

@@ -14,6 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ChangeFollower.Backlog;
 import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.name.AccountName;
@@ -53,7 +55,7 @@ public final class FunctionTriggers implements AutoCloseable {
     private final Map<FunctionId, DesiredState> reconciled = new HashMap<>();
     private final Map<FunctionId, Exception> failures = new HashMap<>();
     private final AtomicReference<@Nullable PeriodicTask> watch = new AtomicReference<>();
-    private Map<String, String> alarms = Map.of();
+    private Map<AlarmSubject, String> alarms = Map.of();
     private volatile Optional<LeadershipState> role = Optional.empty();
     private volatile int window = MIN_WINDOW;
     private volatile boolean closed;
@@ -267,21 +269,22 @@ public final class FunctionTriggers implements AutoCloseable {
     }
 
     private void updateAlarms() {
-        Map<String, String> now = new HashMap<>();
+        Map<AlarmSubject, String> now = new HashMap<>();
         failures.forEach(
-                (id, e) -> now.put("function " + id + ", triggers", "cannot be updated; retrying: " + e.getMessage()));
+                (id, e) -> now.put(AlarmKind.FUNCTION_TRIGGERS.of(id),
+                        "cannot be updated; retrying: " + e.getMessage()));
         active.forEach((id, function) -> {
             if (!isRoot()) {
                 return;
             }
             String arguments = id.name() + " --account " + id.account();
             if (function.deadLetters().count() > 0) {
-                now.put("function " + id + ", dead letters",
+                now.put(AlarmKind.FUNCTION_DEAD_LETTERS.of(id),
                         "some events were not processed; retry or drop them: spillway function dead-letters "
                                 + arguments);
             }
             if (function.lag().compareTo(LAG_ALARM_THRESHOLD) > 0) {
-                now.put("function " + id + ", backlog", "events have waited for more than "
+                now.put(AlarmKind.FUNCTION_BACKLOG.of(id), "events have waited for more than "
                         + LAG_ALARM_THRESHOLD.toMinutes()
                         + " minutes; check the account's quota, and: spillway function logs " + arguments);
             }

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -42,7 +43,7 @@ public interface TriggerSite {
     boolean hasClients();
 
     /** Raises an alarm, or clears it if there is no message. */
-    void alarm(String subject, Optional<String> message);
+    void alarm(AlarmSubject subject, Optional<String> message);
 
     record Bucket(ContainerRef ref, AccountName account, ContainerName name, Instant created) {}
 }

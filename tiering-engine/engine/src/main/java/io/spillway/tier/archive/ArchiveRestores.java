@@ -24,6 +24,8 @@ import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.Generation;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.object.ArchivedObjects.Restoration;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
@@ -333,7 +335,7 @@ public final class ArchiveRestores {
         }
         nextExpiry = now.plus(EXPIRE_EVERY);
         for (Target target : targets.names().stream().flatMap(name -> targets.find(name).stream()).toList()) {
-            String alarm = "restored copies in target " + target.name();
+            AlarmSubject alarm = AlarmKind.RESTORED_COPIES.of(target.name());
             try {
                 target.store().expireRestores();
                 alarms.clear(alarm);
@@ -429,7 +431,7 @@ public final class ArchiveRestores {
     private <T> T callTarget(Subject subject, Call<T> call) throws ObjectStoreException {
         String name = subject.target();
         LocatedObject held = locate(subject);
-        String alarm = "restores in target " + name;
+        AlarmSubject alarm = AlarmKind.ARCHIVE_RESTORES.of(name);
         try {
             T answer = call.execute(held);
             alarms.clear(alarm);

@@ -7,6 +7,8 @@ import java.util.Optional;
 
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
@@ -18,7 +20,7 @@ final class AuditAlarms {
     private final AlarmBook book;
     private final ClusterId cluster;
     /** The last message of each subject, so that an alarm is raised again only when it changes. */
-    private final Map<String, String> lastMessages = new HashMap<>();
+    private final Map<AlarmSubject, String> lastMessages = new HashMap<>();
 
     AuditAlarms(AlarmBook book, ClusterId cluster) {
         this.cluster = cluster;
@@ -29,29 +31,29 @@ final class AuditAlarms {
     void updateAlarms(String target, List<FaultSummary> troubles, AuditReport report) {
         for (Cause cause : Cause.values()) {
             updateAlarms(switch (cause) {
-                case MISSING -> "objects missing in target ";
-                case ALTERED -> "objects altered in target ";
-                case ARCHIVED -> "objects archived in target ";
-            } + target, troubles.stream().filter(trouble -> trouble.cause() == cause).findFirst()
+                case MISSING -> AlarmKind.OBJECTS_MISSING.of(target);
+                case ALTERED -> AlarmKind.OBJECTS_ALTERED.of(target);
+                case ARCHIVED -> AlarmKind.OBJECTS_ARCHIVED.of(target);
+            }, troubles.stream().filter(trouble -> trouble.cause() == cause).findFirst()
                     .map(trouble -> message(trouble, target)));
         }
-        updateAlarms("objects moved anew to target " + target, formatIfNonZero(report, Figure.MOVED_ANEW,
+        updateAlarms(AlarmKind.OBJECTS_MOVED_AGAIN.of(target), formatIfNonZero(report, Figure.MOVED_ANEW,
                 "missing or altered there: %s. The bytes are still here too, so they move again. The first is"
                         + " %s. Find out who changes the target"));
-        updateAlarms("objects repaired in target " + target, formatIfNonZero(report, Figure.REPAIRED,
+        updateAlarms(AlarmKind.OBJECTS_REPAIRED.of(target), formatIfNonZero(report, Figure.REPAIRED,
                 "missing or altered in one target of their pair: %s. They were repaired from the other. The"
                         + " first is %s. Find out who changes the target"));
-        updateAlarms("objects locked in target " + target, formatIfNonZero(report, Figure.LOCKED,
+        updateAlarms(AlarmKind.OBJECTS_LOCKED.of(target), formatIfNonZero(report, Figure.LOCKED,
                 "the target keeps %s locked for longer than tier.erase-within, such as %s. What you delete"
                         + " of them stays"
                         + " there, and you pay for it. Lift the locks, or raise tier.erase-within; then run: spillway"
                         + " target audit "
                         + target));
-        updateAlarms("objects of nobody in target " + target, formatIfNonZero(report, Figure.UNOWNED,
+        updateAlarms(AlarmKind.ORPHANED_OBJECTS.of(target), formatIfNonZero(report, Figure.UNOWNED,
                 "nothing here refers to %s that Spillway once wrote, such as %s. They may be the only copy of data"
                         + " that a restore or a failover left behind, so Spillway keeps them. "
                         + orphanAdvice(target, report)));
-        updateAlarms("objects of others in target " + target, formatIfNonZero(report, Figure.FOREIGN,
+        updateAlarms(AlarmKind.FOREIGN_OBJECTS.of(target), formatIfNonZero(report, Figure.FOREIGN,
                 "another program has put %s there, such as %s. Spillway leaves them alone; give it a"
                         + " prefix of its own"));
     }
@@ -70,13 +72,13 @@ final class AuditAlarms {
      * @param why the cause; empty if the audit can continue
      */
     void reportBlocked(String target, Optional<String> why) {
-        updateAlarms("audit of target " + target, why.map(reason -> "cannot finish: " + reason
+        updateAlarms(AlarmKind.AUDIT_BLOCKED.of(target), why.map(reason -> "cannot finish: " + reason
                 + ". It is retried automatically; until then, missing or altered objects there go undetected"));
     }
 
     /** Raises or clears the alarm for a request budget that is too small for the target. */
     void reportShortfall(String target, Optional<Long> neededRequests) {
-        updateAlarms("audit budget of target " + target,
+        updateAlarms(AlarmKind.AUDIT_BUDGET.of(target),
                 neededRequests.map(needed -> "the budget does not pay for a complete"
                         + " listing each week, so missing objects are found late. Raise tier.audit-requests"
                         + " to at least "
@@ -115,7 +117,7 @@ final class AuditAlarms {
         return "%,d %s%s".formatted(number, thing, number == 1 ? "" : "s");
     }
 
-    private synchronized void updateAlarms(String subject, Optional<String> message) {
+    private synchronized void updateAlarms(AlarmSubject subject, Optional<String> message) {
         if (message.isEmpty()) {
             lastMessages.remove(subject);
             book.clear(subject);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.VersionId;
@@ -33,7 +34,8 @@ record ReadFindings(AuditPorts ports) {
                 .filter(name -> ports.targets().find(name).isPresent()).toList();
         if (audited.isEmpty()) {
             // This site does not audit the targets of another site, so it could never withdraw a stored finding.
-            ports.alarms().raise("object data in target " + copy.target(), "a read found pack " + copy.key()
+            ports.alarms().raise(AlarmKind.OBJECT.of("data in target " + copy.target()), "a read found pack "
+                    + copy.key()
                     + " corrupt. This site only reads the target, so run spillway target audit at the site that owns"
                     + " it. This alarm lasts until the node restarts");
             return;

@@ -21,6 +21,8 @@ import io.spillway.cloud.api.Listing.Item;
 import io.spillway.cloud.api.Listing.Stored;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 import io.spillway.cloud.api.owner.TargetOwnership;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -138,7 +140,7 @@ final class TargetAudit {
     /** Raises an alarm for provider settings that would delete or change objects, while some can still be saved. */
     private void inspectTargetSettings() throws CloudException, AuditSuspendedException {
         budget.chargeRequest();
-        String subject = "settings of target " + target.name();
+        AlarmSubject subject = AlarmKind.TARGET_SETTINGS.of(target.name());
         Optional<TargetFinding> danger = target.store().inspect().stream()
                 .filter(finding -> finding.severity() == TargetFinding.Severity.DANGER).findFirst();
         if (danger.isPresent()) {

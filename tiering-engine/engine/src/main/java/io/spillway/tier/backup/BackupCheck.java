@@ -27,6 +27,8 @@ import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.StoredSource;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -249,12 +251,12 @@ public final class BackupCheck implements AutoCloseable {
         return checkers.computeIfAbsent(target.name(), _ -> new Checker());
     }
 
-    private static String missingSubject(String target) {
-        return "backups missing in target " + target;
+    private static AlarmSubject missingSubject(String target) {
+        return AlarmKind.BACKUPS_MISSING.of(target);
     }
 
-    private static String replacedSubject(String target) {
-        return "backups replaced in target " + target;
+    private static AlarmSubject replacedSubject(String target) {
+        return AlarmKind.BACKUPS_REPLACED.of(target);
     }
 
     private interface LossListener {

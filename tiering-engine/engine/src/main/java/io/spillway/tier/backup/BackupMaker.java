@@ -19,6 +19,8 @@ import java.util.stream.Collectors;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.EncryptionKey;
 import io.spillway.cluster.api.name.ClusterId;
@@ -63,7 +65,7 @@ public final class BackupMaker {
     /** The backup locks, by target name. */
     private final Map<String, BackupLocks> locks = new ConcurrentHashMap<>();
     /** The subjects of the raised alarms, at most one per bucket. */
-    private final Set<String> alarmSubjects = ConcurrentHashMap.newKeySet();
+    private final Set<AlarmSubject> alarmSubjects = ConcurrentHashMap.newKeySet();
     /**
      * The directory's time at the last renewal in each target, while that time is ahead of the dates in backups' names.
      * Garbage is due by the directory's time. A forgotten entry costs one more backup.
@@ -424,7 +426,7 @@ public final class BackupMaker {
     /** Runs a backup that other work waits for, and raises an alarm if it fails. */
     private <T> T runWithAlarm(ContainerRef container, BackupOperation<T> copying)
             throws ObjectStoreException, CloudException, IOException {
-        String subject = "backup of bucket " + bucketName(container);
+        AlarmSubject subject = AlarmKind.BUCKET_BACKUP.of(bucketName(container));
         try {
             T made = copying.run();
             alarmSubjects.remove(subject);
@@ -449,7 +451,7 @@ public final class BackupMaker {
 
     /** Updates the pruning alarm. A failure costs money but no data, so it blocks nothing. */
     private void reportPruneResult(BackupFolder folder, BackupFolder.PruneResult pruned) {
-        String subject = "old backups in target " + folder.target().name();
+        AlarmSubject subject = AlarmKind.OLD_BACKUPS.of(folder.target().name());
         switch (pruned) {
             case BackupFolder.PruneResult.Nothing _ -> {
                 // The alarm stays, because it may concern other containers' backups.

@@ -11,6 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
@@ -92,7 +94,7 @@ public final class ImportBackups {
     private void settle(String row) throws ObjectStoreException, IOException {
         var bucket = new ContainerRef(row.substring(0, row.indexOf('/')));
         String target = row.substring(row.indexOf('/') + 1);
-        String alarm = "backups of imports in target " + target;
+        AlarmSubject alarm = AlarmKind.IMPORT_BACKUPS.of(target);
         long covered = commitsEnded.get();
         if (targets.names().contains(target) && candidates.container(bucket).isPresent()) {
             try {

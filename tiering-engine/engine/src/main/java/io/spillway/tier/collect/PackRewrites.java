@@ -10,6 +10,8 @@ import java.util.function.Supplier;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -120,7 +122,7 @@ public final class PackRewrites {
         alarms.clear(alarmSubject(pack));
     }
 
-    private static String alarmSubject(RemoteObject pack) {
-        return "deleted objects in " + pack.key();
+    private static AlarmSubject alarmSubject(RemoteObject pack) {
+        return AlarmKind.DELETED_OBJECTS_IN_PACK.of(pack.key());
     }
 }

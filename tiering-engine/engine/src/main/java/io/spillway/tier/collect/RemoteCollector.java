@@ -24,6 +24,8 @@ import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Garbage;
@@ -506,8 +508,8 @@ public final class RemoteCollector {
         }
     }
 
-    private static String alarmSubject(String target) {
-        return "deleted objects in target " + target;
+    private static AlarmSubject alarmSubject(String target) {
+        return AlarmKind.DELETED_OBJECTS_IN_TARGET.of(target);
     }
 
     private Optional<GarbageNote> rescheduleNote(RemoteBytes note, RemovalResult finding, Instant now) {

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Peers;
@@ -36,12 +37,13 @@ import org.slf4j.LoggerFactory;
 /** The engines of all group leaders as one: they are woken, awaited and asked for their alarms together. */
 final class GroupEngines {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEngines.class);
-    /** Subjects of alarms that only further work on the same buckets clears. */
-    private static final List<String> BUCKET_ALARMS = List.of("backup of bucket ", "old backups in ",
-            "deleted objects in ",
-            "copies of objects in ", "object lock of bucket ", "restores in ", "locks of protected bucket ");
-    /** The other alarm subjects that a group's leader reports. The root's leader derives the rest itself. */
-    private static final List<String> NODE_ALARMS = List.of("target ", "room in ", "object ", "webhook ");
+    /** The alarms that only further work on the same buckets clears. */
+    private static final Set<AlarmKind> BUCKET_ALARMS = Set.of(AlarmKind.BUCKET_BACKUP, AlarmKind.OLD_BACKUPS,
+            AlarmKind.DELETED_OBJECTS_IN_TARGET, AlarmKind.DELETED_OBJECTS_IN_PACK, AlarmKind.SHREDDED_COPIES,
+            AlarmKind.OBJECT_LOCK, AlarmKind.ARCHIVE_RESTORES, AlarmKind.HISTORY_LOCKS);
+    /** The other alarms that a group's leader reports. The root's leader derives the rest itself. */
+    private static final Set<AlarmKind> NODE_ALARMS = Set.of(AlarmKind.TARGET, AlarmKind.TARGET_FULL, AlarmKind.OBJECT,
+            AlarmKind.OBJECT_LOCK, AlarmKind.WEBHOOK, AlarmKind.WEBHOOK_LATE_EVENTS, AlarmKind.WEBHOOK_MISSED_EVENTS);
     /** A node's last scan may exceed its time limit by this much. */
     private static final Duration SETTLE_TIMEOUT_MARGIN = Duration.ofSeconds(10);
 
@@ -77,7 +79,7 @@ final class GroupEngines {
 
         long undeleted();
 
-        List<Alarm> alarms();
+        List<Alarm> activeAlarms();
     }
 
     GroupEngines(TieringPorts ports, AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal journal,
@@ -108,7 +110,7 @@ final class GroupEngines {
     void coordinate() {
         Set<Integer> now = peers.ledGroups().keySet();
         if (!now.containsAll(ledGroups)) {
-            alarms.activeAlarms().stream().filter(alarm -> isAmong(alarm, BUCKET_ALARMS)).map(Alarm::subject)
+            alarms.activeAlarms().stream().filter(alarm -> isAmong(alarm, BUCKET_ALARMS)).map(Alarm::about)
                     .forEach(alarms::clear);
         }
         if (!ledGroups.containsAll(now)) {
@@ -192,14 +194,14 @@ final class GroupEngines {
         Map<String, Alarm> all = new LinkedHashMap<>();
         alarms.activeAlarms().forEach(alarm -> all.put(alarm.subject(), alarm));
         if (ports.node().leadership().isLeader()) {
-            otherNodes.atOthers(EngineCalls::alarms)
+            otherNodes.atOthers(EngineCalls::activeAlarms)
                     .forEach(node -> node.forEach(alarm -> all.putIfAbsent(alarm.subject(), alarm)));
         }
         return List.copyOf(all.values());
     }
 
-    private static boolean isAmong(Alarm alarm, List<String> subjects) {
-        return subjects.stream().anyMatch(alarm.subject()::startsWith);
+    private static boolean isAmong(Alarm alarm, Set<AlarmKind> kinds) {
+        return kinds.contains(alarm.kind());
     }
 
     private final class Local implements EngineCalls {
@@ -244,7 +246,7 @@ final class GroupEngines {
         }
 
         @Override
-        public List<Alarm> alarms() {
+        public List<Alarm> activeAlarms() {
             alarms.versionsWithAlarms().stream().filter(version -> peers.isLedElsewhere(version.container()))
                     .forEach(alarms::clear);
             return peers.ledGroups().isEmpty()

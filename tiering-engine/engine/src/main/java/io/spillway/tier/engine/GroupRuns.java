@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.schedule.Peers;
@@ -158,7 +159,7 @@ final class GroupRuns {
                 new Expirer(ports.directory().expiry(), ports.copies(),
                         ports.policies()::newest, ports.directory().time(), braked, request.policy()),
                 course, copies).run();
-        String goal = PressureRelief.shortfallAlarmSubject(request.policy().policy().name());
+        AlarmSubject goal = PressureRelief.shortfallAlarmSubject(request.policy().policy().name());
         pressed.describeShortfall(report).ifPresentOrElse(why -> alarms.raise(goal, why),
                 () -> alarms.clear(goal));
         wakeEngine.run();

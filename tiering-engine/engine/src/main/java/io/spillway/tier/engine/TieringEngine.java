@@ -19,6 +19,8 @@ import java.util.stream.Collectors;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -362,7 +364,7 @@ public final class TieringEngine implements AutoCloseable {
      * @return empty if the target does not exist or cannot be opened
      */
     public Optional<BackupReport> backUp(String targetName, Consumer<BackupReport> progressListener) {
-        String subject = "backups in target " + targetName;
+        AlarmSubject subject = AlarmKind.BACKUPS_OUTDATED.of(targetName);
         try {
             Optional<BackupReport> report = ports.targets().find(targetName)
                     .map(target -> new FullBackup(ports.directory().backups(), backups, target, progressListener)

@@ -5,6 +5,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.name.ContainerName;
@@ -29,12 +31,12 @@ public final class ProtectionAlarms {
         this.bucket = bucket;
     }
 
-    public static String lagSubject(ContainerName bucket) {
-        return "protection of bucket " + bucket;
+    public static AlarmSubject lagSubject(ContainerName bucket) {
+        return AlarmKind.PROTECTION_BEHIND.of(bucket);
     }
 
-    private String waveSubject() {
-        return "changes in bucket " + bucket.name();
+    private AlarmSubject waveSubject() {
+        return AlarmKind.CHANGE_WAVE.of(bucket.name());
     }
 
     synchronized void update(History.State state, Duration every, Optional<String> failure)

@@ -15,6 +15,8 @@ import java.util.concurrent.Future;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent;
@@ -222,7 +224,7 @@ public final class Releaser {
             ObjectStoreException {
         Committed committed = (Committed) pack.getFirst().state();
         if (!committed.remote().fingerprint().equals(target.fingerprint())) {
-            alarms.raise("target " + target.name(), "has another identity than the one that holds "
+            alarms.raise(AlarmKind.TARGET.of(target.name()), "has another identity than the one that holds "
                     + committed.remote().key() + "; bring back the former settings, or add it under another name");
             return new ReleaseCount(0, 0, pack.size(), 0);
         }
@@ -254,8 +256,8 @@ public final class Releaser {
         }
     }
 
-    private static String shreddedAlarmSubject(Target target) {
-        return "copies of objects in target " + target.name();
+    private static AlarmSubject shreddedAlarmSubject(Target target) {
+        return AlarmKind.SHREDDED_COPIES.of(target.name());
     }
 
     private ReleaseCount revoke(Intent intent, Committed committed, Target target, CloudException why)

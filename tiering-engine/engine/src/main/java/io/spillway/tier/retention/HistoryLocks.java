@@ -14,6 +14,8 @@ import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.ContainerBackups;
@@ -57,10 +59,10 @@ public final class HistoryLocks {
     /** The locking progress of each bucket with protection locks. */
     private final Map<Key, Progress> progress = new ConcurrentHashMap<>();
 
-    private record Key(ContainerRef container, String fingerprint, String subject) {
+    private record Key(ContainerRef container, String fingerprint, AlarmSubject subject) {
         Key(Bucket bucket) {
             this(bucket.entry().ref(), bucket.target().fingerprint(),
-                    "locks of protected bucket " + bucket.entry().name() + " in target " + bucket.target().name());
+                    AlarmKind.HISTORY_LOCKS.of(bucket.entry().name(), bucket.target().name()));
         }
     }
 

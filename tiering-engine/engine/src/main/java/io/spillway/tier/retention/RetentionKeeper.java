@@ -19,6 +19,8 @@ import java.util.stream.Collectors;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudRetention.ObjectLockSupport;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
@@ -325,8 +327,8 @@ public final class RetentionKeeper {
         }
     }
 
-    private static String alarmSubject(ContainerEntry bucket, Target target) {
-        return "object lock of bucket " + bucket.name() + " in target " + target.name();
+    private static AlarmSubject alarmSubject(ContainerEntry bucket, Target target) {
+        return AlarmKind.OBJECT_LOCK.of(bucket.name(), target.name());
     }
 
     private Optional<Recorded> newestBackup(ContainerRef container, Target target) throws ObjectStoreException {

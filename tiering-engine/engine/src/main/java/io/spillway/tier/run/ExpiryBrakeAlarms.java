@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
@@ -33,7 +35,7 @@ public final class ExpiryBrakeAlarms {
     private volatile boolean checkedAllBuckets;
 
     private record BrakeAlarm(ContainerEntry container, String policy) {
-        String subject() {
+        AlarmSubject subject() {
             return ExpiryBrakeAlarms.subject(container, policy);
         }
     }
@@ -45,8 +47,8 @@ public final class ExpiryBrakeAlarms {
         this.alarms = alarms;
     }
 
-    static String subject(ContainerEntry container, String policy) {
-        return "expiry in bucket " + container.name() + " by policy " + policy;
+    static AlarmSubject subject(ContainerEntry container, String policy) {
+        return AlarmKind.EXPIRY_BRAKE.of(container.name(), policy);
     }
 
     static String message(ContainerEntry container, Policy policy) {

@@ -14,6 +14,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -119,8 +121,8 @@ public final class PressureRelief {
         }
     }
 
-    public static String shortfallAlarmSubject(String policy) {
-        return "goal of policy " + policy;
+    public static AlarmSubject shortfallAlarmSubject(String policy) {
+        return AlarmKind.POLICY_GOAL.of(policy);
     }
 
     /** Returns whether a capacity rule is active. For a bucket's own policy, only a run stores that state. */

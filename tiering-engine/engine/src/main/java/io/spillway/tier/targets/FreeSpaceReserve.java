@@ -5,6 +5,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 
 /** Reserves part of each target's disk for backups, and raises an alarm while uploads do not fit beside it. */
 final class FreeSpaceReserve {
@@ -22,7 +24,7 @@ final class FreeSpaceReserve {
 
     boolean hasFreeSpace(Target target, CloudStore.Room room, long bytes) {
         long reserved = Math.min(MAX_RESERVED_BYTES, room.total() / RESERVE_DIVISOR);
-        String subject = "room in target " + target.name();
+        AlarmSubject subject = AlarmKind.TARGET_FULL.of(target.name());
         Long lacking = largestRejected.get(target.name());
         boolean fits = room.free() - bytes >= reserved;
         if (!fits) {
@@ -44,7 +46,7 @@ final class FreeSpaceReserve {
     /** Drops the state and alarm of a removed target. */
     void remove(String name) {
         if (largestRejected.remove(name) != null) {
-            alarms.clear("room in target " + name);
+            alarms.clear(AlarmKind.TARGET_FULL.of(name));
         }
     }
 }

@@ -15,6 +15,8 @@ import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ContainerName;
@@ -146,7 +148,7 @@ final class MissingObjects {
                 ? pointed
                 : known.read().plus(UNIDENTIFIED_ALARM_TTL).isAfter(clock.instant())
                         && (pack.isEmpty() || hasVersions(pack.get(), missed));
-        String alarm = alarmSubject(missed);
+        AlarmSubject alarm = alarmSubject(missed);
         Optional<Target> target = targets.find(missed.target());
         if (target.isEmpty() || !wanted) {
             missing.remove(missed);
@@ -179,8 +181,8 @@ final class MissingObjects {
         }
     }
 
-    private static String alarmSubject(MissingObject missed) {
-        return "object " + missed.ref().key() + " in target " + missed.target();
+    private static AlarmSubject alarmSubject(MissingObject missed) {
+        return AlarmKind.OBJECT.of(missed.ref().key() + " in target " + missed.target());
     }
 
     private static boolean isShared(MissingObject missed) {

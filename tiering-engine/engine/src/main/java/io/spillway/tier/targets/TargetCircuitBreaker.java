@@ -18,6 +18,8 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.line.pace.Backoff;
 
 /**
@@ -146,7 +148,7 @@ public final class TargetCircuitBreaker {
     /** The alarm of a target that is out of service. A pair is out of service only if both of its targets are. */
     public Optional<String> describeOutage(Targets targets, String name) {
         List<Optional<Alarm>> standing = targets.find(name).map(target -> target.members().stream().map(Target::name))
-                .orElseGet(() -> Stream.of(name)).map(member -> alarms.find("target " + member)).toList();
+                .orElseGet(() -> Stream.of(name)).map(member -> alarms.find(AlarmKind.TARGET.of(member))).toList();
         return standing.getFirst().filter(_ -> standing.stream().allMatch(Optional::isPresent))
                 .map(alarm -> alarm.subject() + ": " + alarm.message());
     }
@@ -160,7 +162,7 @@ public final class TargetCircuitBreaker {
     void remove(String name) {
         reserve.remove(name);
         if (states.remove(name) != null) {
-            alarms.clear("target " + name);
+            alarms.clear(AlarmKind.TARGET.of(name));
         }
     }
 
@@ -208,8 +210,8 @@ public final class TargetCircuitBreaker {
         return new State(old.failures() + 1, pause, denied || old.denied(), Optional.of(clock.instant()));
     }
 
-    private static String alarmSubject(Target target) {
-        return "target " + target.name();
+    private static AlarmSubject alarmSubject(Target target) {
+        return AlarmKind.TARGET.of(target.name());
     }
 
     /** Returns " at node NAME" for alarms, or an empty string on a single node. */

@@ -24,6 +24,8 @@ import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.ForwardingCloudReader;
 import io.spillway.cloud.api.pair.PairedReader;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.Candidates;
@@ -127,7 +129,7 @@ public final class TargetWatch {
         // Raise inside the map operation, so that a check that ends now clears the alarm afterwards.
         names.forEach(name -> runningChecks.computeIfPresent(name, (_, check) -> {
             if (nanoClock.getAsLong() - check.begun >= ALARM_AFTER.toNanos()) {
-                alarms.raiseUnreachable("target " + name,
+                alarms.raiseUnreachable(AlarmKind.TARGET.of(name),
                         "does not answer" + breaker.nodeSuffix() + " since "
                                 + check.since.truncatedTo(ChronoUnit.SECONDS)
                                 + "; moves to and from it and reads of objects that are only there wait");
@@ -158,7 +160,7 @@ public final class TargetWatch {
             } finally {
                 runningChecks.remove(name);
                 if (nanoClock.getAsLong() - begun >= ALARM_AFTER.toNanos() && !breaker.isPaused(name)) {
-                    alarms.clear("target " + name);
+                    alarms.clear(AlarmKind.TARGET.of(name));
                 }
             }
         });
@@ -250,8 +252,8 @@ public final class TargetWatch {
         alarms.clear(mirrorAlarmSubject(target));
     }
 
-    private static String mirrorAlarmSubject(String target) {
-        return "copies in target " + target;
+    private static AlarmSubject mirrorAlarmSubject(String target) {
+        return AlarmKind.MIRROR_COPIES.of(target);
     }
 
     private void recordFailedRead(String target, CloudRef ref, CloudException why) {

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -168,7 +169,7 @@ public final class Timelines {
             Optional<Instant> diverged = DIVERGENCE_CODEC.in(host.stateStore()).find(stateKey(target));
             Timeline timeline = timelines.get(new Key(target.name(), target.fingerprint(), target.ownerEpoch()));
             if (diverged.isPresent()) {
-                alarms.add(new Alarm("timeline of target " + target.name(), """
+                alarms.add(new Alarm(AlarmKind.TARGET_TIMELINE.of(target.name()), """
                         By %s, another copy of this appliance had written to the target or taken it over. \
                         Clients are served, but nothing is tiered, backed up or deleted. \
                         To catch up, copy out what clients have written here since, stop every copy, and run spillway \
@@ -178,7 +179,7 @@ public final class Timelines {
                         .formatted(diverged.get().truncatedTo(ChronoUnit.SECONDS), name, name),
                         host.clock().instant(), 1));
             } else if (timeline != null && timeline.isDisputed()) {
-                alarms.add(new Alarm("second writer in target " + target.name(), """
+                alarms.add(new Alarm(AlarmKind.SECOND_WRITER.of(target.name()), """
                         Another copy of this appliance has run, and was fenced. It may be the original, so nothing is \
                         deleted from the target. On the copy that is production, run: spillway target take-over %s"""
                         .formatted(name), host.clock().instant(), 1));

@@ -232,7 +232,7 @@ class ProtectionTest extends ProtectedScenario {
         assertThat(node.candidate("k").hasProtectionCopy()).isTrue();
         assertThat(recoveryPoint().orElseThrow()).isBefore(written);
         assertThat(node.engine().alarms())
-                .anyMatch(alarm -> alarm.subject().equals(ProtectionAlarms.lagSubject(TestNode.BUCKET))
+                .anyMatch(alarm -> alarm.about().equals(ProtectionAlarms.lagSubject(TestNode.BUCKET))
                         && alarm.message().contains("no backups here"));
 
         faults.none();

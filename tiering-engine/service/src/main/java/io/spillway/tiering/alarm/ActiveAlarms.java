@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.text.DataSize;
@@ -22,8 +23,6 @@ import io.spillway.tiering.targets.admin.TargetAdministration;
 
 /** The one list of alarms that the status shows and alerts send. */
 public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, AccountKeys keys, Clock clock) {
-    private static final String TARGET = "target ";
-
     /** Lists the active alarms, the most severe first. */
     public List<AlarmNotice> list(ClusterStatus status, Optional<TierStatistics.Count> count) {
         List<Alarm> alarms = collectAlarms(status, count);
@@ -37,8 +36,8 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
 
     /** The target whose outage an alarm reports. A pair is paused as soon as one member fails, so it is left out. */
     public static Optional<String> target(Alarm alarm) {
-        return Optional.of(alarm.subject()).filter(subject -> subject.startsWith(TARGET))
-                .map(subject -> subject.substring(TARGET.length()))
+        return Optional.of(alarm.about()).filter(subject -> subject.kind() == AlarmKind.TARGET)
+                .map(subject -> subject.names().getFirst())
                 .filter(name -> TargetRecords.members(name).size() == 1);
     }
 
@@ -72,8 +71,7 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
                 count.stream().filter(counted -> counted.lostObjects() > 0).map(ActiveAlarms::lostObjectsAlarm))
                 .flatMap(alarms -> alarms).toList();
         return Stream.of(engine.alarmBook().sinceFirstSeen(derived).stream(),
-                status.damages().stream()
-                        .map(damage -> new Alarm(damage.subject(), damage.message(), damage.since(), damage.times())),
+                status.damages().stream(),
                 engine.alarms().stream()).flatMap(alarms -> alarms).toList();
     }
 
@@ -81,7 +79,7 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
         if (keys.master().isStoredAsConfigured()) {
             return Stream.empty();
         }
-        return Stream.of(new Alarm("master key", keys.master().configuredVaultKey()
+        return Stream.of(new Alarm(AlarmKind.MASTER_KEY.of(), keys.master().configuredVaultKey()
                 .map(name -> "It is not wrapped by the Vault key " + name + " yet. Run")
                 .orElse("Vault wraps it, but encryption.vault.master-key is unset. Set that, or store the key"
                         + " as plaintext")
@@ -90,13 +88,13 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
 
     private Stream<Alarm> recoveryKeyAlarms() {
         if (keys.dependsOnMasterKey() && !targets.list().isEmpty()) {
-            return Stream.of(new Alarm("recovery key",
+            return Stream.of(new Alarm(AlarmKind.RECOVERY_KEY.of(),
                     "There is none, so restoring objects with server-side encryption needs a copy of master.key."
                             + " Create a recovery key: spillway key recovery rotate",
                     clock.instant(), 1));
         }
         return keys.recovery().filter(recovery -> recovery.confirmed().isEmpty()).stream()
-                .map(recovery -> new Alarm("recovery key",
+                .map(recovery -> new Alarm(AlarmKind.RECOVERY_KEY.of(),
                         "It has not been confirmed. If this node is lost, its encrypted objects are lost"
                                 + " without it. Confirm it: spillway key recovery check. If you have no copy:"
                                 + " spillway key recovery rotate",
@@ -104,7 +102,7 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
     }
 
     private static Alarm lostObjectsAlarm(TierStatistics.Count count) {
-        return new Alarm("lost objects",
+        return new Alarm(AlarmKind.LOST_OBJECTS.of(),
                 ("the bytes of %,d objects (%s) were lost with the former node; spillway object lost"
                         + " names them. If its disks still exist, bring them back first. Otherwise put the objects"
                         + " again, or delete them")

@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -106,7 +108,7 @@ public final class RestoreCheck {
         engine.alarmBook().clear(subject(target));
     }
 
-    private static String subject(String target) {
-        return "restore from target " + target;
+    private static AlarmSubject subject(String target) {
+        return AlarmKind.RESTORE_CHECK.of(target);
     }
 }

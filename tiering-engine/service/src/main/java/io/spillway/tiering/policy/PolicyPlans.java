@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRecords.Timing;
@@ -296,7 +297,7 @@ public final class PolicyPlans implements AutoCloseable {
         }
         if (planned.change().text().isEmpty()) {
             policies.remove(planned.change().policy());
-            engine.alarmBook().clear("policy " + planned.change().policy());
+            engine.alarmBook().clear(AlarmKind.POLICY_FROZEN.of(planned.change().policy()));
             engine.alarmBook().clear(PolicyScheduler.lastRunAlarmSubject(planned.change().policy()));
             engine.alarmBook().clear(PolicyRegistry.targetsAlarmSubject(planned.change().policy()));
             engine.alarmBook().clear(PressureRelief.shortfallAlarmSubject(planned.change().policy()));
@@ -315,7 +316,7 @@ public final class PolicyPlans implements AutoCloseable {
         found.bill().filter(_ -> Duration.between(terms.from(), clock.instant()).toDays() == 0)
                 .ifPresent(bill -> promises.saveForecast(policies.newest(next.policy().name()).orElse(next), bill,
                         terms));
-        engine.alarmBook().clear("policy " + planned.change().policy());
+        engine.alarmBook().clear(AlarmKind.POLICY_FROZEN.of(planned.change().policy()));
         engine.brakes().refresh();
         reconcileProtection();
         policies.updateEvacuationAlarms(engine.alarmBook());

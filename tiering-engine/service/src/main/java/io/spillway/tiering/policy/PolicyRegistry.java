@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 
 import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -413,12 +415,12 @@ public final class PolicyRegistry implements PolicyVersions {
                 () -> alarms.clear(siteAlarmSubject(policy.name())));
     }
 
-    static String targetsAlarmSubject(String policy) {
-        return "targets of policy " + policy;
+    static AlarmSubject targetsAlarmSubject(String policy) {
+        return AlarmKind.POLICY_TARGETS.of(policy);
     }
 
-    static String siteAlarmSubject(String policy) {
-        return "site of policy " + policy;
+    static AlarmSubject siteAlarmSubject(String policy) {
+        return AlarmKind.POLICY_SITE.of(policy);
     }
 
     /** The policies in force that move objects to this target, keep a copy there, or protect to it. */

@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRecords;
@@ -430,8 +432,8 @@ public final class PolicyScheduler implements AutoCloseable {
     }
 
     /** The subject of the alarm about a policy's last run. */
-    static String lastRunAlarmSubject(String policy) {
-        return "policy " + policy + " in its last run";
+    static AlarmSubject lastRunAlarmSubject(String policy) {
+        return AlarmKind.POLICY_RUN.of(policy);
     }
 
     /**

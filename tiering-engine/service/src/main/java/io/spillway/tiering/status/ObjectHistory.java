@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -441,8 +442,8 @@ public final class ObjectHistory {
 
     /** A pair waits for each of its targets. */
     private static boolean concernsTarget(Alarm alarm, Action.Tier action) {
-        return alarm.subject().equals("target " + action.target())
-                || action.targets().stream().anyMatch(target -> alarm.subject().equals("target " + target));
+        return alarm.about().equals(AlarmKind.TARGET.of(action.target()))
+                || action.targets().stream().anyMatch(target -> alarm.about().equals(AlarmKind.TARGET.of(target)));
     }
 
     private static boolean isAlreadyApplied(Candidate candidate, Action wanted) {

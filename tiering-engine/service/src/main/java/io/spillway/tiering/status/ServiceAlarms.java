@@ -8,6 +8,8 @@ import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.text.DataSize;
@@ -37,9 +39,9 @@ public final class ServiceAlarms implements AutoCloseable {
     }
 
     public static synchronized void updateAlarms(ClusterStatus status, AlarmBook alarms) {
-        Map<String, String> standing = alarms.activeAlarms().stream()
-                .collect(Collectors.toMap(Alarm::subject, Alarm::message, (one, _) -> one));
-        BiConsumer<String, String> raiseIfChanged = (subject, message) -> {
+        Map<AlarmSubject, String> standing = alarms.activeAlarms().stream()
+                .collect(Collectors.toMap(Alarm::about, Alarm::message, (one, _) -> one));
+        BiConsumer<AlarmSubject, String> raiseIfChanged = (subject, message) -> {
             if (!message.equals(standing.get(subject))) {
                 alarms.raise(subject, message);
             }
@@ -47,7 +49,7 @@ public final class ServiceAlarms implements AutoCloseable {
         Set<NodeId> silent = status.nodes().stream().filter(NodeReport::isSilent).map(NodeReport::node)
                 .collect(Collectors.toSet());
         for (NodeReport node : status.nodes()) {
-            String subject = "node " + node.node();
+            AlarmSubject subject = AlarmKind.NODE_DOWN.of(node.node());
             if (node.isSilent() && silent.size() >= Math.max(GroupPlanner.GROUP_SIZE, status.nodes().size() - 1)) {
                 raiseIfChanged.accept(subject, "does not answer, and neither does any other node."
                         + " If this node was removed or decommissioned, shut it down; otherwise check the network");
@@ -68,7 +70,7 @@ public final class ServiceAlarms implements AutoCloseable {
             }
         }
         for (NodeReport node : status.nodes()) {
-            String subject = "configuration of node " + node.node();
+            AlarmSubject subject = AlarmKind.NODE_CONFIGURATION.of(node.node());
             String troubles = String.join(". ", node.troubles());
             if (troubles.isEmpty() && standing.containsKey(subject)) {
                 alarms.clear(subject);
@@ -78,7 +80,7 @@ public final class ServiceAlarms implements AutoCloseable {
         }
         standing.keySet().stream().filter(subject -> isGone(subject, status)).forEach(alarms::clear);
         for (VolumeReport volume : status.volumes()) {
-            String subject = "volume " + volume.volume();
+            AlarmSubject subject = AlarmKind.VOLUME.of(volume.volume());
             boolean full = volume.capacityBytes() > 0
                     && volume.freeBytes() < MIN_FREE_FRACTION * volume.capacityBytes();
             boolean bad = (full || volume.score() == 0) && !silent.contains(volume.node())
@@ -98,10 +100,13 @@ public final class ServiceAlarms implements AutoCloseable {
     }
 
     /** Whether an alarm is about a node or volume that was taken out. */
-    private static boolean isGone(String subject, ClusterStatus status) {
-        return subject.matches("(configuration of )?node .*")
-                && status.nodes().stream().noneMatch(node -> subject.endsWith(" " + node.node()))
-                || subject.startsWith("volume ")
-                        && status.volumes().stream().noneMatch(volume -> subject.endsWith(" " + volume.volume()));
+    private static boolean isGone(AlarmSubject subject, ClusterStatus status) {
+        return switch (subject.kind()) {
+            case NODE_DOWN, NODE_CONFIGURATION ->
+                status.nodes().stream().noneMatch(node -> subject.equals(subject.kind().of(node.node())));
+            case VOLUME ->
+                status.volumes().stream().noneMatch(volume -> subject.equals(AlarmKind.VOLUME.of(volume.volume())));
+            default -> false;
+        };
     }
 }

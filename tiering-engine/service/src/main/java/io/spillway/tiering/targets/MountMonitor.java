@@ -7,6 +7,8 @@ import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.provider.TargetProvider;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MountMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MountMonitor.class);
-    private static final String ALARM = "folder targets";
+    private static final AlarmSubject ALARM = AlarmKind.FOLDER_TARGETS.of();
     private static final RowCodec<Long> MISSING_MOUNTS_ROWS = RowLayout.MISSING_MOUNTS.ofNumber();
     private static final RowCodec<Boolean> ACCESS_DENIED_ROWS = RowLayout.DENIED_MOUNTS.of((_,
             text) -> Boolean.valueOf(text),

@@ -32,6 +32,7 @@ import io.spillway.cloud.api.pair.PairedCloudStore;
 import io.spillway.cloud.api.pair.PairedReader;
 import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -520,10 +521,10 @@ public final class OpenTargets implements Targets, AutoCloseable {
 
     /** Raises alarms for key files that are damaged or missing. */
     public void checkKeys(AlarmBook alarms) {
-        keys.damagedFiles().forEach(file -> alarms.raise("encryption key " + file.getFileName(),
+        keys.damagedFiles().forEach(file -> alarms.raise(AlarmKind.ENCRYPTION_KEY.of(file.getFileName()),
                 file + " is damaged, and what is encrypted with it cannot be read; put back a good copy and restart"));
         if (keys.recovery().isEmpty() && anyEncrypted()) {
-            alarms.raise("recovery key",
+            alarms.raise(AlarmKind.RECOVERY_KEY.of(),
                     "its file is missing, so nothing moves to encrypted targets; put back the folder "
                             + SecretFiles.ACCOUNT_KEYS
                             + " of the data directory and restart. Only if it is permanently lost: spillway key"

@@ -7,6 +7,7 @@ import java.util.UUID;
 
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -60,8 +61,8 @@ class ServiceAlarmsTest {
 
     @Test
     void objectsWhoseNamesLookTheSameDoNoHarm() {
-        alarms.raise("object a\nb", "is damaged");
-        alarms.raise("object a\rb", "is damaged");
+        alarms.raise(AlarmKind.OBJECT.of("a\nb"), "is damaged");
+        alarms.raise(AlarmKind.OBJECT.of("a\rb"), "is damaged");
         look(List.of(well(0)));
         assertThat(alarms.activeAlarms()).hasSize(2);
     }

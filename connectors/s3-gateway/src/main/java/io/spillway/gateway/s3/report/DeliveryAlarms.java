@@ -7,6 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
@@ -18,20 +20,21 @@ public final class DeliveryAlarms {
     private static final int MAX_RESULTS_PER_MESSAGE = 50;
 
     private final BucketCatalog buckets;
-    private final BiConsumer<String, String> raise;
-    private final Consumer<String> clearAlarm;
+    private final BiConsumer<AlarmSubject, String> raise;
+    private final Consumer<AlarmSubject> clearAlarm;
     /** One result for each configured report; the empty text is success. */
     private final Map<Report, String> unsentResults = new ConcurrentHashMap<>();
     private final Set<Report> failingReports = ConcurrentHashMap.newKeySet();
 
     /** @param inventory its ID; empty for the access log */
     record Report(ContainerName bucket, String inventory) {
-        private String subject() {
-            return (inventory.isEmpty() ? "access logs" : "inventory " + inventory) + " of bucket " + bucket;
+        private AlarmSubject subject() {
+            return inventory.isEmpty() ? AlarmKind.ACCESS_LOGS.of(bucket) : AlarmKind.INVENTORY.of(inventory, bucket);
         }
     }
 
-    public DeliveryAlarms(BucketCatalog buckets, BiConsumer<String, String> raise, Consumer<String> clearAlarm) {
+    public DeliveryAlarms(BucketCatalog buckets, BiConsumer<AlarmSubject, String> raise,
+            Consumer<AlarmSubject> clearAlarm) {
         this.buckets = buckets;
         this.raise = raise;
         this.clearAlarm = clearAlarm;

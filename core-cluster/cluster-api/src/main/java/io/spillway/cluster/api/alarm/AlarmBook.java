@@ -30,18 +30,18 @@ public final class AlarmBook {
     private static final Logger LOG = LoggerFactory.getLogger(AlarmBook.class);
 
     private final Clock clock;
-    private final Map<String, Alarm> active = new LinkedHashMap<>();
+    private final Map<AlarmSubject, Alarm> active = new LinkedHashMap<>();
     /** The object versions that have alarms, by alarm subject. */
-    private final Map<String, Version> versions = new HashMap<>();
+    private final Map<AlarmSubject, Version> versions = new HashMap<>();
     /** The alarm subjects of versions whose remote bytes failed their checksums. */
-    private final Set<String> corruptInTarget = new HashSet<>();
+    private final Set<AlarmSubject> corruptInTarget = new HashSet<>();
     /** Records when each subject was first seen, for {@link #sinceFirstSeen}. */
-    private final Map<String, Instant> firstSeen = new HashMap<>();
+    private final Map<AlarmSubject, Instant> firstSeen = new HashMap<>();
 
     /** A version of an object that has an alarm. */
     public record Version(ContainerRef container, Generation generation) {
-        private String subject() {
-            return "object " + generation.key() + " version " + generation.version();
+        private AlarmSubject subject() {
+            return AlarmKind.OBJECT.of(generation.key() + " version " + generation.version());
         }
     }
 
@@ -49,14 +49,14 @@ public final class AlarmBook {
         this.clock = clock;
     }
 
-    public synchronized void raise(String subject, String message) {
+    public synchronized void raise(AlarmSubject subject, String message) {
         if (putAlarm(subject, message)) {
             LOG.warn("{}: {}", subject, message);
         }
     }
 
     /** Raises the alarm of a target that does not respond. */
-    public synchronized void raiseUnreachable(String subject, String message) {
+    public synchronized void raiseUnreachable(AlarmSubject subject, String message) {
         raise(subject, message);
         active.computeIfPresent(subject,
                 (_, alarm) -> new Alarm(subject, message, alarm.since(), alarm.times(), true, null));
@@ -66,19 +66,19 @@ public final class AlarmBook {
      * Takes all alarms that the caller derives again at each check, and keeps the start time of each while it lasts.
      */
     public synchronized List<Alarm> sinceFirstSeen(List<Alarm> derived) {
-        firstSeen.keySet().retainAll(derived.stream().map(Alarm::subject).toList());
-        return derived.stream().map(alarm -> new Alarm(alarm.subject(), alarm.message(),
-                firstSeen.computeIfAbsent(alarm.subject(), _ -> alarm.since()), alarm.times())).toList();
+        firstSeen.keySet().retainAll(derived.stream().map(Alarm::about).toList());
+        return derived.stream().map(alarm -> new Alarm(alarm.about(), alarm.message(),
+                firstSeen.computeIfAbsent(alarm.about(), _ -> alarm.since()), alarm.times())).toList();
     }
 
     /** Adds or updates an alarm, and returns whether it is new. */
-    private boolean putAlarm(String subject, String message) {
+    private boolean putAlarm(AlarmSubject subject, String message) {
         Alarm known = active.get(subject);
         active.put(subject, known == null
                 ? new Alarm(subject, message, clock.instant(), 1)
                 : new Alarm(subject, message, known.since(), known.times() + 1));
         if (active.size() > MAX_ALARMS) {
-            String next = chooseSubjectToEvict();
+            AlarmSubject next = chooseSubjectToEvict();
             active.remove(next);
             versions.remove(next);
             corruptInTarget.remove(next);
@@ -90,15 +90,15 @@ public final class AlarmBook {
      * Returns the oldest subject of the largest group of similar alarms, so that one fault in thousands of objects
      * cannot hide another.
      */
-    private String chooseSubjectToEvict() {
-        Map<String, List<String>> alike = new LinkedHashMap<>();
+    private AlarmSubject chooseSubjectToEvict() {
+        Map<String, List<AlarmSubject>> alike = new LinkedHashMap<>();
         active.forEach(
                 (subject, alarm) -> alike.computeIfAbsent(groupingKey(alarm), _ -> new ArrayList<>()).add(subject));
         return alike.values().stream().max(Comparator.comparingInt(List::size)).orElseThrow().getFirst();
     }
 
     private String groupingKey(Alarm alarm) {
-        return versions.containsKey(alarm.subject()) ? alarm.message() : alarm.subject();
+        return versions.containsKey(alarm.about()) ? alarm.message() : alarm.subject();
     }
 
     /** Raises an alarm about the version that an intent is to move. */
@@ -145,7 +145,7 @@ public final class AlarmBook {
         clear(version.subject());
     }
 
-    public synchronized Optional<Alarm> find(String subject) {
+    public synchronized Optional<Alarm> find(AlarmSubject subject) {
         return Optional.ofNullable(active.get(subject));
     }
 
@@ -153,7 +153,7 @@ public final class AlarmBook {
         return List.copyOf(versions.values());
     }
 
-    public synchronized void clear(String subject) {
+    public synchronized void clear(AlarmSubject subject) {
         versions.remove(subject);
         corruptInTarget.remove(subject);
         if (active.remove(subject) != null) {
@@ -172,10 +172,9 @@ public final class AlarmBook {
 
     private static Alarm mergeAlarms(List<Alarm> alike) {
         Alarm first = alike.getFirst();
-        return new Alarm(toSingleLine(first.subject()) + (alike.size() == 1
-                ? ""
-                : " and " + (alike.size() - 1)
-                        + " more"),
+        String others = alike.size() == 1 ? "" : " and " + (alike.size() - 1) + " more";
+        List<String> names = first.about().names().stream().map(name -> toSingleLine(name) + others).toList();
+        return new Alarm(new AlarmSubject(first.kind(), names, first.about().namespace()),
                 toSingleLine(first.message()), first.since(), alike.stream().mapToLong(Alarm::times).sum(),
                 first.unreachable(), first.damagedSource());
     }

@@ -1,6 +1,7 @@
 package io.spillway.cluster.api.alarm;
 
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * An alarm as people read it: effect, remedy, cause.
@@ -22,7 +23,7 @@ public record AlarmNotice(Alarm alarm, Severity severity, String effect, String 
     }
 
     public static AlarmNotice of(Alarm alarm) {
-        return AlarmKind.explain(alarm);
+        return alarm.kind().explain(alarm);
     }
 
     public AlarmNotice withSeverityAndEffect(Severity measured, String measuredEffect) {
@@ -34,8 +35,9 @@ public record AlarmNotice(Alarm alarm, Severity severity, String effect, String 
      * themselves.
      */
     public String cause() {
-        return alarm.subject().matches("objects (of|moved) .*")
-                ? alarm.message()
-                : alarm.subject() + ": " + alarm.message();
+        return Set.of(AlarmKind.ORPHANED_OBJECTS, AlarmKind.FOREIGN_OBJECTS, AlarmKind.OBJECTS_MOVED_AGAIN)
+                .contains(alarm.kind())
+                        ? alarm.message()
+                        : alarm.subject() + ": " + alarm.message();
     }
 }

@@ -1,10 +1,11 @@
 package io.spillway.cluster.api.view;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.account.AccountUsage;
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
@@ -69,11 +70,8 @@ public interface ClusterView {
      * @param tolerance empty on a single volume, while no object has chunk files, and until repair has counted
      */
     public record ClusterStatus(ClusterId cluster, StoragePolicyName defaultStoragePolicy, List<AccountUsage> accounts,
-            List<VolumeReport> volumes, List<NodeReport> nodes, boolean writable, List<DamageReport> damages,
+            List<VolumeReport> volumes, List<NodeReport> nodes, boolean writable, List<Alarm> damages,
             Optional<FaultTolerance> tolerance) {
-        /** The subject of the alarm that the root group has no quorum. */
-        public static final String QUORUM = "cluster quorum";
-
         public ClusterStatus {
             accounts = List.copyOf(accounts);
             volumes = List.copyOf(volumes);
@@ -83,12 +81,9 @@ public interface ClusterView {
 
         /** Whether the root group has no quorum while a member is copying the metadata, and so does not vote. */
         public boolean lacksQuorumDuringCopy() {
-            return damages.stream().anyMatch(damage -> damage.subject().equals(QUORUM));
+            return damages.stream().anyMatch(damage -> damage.kind() == AlarmKind.CLUSTER_QUORUM);
         }
     }
-
-    /** What is damaged, such as {@code bucket photos}, since when that is known, and how often it was met. */
-    public record DamageReport(String subject, String message, Instant since, long times) {}
 
     /**
      * One version of an object and where its bytes are.

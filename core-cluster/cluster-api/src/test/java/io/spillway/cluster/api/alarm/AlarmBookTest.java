@@ -22,12 +22,12 @@ class AlarmBookTest {
 
     @Test
     void objectsWithTheSameTroubleAreToldOfTogether() {
-        alarms.raise("target cold", "is away");
+        alarms.raise(AlarmKind.TARGET.of("cold"), "is away");
         for (int i = 1; i < 6; i++) {
             alarms.raise(version(i), "its pack is missing");
         }
         alarms.raise(version(9), "its volume is lost");
-        alarms.raise("target warm", "is away");
+        alarms.raise(AlarmKind.TARGET.of("warm"), "is away");
 
         assertThat(alarms.activeAlarms()).extracting(Alarm::subject).containsExactly("target cold",
                 "object k1 version " + "%032x".formatted(1) + " and 4 more",
@@ -41,7 +41,7 @@ class AlarmBookTest {
 
     @Test
     void manyObjectsWithOneTroubleHideNoOther() {
-        alarms.raise("target cold", "is away");
+        alarms.raise(AlarmKind.TARGET.of("cold"), "is away");
         alarms.raise(version(0), "its bytes are damaged, and there are no others");
         for (int i = 1; i < 2 * AlarmBook.MAX_ALARMS; i++) {
             alarms.raise(version(i), "its pack is missing");
@@ -53,8 +53,8 @@ class AlarmBookTest {
     @Test
     void aDerivedAlarmKeepsItsStartUntilItEnds() {
         var derived = new AlarmBook(Clock.systemUTC());
-        var first = List.of(new Alarm("recovery key", "There is none", Instant.ofEpochSecond(1), 1));
-        var later = List.of(new Alarm("recovery key", "There is none", Instant.ofEpochSecond(2), 1));
+        var first = List.of(new Alarm(AlarmKind.RECOVERY_KEY.of(), "There is none", Instant.ofEpochSecond(1), 1));
+        var later = List.of(new Alarm(AlarmKind.RECOVERY_KEY.of(), "There is none", Instant.ofEpochSecond(2), 1));
         assertThat(derived.sinceFirstSeen(first)).isEqualTo(first);
         assertThat(derived.sinceFirstSeen(later)).isEqualTo(first);
         assertThat(derived.sinceFirstSeen(List.of())).isEmpty();

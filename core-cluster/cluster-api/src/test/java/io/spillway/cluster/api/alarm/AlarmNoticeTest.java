@@ -1,9 +1,14 @@
 package io.spillway.cluster.api.alarm;
 
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 
+import io.spillway.cluster.api.name.NamespaceName;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,26 +16,38 @@ class AlarmNoticeTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|',
             textBlock = """
-                    site b                              | critical | /sites               | replication with site b is behind
-                    site b, late objects, namespace lab | critical | /sites               | site b, namespace lab is behind
-                    site b, buckets, namespace lab      | critical | /sites               | do not reach site b, namespace lab
-                    site b, settings, namespace lab     | warning  | /sites               | settings differ from site b, namespace lab
-                    site of policy p                    | warning  | /policies            | policy p replicates nothing
-                    object lock of bucket b in target t | warning  | /targets             | not locked in target t
-                    object $9.mov version 1 and 2 more  | critical | /targets             | object $9.mov version 1 and 2 more
-                    objects of nobody in target t       | warning  | /targets             | orphaned objects
-                    objects without a copy              | critical | /nodes               | objects are lost
-                    inventory all of bucket abc         | warning  | /objects/abc/settings | cannot be delivered
-                    webhook w, missed events            | warning  | /settings/webhooks   | permanently missed events
-                    locks of protected bucket b in target t | warning | /protection/b     | not locked in target t
-                    restored copies in target t         | warning  | /targets             | are billed
-                    something new                       | warning  | /alerts              | something new needs attention
+                    SITE              | b      | default | site b                              | /sites        | with site b is behind
+                    SITE_LATE_OBJECTS | b      | lab     | site b, late objects, namespace lab | /sites        | site b, namespace lab is behind
+                    OBJECT            | $9.mov | default | object $9.mov                       | /targets      | object $9.mov: a copy
+                    INVENTORY         | all;b  | default | inventory all of bucket b           | /objects/b/settings | cannot be delivered
+                    CHANGE_WAVE       | b      | default | changes in bucket b                 | /protection/b | bucket b had an unusual wave
+                    OBJECT_LOCK       | b;t    | default | object lock of bucket b in target t | /targets      | not locked in target t
                     """)
-    void similarSubjectsAreToldApart(String subject, String severity, String link, String effect) {
-        AlarmNotice notice = AlarmNotice.of(new Alarm(subject, "why", Instant.EPOCH, 1));
-        assertThat(notice.severity()).hasToString(severity);
+    void namesFillTheSubjectTheLinkAndTheEffect(AlarmKind kind, String names, String namespace, String subject,
+            String link, String effect) {
+        AlarmNotice notice = notice(
+                new AlarmSubject(kind, List.of(names.split(";")), "").in(new NamespaceName(namespace)));
+        assertThat(notice.alarm().subject()).isEqualTo(subject);
         assertThat(notice.link()).isEqualTo(link);
         assertThat(notice.effect()).contains(effect);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyKindUsesOnlyTheNamesOfItsSubject(AlarmKind kind) {
+        int count = (int) kind.subjectTemplate().chars().filter(letter -> letter == '$').count();
+        AlarmNotice notice = notice(new AlarmSubject(kind, Collections.nCopies(count, "x"), ""));
+        assertThat(notice.effect() + notice.link() + notice.remedy()).doesNotContain("$");
         assertThat(notice.cause()).endsWith("why").doesNotContain("nobody");
+    }
+
+    @Test
+    void aNameCannotChangeTheKind() {
+        assertThat(notice(AlarmKind.OBJECT.of("lock of bucket b in target t")).severity())
+                .isEqualTo(AlarmNotice.Severity.CRITICAL);
+    }
+
+    private static AlarmNotice notice(AlarmSubject subject) {
+        return AlarmNotice.of(new Alarm(subject, "why", Instant.EPOCH, 1));
     }
 }

@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.text.Plural;
@@ -142,11 +144,12 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                     Plural.count(shredded, "object")
                             + " of shredded accounts can no longer be read. They stay there until they are deleted");
         }
-        Set<String> subjects = Set.of("target " + from, "target " + to, "room in target " + to,
-                "restores in target " + from, "objects missing in target " + from, "objects altered in target " + from,
-                "objects archived in target " + from);
+        Set<AlarmSubject> subjects = Set.of(AlarmKind.TARGET.of(from), AlarmKind.TARGET.of(to),
+                AlarmKind.TARGET_FULL.of(to),
+                AlarmKind.ARCHIVE_RESTORES.of(from), AlarmKind.OBJECTS_MISSING.of(from),
+                AlarmKind.OBJECTS_ALTERED.of(from), AlarmKind.OBJECTS_ARCHIVED.of(from));
         engine.alarms().stream()
-                .filter(alarm -> subjects.contains(alarm.subject()) || from.equals(alarm.damagedSource()))
+                .filter(alarm -> subjects.contains(alarm.about()) || from.equals(alarm.damagedSource()))
                 .limit(MAX_REASONS).forEach(alarm -> waits.add(alarm.subject() + ": " + alarm.message()));
         for (String name : List.of(from, to)) {
             // It becomes an alarm only after a minute.
