@@ -51,6 +51,8 @@ final class ReleaseProgram {
     static final String PROTECTED = "protected";
     /** The file that holds the moment between the two writes of that key. */
     static final String MOMENT = "moment";
+    /** A bucket whose objects an offload has written straight to the target {@link #ENCRYPTED}. */
+    static final String OFFLOADED = "offloaded";
     static final String OPEN_UPLOAD = "open-upload";
     /** Targets are named through it, so that a fixture holds no path of the machine that made it, and opens anywhere. */
     static final String HERE = "/proc/self/cwd/";
@@ -159,6 +161,9 @@ final class ReleaseProgram {
         if (release.format >= 25) {
             useLevel25(s3);
         }
+        if (release.format >= 26) {
+            useLevel26(s3);
+        }
         report();
     }
 
@@ -263,6 +268,30 @@ final class ReleaseProgram {
                 && Instant.parse(status.get("recoveryPoint").asText()).isAfter(written));
         command("bucket protection", "data", PROTECTED);
         objects.addAll(StoredObjects.of(s3, PROTECTED));
+    }
+
+    private void useLevel26(S3Client s3) throws Exception {
+        Files.writeString(folder.resolve("offload.yaml"), """
+                apiVersion: spillway/v1
+                policy: offload
+                applies: { account: default, containers: [%s] }
+                rules:
+                  - { name: all, when: object.size > 0, then: { tier: %s } }
+                """.formatted(OFFLOADED, ENCRYPTED));
+        execute("policy apply", "offload.yaml", "--yes", "--data", "data");
+        // The job stores the share's real path, so that must not lie in the folder of this run.
+        Path share = Files.createTempDirectory("share");
+        try {
+            Files.write(share.resolve("small"), bytes(100, 1));
+            Files.write(share.resolve("large"), bytes(600_000, 2));
+            command("bucket offload", "data", share.toString(), OFFLOADED, "--yes", "--wait");
+        } finally {
+            Release.run(folder, "rm", "-r", share.toString());
+        }
+        command("bucket source list", "data");
+        command("job list", "data", "--kind", "offload");
+        command("backup create", "data", "--to", ENCRYPTED);
+        objects.addAll(StoredObjects.of(s3, OFFLOADED));
     }
 
     private void awaitProtection(String what, Predicate<JsonNode> condition) throws IOException {

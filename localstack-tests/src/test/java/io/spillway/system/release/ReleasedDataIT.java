@@ -76,6 +76,17 @@ class ReleasedDataIT {
             assertProtectedBucket(release, appliance);
             assertThat(ask("data", "job", "list", "--kind", "rollback").toString()).contains(ReleaseProgram.PROTECTED);
         }
+        if (release.format >= 26) {
+            assertOffloadedShare(release, appliance, "data");
+        }
+    }
+
+    private void assertOffloadedShare(Release release, RunningAppliance appliance, String data) throws IOException {
+        assertThat(ask(data, "bucket", "source", "list").at("/0/last/state").asText()).isEqualTo("done");
+        try (S3Client s3 = client(appliance, "data")) {
+            assertThat(StoredObjects.of(s3, ReleaseProgram.OFFLOADED))
+                    .isEqualTo(recorded(release, ReleaseProgram.OFFLOADED));
+        }
     }
 
     private void assertEnteredPrices(String data) throws IOException {
@@ -201,6 +212,9 @@ class ReleasedDataIT {
                     assertProtectedBucket(release, appliance);
                     assertHistoryRollsBack(s3, "restored");
                 }
+            }
+            if (release.format >= 26 && target.equals(ReleaseProgram.ENCRYPTED)) {
+                assertOffloadedShare(release, appliance, "restored");
             }
         }
     }
