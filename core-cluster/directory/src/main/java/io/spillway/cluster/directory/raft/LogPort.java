@@ -122,7 +122,9 @@ final class LogPort {
             throw new IOException("member " + envelope.getReplyId().toStringUtf8() + " does not run on this node");
         }
         try {
-            Object reply = method.invoke(member.server(), request);
+            Object reply = request instanceof AppendEntriesRequestProto entries
+                    ? member.append(entries)
+                    : method.invoke(member.server(), request);
             if (request instanceof RequestVoteRequestProto) {
                 member.syncVote();
             }

@@ -8,15 +8,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.logging.Level;
 
 import io.spillway.cluster.api.file.FileTrees;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
@@ -47,6 +53,8 @@ final class RaftMember implements AutoCloseable {
 
     private final RaftServer server;
     private final LogStateMachine machine;
+    private final Lock appendLock = new ReentrantLock();
+    private final AtomicLong heardCommit = new AtomicLong(-1);
 
     private RaftMember(Membership membership, LogFolder folder, RaftServer server,
             LogStateMachine machine) {
@@ -165,8 +173,12 @@ final class RaftMember implements AutoCloseable {
                 properties.set("raft.server.staging.timeout", "30s");
                 // There are no snapshot files to send: a member that is far behind copies the directory's files.
                 properties.set("raft.server.log.appender.install.snapshot.enabled", "false");
-                // Without backoff, a leader burns a core on a member that is offline.
-                properties.set("raft.server.log.appender.retry.policy", "1ms,10,500ms,100000000");
+                // Ratis 3.3 would queue a follower's appends in one chain of futures. One failure then fails all later
+                // appends, and a repeated request is acknowledged without the entries that it adds.
+                RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
+                // Without backoff, a leader burns a core on a member that is offline. The pause stays below the
+                // heartbeat interval of 300 ms, or else a heartbeat would displace the entries after each refusal.
+                properties.set("raft.server.log.appender.retry.policy", "1ms,10,150ms,2000000000");
                 properties.set("raft.server.read.option", "LINEARIZABLE");
                 properties.set("raft.server.read.leader.lease.enabled", "true");
             }
@@ -181,6 +193,30 @@ final class RaftMember implements AutoCloseable {
             return LogPort.outboundOnly(member);
         }
         return new Parameters();
+    }
+
+    /**
+     * Passes a leader's request to Ratis. After a pause, requests from several connections arrive at once, and Ratis
+     * checks and appends their entries without one lock around both steps. Heartbeats do not wait for it.
+     */
+    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+        request.getCommitInfosList().stream()
+                .filter(commit -> commit.getServer().getId().equals(request.getServerRequest().getRequestorId()))
+                .forEach(commit -> heardCommit.accumulateAndGet(commit.getCommitIndex(), Math::max));
+        if (request.getEntriesCount() == 0) {
+            return server.appendEntriesAsync(request);
+        }
+        appendLock.lock();
+        try {
+            return server.appendEntriesAsync(request);
+        } finally {
+            appendLock.unlock();
+        }
+    }
+
+    /** Returns the highest commit index that leaders have named since the last call, or -1 if none has called. */
+    long takeHeardCommit() {
+        return heardCommit.getAndSet(-1);
     }
 
     /**

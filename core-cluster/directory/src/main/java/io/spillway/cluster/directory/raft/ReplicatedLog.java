@@ -69,6 +69,7 @@ public final class ReplicatedLog implements AutoCloseable {
     private final Runnable fallenBehind;
     private final CoalescedRead<RaftClientReply> readIndex = new CoalescedRead<>(this::requestReadIndex);
     private final SilentPeers silent = new SilentPeers();
+    private final StallWatch stall = new StallWatch();
     volatile RaftMember member;
     private long reopenedAt = System.nanoTime();
     private boolean closed;
@@ -163,7 +164,8 @@ public final class ReplicatedLog implements AutoCloseable {
                     last.close();
                     RaftMember _ = reopen(last, fault);
                 } else {
-                    silent.check(last);
+                    remedyStall(last);
+                    silent.check(member);
                 }
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
@@ -172,6 +174,22 @@ public final class ReplicatedLog implements AutoCloseable {
                 LOG.debug("the directory's log stays stopped, and is tried again", e);
             }
         }
+    }
+
+    private void remedyStall(RaftMember running) throws IOException, ProposalOutcomeUnknown, InterruptedException {
+        switch (running.hasLeft() ? StallWatch.Remedy.NONE : stall.check(running)) {
+            case NONE -> {
+            }
+            case HAND_OVER -> handOver(_ -> true);
+            case REOPEN -> {
+                RaftMember _ = reopen(running, new IllegalStateException("it took none of the leader's entries"));
+            }
+        }
+    }
+
+    /** Whether this member of a group has stopped, or has for seconds not written or applied entries that wait. */
+    public boolean isStalled() {
+        return membership instanceof Membership.Member && (stall.isStalled() || member.stopCause() != null);
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.spillway.cluster.api.FreePorts;
@@ -20,8 +21,17 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.directory.raft.Membership.Member;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.link.NodeCertificates;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +44,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @Tag("slow")
 class GroupOfLogsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final long LATER_TERM = 100;
     private static final String HOST = "127.0.0.1";
 
     @TempDir
@@ -278,6 +289,82 @@ class GroupOfLogsTest {
             follower.log.awaitCurrent(PATIENCE);
             assertThat(follower.files.operations()).endsWith("meanwhile");
         }
+    }
+
+    /** Returns a follower whose leader has stopped, so that the test can take the leader's place. */
+    private RaftMember orphan() throws Exception {
+        Node first = founder();
+        Node second = join("b", first);
+        first.write("last");
+        second.log.awaitCurrent(PATIENCE);
+        first.log.close();
+        first.log = null;
+        return second.log.member;
+    }
+
+    private static AppendEntriesRequestProto entriesAfter(TermIndex previous, int count, long entryTerm) {
+        var request = AppendEntriesRequestProto.newBuilder().setLeaderTerm(LATER_TERM)
+                .setPreviousLog(previous.toProto())
+                .setServerRequest(RaftRpcRequestProto.newBuilder().setRequestorId(ByteString.copyFromUtf8("a"))
+                        .setReplyId(ByteString.copyFromUtf8("b"))
+                        .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(LogFolder.GROUP.toByteString())));
+        for (int i = 1; i <= count; i++) {
+            request.addEntries(LogEntryProto.newBuilder().setTerm(entryTerm).setIndex(previous.getIndex() + i)
+                    .setMetadataEntry(MetadataProto.getDefaultInstance()));
+        }
+        return request.build();
+    }
+
+    @Test
+    void aRefusedAppendDoesNotFailTheNext() throws Exception {
+        RaftMember follower = orphan();
+        TermIndex last = follower.division().getRaftLog().getLastEntryTermIndex();
+        assertThat(follower.append(entriesAfter(last, 1, last.getTerm() - 1))).failsWithin(PATIENCE)
+                .withThrowableThat().withMessageContaining("larger than the new entry's term");
+
+        assertThat(follower.append(entriesAfter(last, 1, LATER_TERM)).get().getMatchIndex())
+                .isEqualTo(last.getIndex() + 1);
+    }
+
+    /** A leader never lowers its record of what a follower has, so it would go on sending entries after the gap. */
+    @Test
+    void aFollowerAcknowledgesOnlyEntriesThatItHas() throws Exception {
+        RaftMember follower = orphan();
+        var log = (RaftLogBase) follower.division().getRaftLog();
+        TermIndex last = log.getLastEntryTermIndex();
+        CompletableFuture<AppendEntriesReplyProto> repeated;
+        // The lock keeps the first request from ending before the leader repeats it with more entries.
+        try (var _ = log.writeLock()) {
+            var _ = follower.append(entriesAfter(last, 2, LATER_TERM));
+            repeated = follower.append(entriesAfter(last, 5, LATER_TERM));
+        }
+
+        assertThat(repeated.get().getMatchIndex()).isEqualTo(last.getIndex() + 5).isEqualTo(log.getFlushIndex());
+    }
+
+    @Test
+    void aFollowerWhoseLogTakesNoEntriesOpensItAgain() throws Exception {
+        Node first = founder();
+        join("b", first);
+        Node stuck = join("c", first);
+        // Ratis goes on answering the leader, and fails each append.
+        stuck.log.member.division().getRaftLog().close();
+        leader().write("meanwhile");
+
+        await("the follower to catch up", () -> stuck.files.operations().contains("meanwhile"));
+    }
+
+    @Test
+    void aMemberThatAppliesNothingIsStalledUntilItGoesOn() throws Exception {
+        Node first = founder();
+        join("b", first);
+        Node stuck = join("c", first);
+        synchronized (stuck.files) {
+            first.write("meanwhile");
+            await("the stall", stuck.log::isStalled);
+            assertThat(first.log.isStalled()).isFalse();
+        }
+        await("the end of the stall", () -> !stuck.log.isStalled());
     }
 
     @Test
