@@ -120,6 +120,9 @@ public class OverviewPage {
             Optional<Instant> oldest = status.targets().stream().map(StatusAnswer.Target::lastBackup)
                     .filter(Objects::nonNull).min(Comparator.naturalOrder());
             boolean all = status.targets().stream().allMatch(target -> target.lastBackup() != null);
+            if (!all && status.counted() == null) {
+                return "The backups in the targets are still being counted.";
+            }
             return all && oldest.isPresent()
                     ? "Last metadata backup to all targets: " + Words.formatTime(oldest.get()) + "."
                     : "A target has no metadata backup yet. Next backup: " + status.targets().stream()

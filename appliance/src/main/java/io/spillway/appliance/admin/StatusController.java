@@ -83,10 +83,13 @@ public class StatusController {
     @Get
     @Needs(Role.VIEWER)
     StatusAnswer status() throws ObjectStoreException {
+        Optional<TierStatistics.Count> count = tierStatistics.latestOrFirst();
         ClusterStatus status = view.status();
-        Optional<TierStatistics.Count> count = tierStatistics.latest();
         Map<String, Moves> today = moveCounters.todayInCluster();
         List<AlarmNotice> alarms = new ActiveAlarms(engine, targets, keys, clock).list(status, count);
+        List<AlarmNotice> shown = alarms.isEmpty()
+                ? engine.alarmCollector().unlessRootLeader().stream().map(AlarmNotice::of).toList()
+                : alarms;
         long lost = count.map(counted -> counted.lostBytesByNamespace().getOrDefault(RequestNamespace.current(), 0L))
                 .orElse(0L);
         long away = count.stream().flatMap(counted -> counted.targets().entrySet().stream())
@@ -118,9 +121,7 @@ public class StatusController {
                         .map(now -> new RedundancyAnswer(now.volumes(), now.nodes(), now.objectBytes(),
                                 now.storedBytes(), now.degraded(), now.misplaced()))
                         .orElse(null),
-                alarms.stream()
-                        .map(StatusController::toWarning)
-                        .toList(),
+                shown.stream().map(StatusController::toWarning).toList(),
                 policies.paused().stream().map(paused -> new StatusAnswer.Paused(paused.what(), paused.since()))
                         .toList(),
                 namespaces.all().isEmpty() ? null : RequestNamespace.current().value(),

@@ -41,6 +41,7 @@ final class NotificationFactory {
             TargetAdministration targets, AccountKeys keys, TierStatistics census, Clock clock,
             ShutdownStack shutdown) {
         var active = new ActiveAlarms(engine, targets, keys, clock);
+        engine.alarmCollector().setDerivedAlarms(() -> active.ofThisNode(view.get()));
         var source = new ClusterAlarms(membership, identity, () -> admin.get().address(), view::get, active, census,
                 clock);
         var alerts = new Alerts(channels, membership.cluster().directory().stateStore(), source,

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param swift the URL at which Swift clients log in; null while Swift is off
  * @param bytesHere of objects that are here, whether or not a target has them too
- * @param counted when the objects of the targets were counted; null while the first count takes long
+ * @param counted when the objects of the targets were counted; null while the first count takes long. Until then,
+ *     {@code bytesHere} and the targets' objects, bytes and queues are not known, nor is a missing last backup
  * @param recalling objects on their way back
  * @param recalledToday objects that came back
  * @param redundancy null on a single volume, while no object has chunk files, and until repair has counted

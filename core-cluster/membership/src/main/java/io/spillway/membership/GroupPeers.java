@@ -1,5 +1,9 @@
 package io.spillway.membership;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.Objects;
+import java.util.Set;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -42,6 +46,12 @@ record GroupPeers(ClusterMembership membership) implements Peers {
     }
 
     @Override
+    public Set<Integer> allGroups() {
+        return groups().map().groups().stream().filter(group -> !group.forming()).map(GroupMap.Group::id)
+                .collect(Collectors.toSet());
+    }
+
+    @Override
     public boolean leadsAll() {
         return groups().leadsAll();
     }
@@ -74,6 +84,20 @@ record GroupPeers(ClusterMembership membership) implements Peers {
             @Override
             public <T> List<T> atOthers(Duration timeout, Call<S, T> call) {
                 return membership.routes().callPeers(groups().workers(), node -> call.on(client(node, timeout)));
+            }
+
+            @Override
+            public <T> Answers<T> askAll(Duration timeout, Call<S, T> call) {
+                var answers = new Answers<T>(new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+                List<NodeId> _ = membership.routes().callPeers(membership.routes().otherNodes(), node -> {
+                    try {
+                        answers.given().put(node, call.on(client(node, timeout)));
+                    } catch (IOException | UncheckedIOException e) {
+                        answers.failures().put(node, String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+                    }
+                    return node;
+                });
+                return answers;
             }
 
             private S client(NodeId node, Duration timeout) {

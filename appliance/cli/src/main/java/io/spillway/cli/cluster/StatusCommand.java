@@ -118,9 +118,11 @@ public final class StatusCommand extends ClientCommand {
         long old = status.accounts().stream().mapToLong(Account::noncurrent).sum();
         long objects = status.accounts().stream().mapToLong(Account::objects).sum() - old;
         long bytes = status.accounts().stream().mapToLong(Account::bytes).sum();
-        StringBuilder text = new StringBuilder("%s with %s, of which %s are here%n".formatted(
+        StringBuilder text = new StringBuilder("%s with %s%s%n".formatted(
                 count(objects, "object") + (old == 0 ? "" : " and " + count(old, "old version")),
-                new DataSize(bytes), new DataSize(status.bytesHere())));
+                new DataSize(bytes), status.counted() == null && !status.targets().isEmpty()
+                        ? ""
+                        : ", of which " + new DataSize(status.bytesHere()) + " are here"));
         if (status.redundancy() != null) {
             status.redundancy().summary().forEach(line -> text.append(line).append('\n'));
         }
@@ -145,16 +147,17 @@ public final class StatusCommand extends ClientCommand {
         if (status.targets().isEmpty()) {
             return "no targets yet; add one with: spillway target add\n";
         }
+        boolean counted = status.counted() != null;
         TextTable table = new TextTable("TARGET", "OBJECTS", "BYTES", "MOVED TODAY", "WAITING", "STATE");
         for (Target target : status.targets()) {
-            table.add(target.target(), target.objects(), new DataSize(target.bytes()),
-                    target.movedToday() + " (" + new DataSize(target.bytesToday()) + ")", target.waiting(),
+            table.add(target.target(), counted ? target.objects() : "?", counted ? new DataSize(target.bytes()) : "?",
+                    target.movedToday() + " (" + new DataSize(target.bytesToday()) + ")", counted ? target.waiting() : "?",
                     target.state());
         }
         TextTable backups = new TextTable("TARGET", "OWNER", "LAST BACKUP", "NEXT BACKUP");
         for (Target target : status.targets()) {
             backups.add(target.target(), target.owner(),
-                    target.lastBackup() == null ? "none yet" : TIME_FORMAT.format(target.lastBackup()),
+                    target.lastBackup() != null ? TIME_FORMAT.format(target.lastBackup()) : counted ? "none yet" : "?",
                     target.state().equals("read only") ? "not from here" : TIME_FORMAT.format(target.nextBackup()));
         }
         StringBuilder text = new StringBuilder(table.toString());
@@ -165,8 +168,8 @@ public final class StatusCommand extends ClientCommand {
                         TIME_FORMAT.format(target.lastRestoreCheck()))));
             }
         }
-        if (status.counted() == null) {
-            text.append("the objects in targets are still being counted\n");
+        if (!counted) {
+ text.append("the objects in targets are still being counted\n");
         }
         for (Target target : status.targets()) {
             if (target.waiting() > 0) {

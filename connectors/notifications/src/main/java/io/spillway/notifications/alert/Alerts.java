@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
 public final class Alerts {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(Alerts.class);
-    private static final Duration MIN_GAP = Duration.ofMinutes(1);
+    /** An alarm that just misses one message still goes out within a minute. */
+    private static final Duration MIN_GAP = Duration.ofSeconds(30);
+    private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
-    /** Keeps a channel's state within one log entry. */
-    private static final int MAX_REPORTED = 100;
     private static final String UNREADABLE = "the master key does not open this channel; add it again";
 
     private final ChannelStore channels;
@@ -153,22 +153,22 @@ public final class Alerts {
         }
 
         private void sendChanges(AlertChannel channel) {
+            log.markEased(channel.name(), causes::isEased);
             DeliveryLog.Entry sent = log.of(channel.name());
-            List<AlarmNotice> raised = causes.raised(sent.reported()).stream()
-                    .limit(MAX_REPORTED - (long) sent.reported().size()).toList();
+            List<AlarmNotice> raised = causes.raised(sent);
             List<String> resolved = causes.resolved(sent.reported());
             if (raised.isEmpty() && resolved.isEmpty() || sent.deliveries().stream()
-                    .anyMatch(last -> Math.abs(clock.millis() - last.epochMillis()) < MIN_GAP.toMillis())) {
+                    .anyMatch(last -> Math.abs(clock.millis() - last.epochMillis()) < (last.error().isEmpty() ? MIN_GAP : RETRY_AFTER).toMillis())) {
                 return;
             }
             String error = deliver(channel, AlertMessage.of(source.origin(), source.dashboard(), raised, resolved),
-                    raised.stream().map(Causes::causeNameOf).toList(), resolved);
+                    raised, resolved);
             if (!error.isEmpty()) {
                 LOG.warn("Delivery to {} failed: {}", channel, error);
             }
         }
 
-        String deliver(AlertChannel channel, AlertMessage message, List<String> raised, List<String> resolved) {
+        String deliver(AlertChannel channel, AlertMessage message, List<AlarmNotice> raised, List<String> resolved) {
             String error;
             boolean accepted = false;
             try {

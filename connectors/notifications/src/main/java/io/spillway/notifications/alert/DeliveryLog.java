@@ -1,5 +1,8 @@
 package io.spillway.notifications.alert;
 
+import io.spillway.cluster.api.alarm.AlarmNotice;
+import java.util.function.Predicate;
+import java.util.Objects;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,8 +28,18 @@ public final class DeliveryLog {
     /** One attempt. The error is empty after a success. */
     public record Delivery(long epochMillis, String subject, String error) {}
 
-    /** The causes that were reported and not yet resolved, and the attempts, newest first. */
-    record Entry(Set<String> reported, List<Delivery> deliveries) {}
+    /**
+     * What a channel has been sent.
+     *
+     * @param reported the causes that were reported and not yet resolved
+     * @param critical those of them that were reported as critical, and still are; earlier releases store none
+     * @param deliveries the attempts, newest first
+     */
+    record Entry(Set<String> reported, Set<String> critical, List<Delivery> deliveries) {
+        Entry {
+            critical = Objects.requireNonNullElse(critical, Set.of());
+        }
+    }
 
     DeliveryLog(StateStore stateStore) {
         this.stateStore = stateStore;
@@ -35,16 +48,32 @@ public final class DeliveryLog {
     Entry of(String channel) {
         return Optional.ofNullable(unsaved.get(channel))
                 .or(() -> ROWS.in(stateStore).find(channel))
-                .orElseGet(() -> new Entry(Set.of(), List.of()));
+                .orElseGet(() -> new Entry(Set.of(), Set.of(), List.of()));
     }
 
-    synchronized void add(String channel, Delivery delivery, List<String> raised, List<String> resolved) {
+    synchronized void add(String channel, Delivery delivery, List<AlarmNotice> raised, List<String> resolved) {
         Entry before = of(channel);
         Set<String> reported = new TreeSet<>(before.reported());
-        reported.addAll(raised);
+        Set<String> critical = new TreeSet<>(before.critical());
+        for (AlarmNotice notice : raised) {
+            reported.add(Causes.causeNameOf(notice));
+            if (notice.severity() == AlarmNotice.Severity.CRITICAL) {
+                critical.add(Causes.causeNameOf(notice));
+            }
+        }
         resolved.forEach(reported::remove);
-        unsaved.put(channel, new Entry(reported,
+        critical.retainAll(reported);
+        unsaved.put(channel, new Entry(reported, critical,
                 Stream.concat(Stream.of(delivery), before.deliveries().stream()).limit(MAX_DELIVERIES).toList()));
+    }
+
+    /** Records that these causes are only warnings now, so that their next rise is sent. */
+    synchronized void markEased(String channel, Predicate<String> isEased) {
+        Entry before = of(channel);
+        Set<String> critical = new TreeSet<>(before.critical());
+        if (critical.removeIf(isEased)) {
+            unsaved.put(channel, new Entry(before.reported(), critical, before.deliveries()));
+        }
     }
 
     synchronized void flush() {

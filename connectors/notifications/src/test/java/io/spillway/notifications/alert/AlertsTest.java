@@ -1,5 +1,7 @@
 package io.spillway.notifications.alert;
 
+import java.util.stream.IntStream;
+import java.util.ArrayList;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -102,6 +104,34 @@ class AlertsTest implements Alerts.Source {
     }
 
     @Test
+    void anAlarmIsSentAgainEachTimeItBecomesCritical() throws Exception {
+        AlarmNotice warning = AlarmNotice.of(new Alarm(AlarmKind.TARGET.of("near"), "is away", now, 1));
+        AlarmNotice critical = warning.withSeverityAndEffect(AlarmNotice.Severity.CRITICAL, "objects cannot be read");
+        pass(40, List.of(warning));
+        pass(60, List.of(critical));
+        assertThat(received).hasSize(2).last().asString().contains("objects cannot be read (critical)");
+
+        restart();
+        pass(600, List.of(critical));
+        pass(600, List.of(warning));
+        pass(20, List.of(critical));
+        pass(60, List.of(warning));
+        assertThat(received).as("a restart, an improvement and a brief rise are not sent").hasSize(2);
+        restart();
+        pass(60, List.of(critical));
+        assertThat(received).hasSize(3);
+    }
+
+    @Test
+    void aFloodOfOneKindHidesNoOtherAlarm() throws Exception {
+        List<AlarmSubject> subjects = new ArrayList<>(IntStream.range(0, 150).mapToObj(AlarmKind.CHANGE_WAVE::of).toList());
+        pass(60, subjects.toArray(AlarmSubject[]::new));
+        subjects.add(AlarmKind.NODE_DOWN.of("a"));
+        pass(60, subjects.toArray(AlarmSubject[]::new));
+        assertThat(received).hasSize(2).last().asString().contains("ALARM node a");
+    }
+
+    @Test
     void aBriefAlarmIsNotSent() throws Exception {
         pass(20, AlarmKind.NODE_DOWN.of("a"));
         pass(3600);
@@ -157,8 +187,12 @@ class AlertsTest implements Alerts.Source {
     }
 
     private void pass(int seconds, AlarmSubject... subjects) throws Exception {
-        active = Stream.of(subjects).map(subject -> new Alarm(subject, "has failed", now, 1)).map(AlarmNotice::of)
-                .toList();
+        pass(seconds, Stream.of(subjects).map(subject -> new Alarm(subject, "has failed", now, 1)).map(AlarmNotice::of)
+                .toList());
+    }
+
+    private void pass(int seconds, List<AlarmNotice> notices) throws Exception {
+        active = notices;
         for (Instant end = now.plusSeconds(seconds); now.isBefore(end); now = now.plus(Alerts.CHECK_INTERVAL)) {
             alerts.check();
         }

@@ -1,5 +1,6 @@
 package io.spillway.cluster.upkeep;
 
+import java.util.Arrays;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -68,6 +69,8 @@ public final class PeerMonitor implements AutoCloseable {
      */
     private static final String COPYING_LINE = "copying\n";
     private static final String ASKS_COPYING = "copying";
+    /** Begins the first line of the status if it is asked for, and names the groups in which the node is stalled. */
+    private static final String STALLED = "stalled";
     private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
     /** Connections to a node are aborted once it has been silent for this long. */
     private static final long DISCONNECT_AFTER_NANOS = Duration.ofSeconds(5).toNanos();
@@ -144,6 +147,10 @@ public final class PeerMonitor implements AutoCloseable {
             directory.groups().setCopyingPeers(peers.values().stream()
                     .filter(peer -> peer.isCopying && conscience.isReachable(peer.node)).map(peer -> peer.node)
                     .collect(Collectors.toSet()));
+            directory.groups().setStalledPeers(peers.values().stream()
+                    .filter(peer -> conscience.isReachable(peer.node)).map(peer -> Map.entry(peer.node, peer.stalledGroups))
+                    .filter(peer -> !peer.getValue().isEmpty())
+                    .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
             hasProbed = true;
             conscience.setMarks(Marks.load(directory));
             handOverIfUnreached(members.size());
@@ -213,6 +220,7 @@ public final class PeerMonitor implements AutoCloseable {
         private volatile boolean isDisconnected;
         private volatile boolean cannotReachThisNode;
         private volatile boolean isCopying;
+        private volatile Set<Integer> stalledGroups = Set.of();
 
         MonitoredPeer(NodeId node, NodeClient client) {
             this.node = node;
@@ -263,8 +271,12 @@ public final class PeerMonitor implements AutoCloseable {
 
         private void probe() throws IOException {
             String status = new String(
-                    client.call("GET", STATUS_PATH + "?" + ASKS_COPYING + "=true", new byte[0], TIMEOUT),
+                    client.call("GET", STATUS_PATH + "?" + ASKS_COPYING + "=true&" + STALLED + "=true", new byte[0], TIMEOUT),
                     StandardCharsets.UTF_8);
+            int end = status.startsWith(STALLED + " ") ? status.indexOf('\n') + 1 : 0;
+            stalledGroups = Arrays.stream(status.substring(0, end).strip().split(" ", -1)).skip(1).map(Integer::valueOf)
+                    .collect(Collectors.toSet());
+            status = status.substring(end);
             isCopying = status.startsWith(COPYING_LINE);
             NodeFacts answer = NodeFacts.decode(isCopying ? status.substring(COPYING_LINE.length()) : status);
             lastReport = Optional.of(answer);
@@ -274,7 +286,7 @@ public final class PeerMonitor implements AutoCloseable {
             }
             isDisconnected = false;
             isSuspect = false;
-            recordStateDigest((isCopying ? 2 : 1) + answer.volumes().values().stream()
+            recordStateDigest((isCopying ? 2 : 1) + 2 * stalledGroups.size() + answer.volumes().values().stream()
                     .mapToInt(volume -> (volume.volume() + " " + volume.state() + (volume.freeBytes() > 0)).hashCode())
                     .sum());
             answer.volumes().keySet().forEach(id -> volumes.computeIfAbsent(id,
@@ -354,7 +366,11 @@ public final class PeerMonitor implements AutoCloseable {
         String copying = call.parameter(ASKS_COPYING).isPresent() && directory.groups().isCopyingRoot()
                 ? COPYING_LINE
                 : "";
-        call.respond(200, (copying + conscience.facts().encode()).getBytes(StandardCharsets.UTF_8));
+        Set<Integer> groups = call.parameter(STALLED).isPresent() ? directory.groups().stalledGroups() : Set.of();
+        String stalled = groups.isEmpty()
+                ? ""
+                : groups.stream().map(String::valueOf).collect(Collectors.joining(" ", STALLED + " ", "\n"));
+        call.respond(200, (stalled + copying + conscience.facts().encode()).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Answers {@link #LEADER_PROBE_PATH}. */

@@ -1,5 +1,6 @@
 package io.spillway.cluster.view;
 
+import java.util.stream.Collectors;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,6 +69,7 @@ public final class NodeView implements ClusterView {
     private final HealthDirectory directory;
     private final Repair repair;
     private final Map<Integer, Instant> stoppedSince = new ConcurrentHashMap<>();
+    private final Map<NodeId, Instant> stalledSince = new ConcurrentHashMap<>();
     private volatile Optional<Instant> writesStoppedSince = Optional.empty();
     private volatile Optional<Instant> rootStoppedSince = Optional.empty();
     private final Authoriser authoriser;
@@ -127,8 +129,7 @@ public final class NodeView implements ClusterView {
                 conscience.volumes().stream().map(volume -> volume.node()).distinct()
                         .flatMap(node -> Stream.concat(NodeGeneration.report(directory, node).stream(),
                                 UnlistedDamage.report(directory, node).stream())),
-                directory.clockSkewWarning().stream().map(wrong -> report(AlarmKind.CLOCK.of(), wrong)),
-                directory.namespaceDamages().stream().map(damage -> report(AlarmKind.DIRECTORY.of(), damage)),
+                faultsOfThisNode(), stalledNodes(),
                 ChunkScrubber.damage(directory).entrySet().stream()
                         .map(lost -> new Alarm(AlarmKind.OBJECT.of(lost.getKey()), lost.getValue().text(),
                                 lost.getValue().since(), 1)),
@@ -150,10 +151,32 @@ public final class NodeView implements ClusterView {
                 SalvageStatus.list(directory.stateStore()).stream()
                         .filter(salvage -> directory.findContainer(salvage.ref()).isPresent())
                         .map(salvage -> new Alarm(AlarmKind.BUCKET_SALVAGE.of(salvage.bucket()), salvage.summary(),
-                                salvage.begun(), 1)),
+                                salvage.begun(), 1)))
+                .flatMap(reports -> reports).sorted(Comparator.comparing(Alarm::subject)).toList();
+    }
+
+    @Override
+    public List<Alarm> nodeAlarms() {
+        return Stream.concat(directory.writeBlocker().stream().map(blocker -> report(AlarmKind.DIRECTORY.of(), blocker)),
+                faultsOfThisNode()).toList();
+    }
+
+    private Stream<Alarm> faultsOfThisNode() {
+        return Stream.of(directory.clockSkewWarning().stream().map(wrong -> report(AlarmKind.CLOCK.of(), wrong)),
+                directory.namespaceDamages().stream().map(damage -> report(AlarmKind.DIRECTORY.of(), damage)),
                 directory.damages().entrySet().stream()
                         .map(met -> report(AlarmKind.BUCKET_DAMAGED.of(nameOf(met.getKey())), met.getValue())))
-                .flatMap(reports -> reports).sorted(Comparator.comparing(Alarm::subject)).toList();
+                .flatMap(alarms -> alarms);
+    }
+
+    private Stream<Alarm> stalledNodes() {
+        Map<NodeId, Set<Integer>> stalled = directory.groups().stalledReplicas();
+        stalledSince.keySet().retainAll(stalled.keySet());
+        return stalled.entrySet().stream().map(node -> new Alarm(AlarmKind.NODE_STALLED.of(node.getKey()),
+                "it does not write or apply the log of metadata group " + node.getValue().stream().sorted()
+                        .map(String::valueOf).collect(Collectors.joining(", "))
+                        + ", and does not count for the fault tolerance. If it stays so, restart it",
+                stalledSince.computeIfAbsent(node.getKey(), _ -> directory.time()), 1));
     }
 
     /** A volume that an operator has locked or drains has no alarm of its own, but too many of them stop all writes. */

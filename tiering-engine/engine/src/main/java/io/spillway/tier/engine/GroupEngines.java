@@ -1,12 +1,13 @@
 package io.spillway.tier.engine;
 
+import java.time.Clock;
+import io.spillway.cluster.api.alarm.AlarmCollector;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,9 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmBook;
-import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Peers;
@@ -37,18 +36,11 @@ import org.slf4j.LoggerFactory;
 /** The engines of all group leaders as one: they are woken, awaited and asked for their alarms together. */
 final class GroupEngines {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEngines.class);
-    /** The alarms that only further work on the same buckets clears. */
-    private static final Set<AlarmKind> BUCKET_ALARMS = Set.of(AlarmKind.BUCKET_BACKUP, AlarmKind.OLD_BACKUPS,
-            AlarmKind.DELETED_OBJECTS_IN_TARGET, AlarmKind.DELETED_OBJECTS_IN_PACK, AlarmKind.SHREDDED_COPIES,
-            AlarmKind.OBJECT_LOCK, AlarmKind.ARCHIVE_RESTORES, AlarmKind.HISTORY_LOCKS);
-    /** The other alarms that a group's leader reports. The root's leader derives the rest itself. */
-    private static final Set<AlarmKind> NODE_ALARMS = Set.of(AlarmKind.TARGET, AlarmKind.TARGET_FULL, AlarmKind.OBJECT,
-            AlarmKind.OBJECT_LOCK, AlarmKind.WEBHOOK, AlarmKind.WEBHOOK_LATE_EVENTS, AlarmKind.WEBHOOK_MISSED_EVENTS);
     /** A node's last scan may exceed its time limit by this much. */
     private static final Duration SETTLE_TIMEOUT_MARGIN = Duration.ofSeconds(10);
 
     private final TieringPorts ports;
-    private final AlarmBook alarms;
+    private final AlarmCollector alarms;
     private final TargetCircuitBreaker breaker;
     private final IntentJournal journal;
     private final BackupMaker backups;
@@ -78,15 +70,13 @@ final class GroupEngines {
         boolean releaseEarly(ContainerRef bucket, String prefix) throws IOException;
 
         long undeleted();
-
-        List<Alarm> activeAlarms();
     }
 
     GroupEngines(TieringPorts ports, AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal journal,
             BackupMaker backups, PressureRelief relief, TargetWatch watch, ArchiveRestores restores, RecallJobs jobs,
-            PlanNotices notices, TransitionScheduler transitions, Runnable wakeEngine) {
+            PlanNotices notices, TransitionScheduler transitions, Runnable wakeEngine, Clock clock) {
         this.ports = ports;
-        this.alarms = alarms;
+        
         this.breaker = breaker;
         this.journal = journal;
         this.backups = backups;
@@ -98,6 +88,8 @@ final class GroupEngines {
         this.transitions = transitions;
         this.wakeEngine = wakeEngine;
         this.peers = ports.node().leadership().peers();
+        this.alarms = new AlarmCollector(alarms, peers, clock);
+        watch.onMirrorsRepaired(this.alarms::clearOnOtherNodes);
         this.ledGroups = peers.ledGroups().keySet();
         this.otherNodes = peers.register(EngineCalls.class, new Local());
     }
@@ -110,8 +102,7 @@ final class GroupEngines {
     void coordinate() {
         Set<Integer> now = peers.ledGroups().keySet();
         if (!now.containsAll(ledGroups)) {
-            alarms.activeAlarms().stream().filter(alarm -> isAmong(alarm, BUCKET_ALARMS)).map(Alarm::about)
-                    .forEach(alarms::clear);
+            alarms.onGroupLost();
         }
         if (!ledGroups.containsAll(now)) {
             watch.requestCheck();
@@ -189,19 +180,8 @@ final class GroupEngines {
         return otherNodes.atOthers(EngineCalls::undeleted).stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Returns the active alarms, one per subject. The root's leader includes those of the other leaders. */
-    List<Alarm> alarms() {
-        Map<String, Alarm> all = new LinkedHashMap<>();
-        alarms.activeAlarms().forEach(alarm -> all.put(alarm.subject(), alarm));
-        if (ports.node().leadership().isLeader()) {
-            otherNodes.atOthers(EngineCalls::activeAlarms)
-                    .forEach(node -> node.forEach(alarm -> all.putIfAbsent(alarm.subject(), alarm)));
-        }
-        return List.copyOf(all.values());
-    }
-
-    private static boolean isAmong(Alarm alarm, Set<AlarmKind> kinds) {
-        return kinds.contains(alarm.kind());
+    AlarmCollector alarms() {
+        return alarms;
     }
 
     private final class Local implements EngineCalls {
@@ -243,16 +223,6 @@ final class GroupEngines {
         @Override
         public long undeleted() {
             return relief.undeletedBytes();
-        }
-
-        @Override
-        public List<Alarm> activeAlarms() {
-            alarms.versionsWithAlarms().stream().filter(version -> peers.isLedElsewhere(version.container()))
-                    .forEach(alarms::clear);
-            return peers.ledGroups().isEmpty()
-                    ? List.of()
-                    : alarms.activeAlarms().stream()
-                            .filter(alarm -> isAmong(alarm, BUCKET_ALARMS) || isAmong(alarm, NODE_ALARMS)).toList();
         }
     }
 }

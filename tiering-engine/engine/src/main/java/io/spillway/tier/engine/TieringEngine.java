@@ -1,5 +1,6 @@
 package io.spillway.tier.engine;
 
+import io.spillway.cluster.api.alarm.AlarmCollector;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -252,7 +253,7 @@ public final class TieringEngine implements AutoCloseable {
                 new PendingRestores(restores, restores::hasArchiveClass, clock), gate, evacuator, moveThrottle, breaker,
                 settings.parallelMoves(), tools.movers(), wakeSignal::release);
         engines = new GroupEngines(ports, alarms, breaker, journal, backups, relief, watch, restores, jobs, notices,
-                transitions, wakeSignal::release);
+                transitions, wakeSignal::release, clock);
         directUploads = new DirectUploads(moves, new ImportBackups(backups, ports.targets(), directory.candidates(),
                 directory.stateStore(), alarms, tools.clock()), ports.targets());
         protector = new Protector(new ProtectionPorts(directory.history(), directory.queue(), directory.candidates(),
@@ -615,6 +616,10 @@ public final class TieringEngine implements AutoCloseable {
 
     /** Returns the active alarms, oldest first. */
     public List<Alarm> alarms() {
+        return engines.alarms().collect(List.of()).stream().filter(alarm -> alarm.kind() != AlarmKind.ALARMS_UNKNOWN).toList();
+    }
+
+    public AlarmCollector alarmCollector() {
         return engines.alarms();
     }
 

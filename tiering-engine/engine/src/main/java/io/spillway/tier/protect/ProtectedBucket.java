@@ -58,6 +58,7 @@ public final class ProtectedBucket {
     /** This many bytes fill their packs, so uploading them between rounds adds almost no requests. */
     private static final long MIN_UPLOAD_AHEAD_BYTES = 64 << 20;
     private static final int UPLOAD_CHECKS_PER_ROUND = 5;
+    private static final Duration ALARM_CHECK_INTERVAL = Duration.ofSeconds(10);
     /** Newer writes would overtake copies that gave up their wait. A target that hangs ends the wait much sooner. */
     private static final Duration SLOT_TIMEOUT = Duration.ofMinutes(10);
     private static final Instant AFTER_SEED = Instant.EPOCH.plusMillis(1);
@@ -74,6 +75,7 @@ public final class ProtectedBucket {
     /** Held while copies are planned and started, so that newer writes do not take the slots of older ones. */
     private final Semaphore copyStartLock = new Semaphore(1);
     private long nextUploadCheckNanos = System.nanoTime();
+    private long nextAlarmCheckNanos = System.nanoTime();
     private volatile PolicyVersion policy;
     private volatile boolean frozen;
     private volatile boolean configured;
@@ -161,6 +163,15 @@ public final class ProtectedBucket {
      */
     private long intervalNanos() {
         return protectionSettings().every().toNanos() / (catchingUp ? 2 : 1);
+    }
+
+    /** Returns true often enough that a wave of changes reaches the channels within a minute, however rare rounds are. */
+    boolean isAlarmCheckDue() {
+        boolean isTime = System.nanoTime() - nextAlarmCheckNanos >= 0;
+        if (isTime) {
+            nextAlarmCheckNanos = System.nanoTime() + ALARM_CHECK_INTERVAL.toNanos();
+        }
+        return isTime;
     }
 
     /** Returns true a few times per interval. */

@@ -79,8 +79,11 @@ public final class Protector implements AutoCloseable {
     public void startDueRounds() throws ObjectStoreException {
         reconcile();
         for (ProtectedBucket bucket : buckets.values()) {
-            if (bucket.isDue()) {
+            boolean isDue = bucket.isDue();
+            if (bucket.isAlarmCheckDue() || isDue) {
                 bucket.updateAlarms();
+            }
+            if (isDue) {
                 if (bucket.tryBeginRound()) {
                     roundExecutor.execute(bucket::runRound);
                 }

@@ -1,5 +1,6 @@
 package io.spillway.tier.targets;
 
+import java.util.function.Consumer;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,6 +57,7 @@ public final class TargetWatch {
     private final Targets targets;
     private final TargetCircuitBreaker breaker;
     private final AlarmBook alarms;
+    private volatile Consumer<AlarmSubject> mirrorsRepaired = _ -> {};
     private final Clock clock;
     private final LongSupplier nanoClock;
     /** The running checks, at most one per target. */
@@ -250,6 +252,12 @@ public final class TargetWatch {
     public void onAudited(String target) {
         badMirrors.remove(target);
         alarms.clear(mirrorAlarmSubject(target));
+        mirrorsRepaired.accept(mirrorAlarmSubject(target));
+    }
+
+    /** Sets who is told the alarm that an audit has ended, since reads on other nodes raise it too. */
+    public void onMirrorsRepaired(Consumer<AlarmSubject> listener) {
+        mirrorsRepaired = listener;
     }
 
     private static AlarmSubject mirrorAlarmSubject(String target) {

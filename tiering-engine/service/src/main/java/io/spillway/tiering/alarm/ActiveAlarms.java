@@ -1,5 +1,6 @@
 package io.spillway.tiering.alarm;
 
+import io.spillway.cluster.api.view.ClusterView;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
@@ -70,9 +71,14 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
         List<Alarm> derived = Stream.of(recoveryKeyAlarms(), masterKeyAlarms(), targets.timelines().alarms().stream(),
                 count.stream().filter(counted -> counted.lostObjects() > 0).map(ActiveAlarms::lostObjectsAlarm))
                 .flatMap(alarms -> alarms).toList();
-        return Stream.of(engine.alarmBook().sinceFirstSeen(derived).stream(),
-                status.damages().stream(),
-                engine.alarms().stream()).flatMap(alarms -> alarms).toList();
+        return engine.alarmCollector().collect(
+                Stream.concat(engine.alarmBook().sinceFirstSeen(derived).stream(), status.damages().stream()).toList());
+    }
+
+    /** Returns the alarms that only this node can derive, for the root's leader to collect. */
+    public List<Alarm> ofThisNode(ClusterView view) {
+        return Stream.of(masterKeyAlarms(), targets.timelines().alarms().stream(), view.nodeAlarms().stream())
+                .flatMap(alarms -> alarms).toList();
     }
 
     private Stream<Alarm> masterKeyAlarms() {

@@ -1,5 +1,6 @@
 package io.spillway.tiering.status;
 
+import java.util.OptionalLong;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -59,6 +60,7 @@ public final class TierStatistics {
     private static final int COHORT_PAGE_SIZE = 2000;
 
     private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration FIRST_COUNT_TIMEOUT = Duration.ofSeconds(10);
     /** A count is cached for this multiple of its duration, and at least for {@link #MIN_TTL}. */
     private static final int TTL_FACTOR = 100;
     private static final Duration MIN_TTL = Duration.ofSeconds(2);
@@ -75,6 +77,7 @@ public final class TierStatistics {
     private final LostObjectSources lost;
     private final Clock clock;
     private @Nullable Count latest;
+    private OptionalLong firstCountDeadline = OptionalLong.empty();
     /** A count made for a plan is not reused for the status, because moves follow the plan. */
     private boolean countedForPlan;
     private @Nullable CompletableFuture<Void> running;
@@ -161,18 +164,28 @@ public final class TierStatistics {
 
     /** The newest count; empty while the first one takes long. */
     public Optional<Count> latest() {
-        return latest(/* forPlan= */ false);
+        return latest(/* forPlan= */ false, COUNT_TIMEOUT);
+    }
+
+    /** Returns the count like {@link #latest}, and waits longer for the first one after a start. */
+    public Optional<Count> latestOrFirst() {
+        long deadline;
+        synchronized (this) {
+            deadline = firstCountDeadline.orElse(System.nanoTime() + FIRST_COUNT_TIMEOUT.toNanos());
+            firstCountDeadline = OptionalLong.of(deadline);
+        }
+        return latest().or(() -> latest(/* forPlan= */ false, Duration.ofNanos(deadline - System.nanoTime())));
     }
 
     /** Returns the count like {@link #latest}, for use in plans and their forecasts. */
     public Optional<Count> forPlans() {
-        return latest(/* forPlan= */ true);
+        return latest(/* forPlan= */ true, COUNT_TIMEOUT);
     }
 
-    private Optional<Count> latest(boolean forPlan) {
+    private Optional<Count> latest(boolean forPlan, Duration timeout) {
         CompletableFuture<Void> counting = refreshIfStale(forPlan);
         try {
-            counting.get(COUNT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            counting.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException _) {
             // Fall back to the previous count.
         } catch (InterruptedException _) {

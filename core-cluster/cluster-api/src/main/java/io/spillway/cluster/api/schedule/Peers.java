@@ -1,5 +1,7 @@
 package io.spillway.cluster.api.schedule;
 
+import io.spillway.cluster.api.name.NodeId;
+import java.util.Set;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -31,6 +33,11 @@ public interface Peers {
     /** The groups that this node leads, with their Raft terms. */
     default Map<Integer, Long> ledGroups() {
         return Map.of(0, 0L);
+    }
+
+    /** The groups that should have a leader. */
+    default Set<Integer> allGroups() {
+        return Set.of(0);
     }
 
     /** Whether no other node has background work. */
@@ -82,6 +89,9 @@ public interface Peers {
         T on(S node) throws IOException;
     }
 
+    /** What the other nodes have answered, and why the rest have not. */
+    record Answers<T>(Map<NodeId, T> given, Map<NodeId, String> failures) {}
+
     /** Calls one interface on the other nodes. A call ends when its node stops responding. */
     interface Service<S> {
         Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
@@ -99,6 +109,11 @@ public interface Peers {
         /** Calls all other nodes in parallel, and leaves out those that fail. */
         default <T> List<T> atOthers(Duration timeout, Call<S, T> call) {
             return List.of();
+        }
+
+        /** Calls all other nodes in parallel, even in a cluster that does not divide its work. */
+        default <T> Answers<T> askAll(Duration timeout, Call<S, T> call) {
+            return new Answers<>(Map.of(), Map.of());
         }
 
         default <T> List<T> atOthers(Call<S, T> call) {

@@ -26,6 +26,11 @@ public interface ClusterView {
      */
     ClusterStatus status() throws ObjectStoreException;
 
+    /** Returns the faults of this node's own metadata files and clock, which no other node can see. */
+    default List<Alarm> nodeAlarms() {
+        return List.of();
+    }
+
     /**
      * Where the bytes of an object are, from the directory alone: no chunk is opened and no target is asked.
      *

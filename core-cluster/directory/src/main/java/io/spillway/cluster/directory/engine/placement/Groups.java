@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.placement;
 
+import java.util.HashMap;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,6 +61,7 @@ public final class Groups {
     private volatile boolean mayLead = true;
     private volatile List<NodeCalls.Report> reports = List.of();
     private volatile Set<NodeId> copyingPeers = Set.of();
+    private volatile Map<NodeId, Set<Integer>> stalledPeers = Map.of();
 
     public Groups(DirectoryRouter router) {
         this.router = router;
@@ -355,6 +357,29 @@ public final class Groups {
         copyingPeers = Set.copyOf(nodes);
     }
 
+    /** Returns the groups in which this node's member makes no progress. */
+    public Set<Integer> stalledGroups() {
+        return router.hosted().stalledGroups();
+    }
+
+    /** Returns the nodes that answer and make no progress, with their groups. Other nodes report that themselves. */
+    public Map<NodeId, Set<Integer>> stalledReplicas() {
+        Map<NodeId, Set<Integer>> all = new HashMap<>(stalledPeers);
+        Set<Integer> own = stalledGroups();
+        if (!own.isEmpty()) {
+            all.put(GroupMember.nodeOf(root.others().self().name()), own);
+        }
+        return all;
+    }
+
+    public boolean isStalled(NodeId node, int group) {
+        return stalledReplicas().getOrDefault(node, Set.of()).contains(group);
+    }
+
+    public void setStalledPeers(Map<NodeId, Set<Integer>> groupsByNode) {
+        stalledPeers = Map.copyOf(groupsByNode);
+    }
+
     /** Returns the copying members of the root if it lacks a quorum without them, and otherwise none. */
     public List<NodeId> copiesBlockingQuorum(Predicate<NodeId> reachable) {
         GroupMap map = map();
@@ -367,7 +392,7 @@ public final class Groups {
     public int tolerableNodeFailures(Predicate<NodeId> reachable) {
         GroupMap map = map();
         return map.groups().stream().filter(group -> !group.forming())
-                .mapToInt(group -> tolerableNodeFailures(map, group, reachable)).min().orElse(0);
+                .mapToInt(group -> tolerableNodeFailures(map, group, reachable.and(node -> !isStalled(node, group.id())))).min().orElse(0);
     }
 
     private int tolerableNodeFailures(GroupMap map, Group group, Predicate<NodeId> reachable) {

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.replica;
 
+import java.util.Set;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -336,6 +337,13 @@ public final class HostedGroups implements AutoCloseable {
 
     private static void joinWorker(Thread worker) {
         Waits.join(worker, RETRY_DELAY);
+    }
+
+    /** Returns the groups in which this node's member runs, and makes no progress. A copy is progress. */
+    public Set<Integer> stalledGroups() {
+        return runningGroups.entrySet().stream()
+                .filter(group -> !group.getValue().catchUp().isCopying() && !group.getValue().isClosed() && group.getValue().log().isStalled())
+                .map(Map.Entry::getKey).collect(Collectors.toSet());
     }
 
     public Map<Integer, Long> ledTerms() {
