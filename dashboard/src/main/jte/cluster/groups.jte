@@ -20,9 +20,9 @@
 <tbody>
 @for(var group : groups.groups())
 <tr><td>${group.group() == 0 ? "Root" : "Group " + group.group()}</td>
-<td data-name="State"><span class="badge ${group.state().equals("healthy") ? "good" : group.state().equals("unavailable") ? "bad" : "warn"}">${Words.capitalize(group.state())}</span></td>
+<td data-name="State"><span class="badge ${group.state() == GroupsAnswer.GroupState.HEALTHY ? "good" : group.state() == GroupsAnswer.GroupState.UNAVAILABLE ? "bad" : "warn"}">${Words.capitalize(group.state().toString())}</span></td>
 <td data-name="Buckets" class="n">${Words.count(group.buckets())}</td><td data-name="Objects" class="n">${Words.count(group.objects())}</td>
-<td data-name="Members">@for(var member : group.members())<div><code>${member.address()}</code> <small>${member.state()}</small></div>@endfor</td></tr>
+<td data-name="Members">@for(var member : group.members())<div><code>${member.address()}</code> <small>${member.state().toString()}</small></div>@endfor</td></tr>
 @endfor
 </tbody>
 </table>

@@ -8,7 +8,7 @@
 <section class="node ${nodes.isOnline(node) ? "" : "offline"}">
 <div class="title"><h2>@template.part.icon(name = "node") ${nodes.address(node)}</h2><div>
 @if(nodes.isLeader(node))<span class="badge">Leader</span>@endif
-@if(!nodes.isOnline(node))<span class="badge bad">Offline</span>@elseif(node.mark() != null)<span class="badge warn">${Words.capitalize(node.mark())}</span>@else<span class="badge good">Online</span>@endif
+@if(!nodes.isOnline(node))<span class="badge bad">Offline</span>@elseif(node.mark() != null)<span class="badge warn">${Words.capitalize(node.mark().toString())}</span>@else<span class="badge good">Online</span>@endif
 </div></div>
 <p><small>${node.node()} ${node.location()}<br>Write ${node.writing()} · Read ${node.reading()} · ${Words.capitalize(node.why())}</small></p>
 <div class="disks">
@@ -27,7 +27,7 @@
 @else
 <button class="quiet" hx-post="/nodes/${disk.volume()}/draining" hx-confirm="Drain ${disk.folder()}? It gets no new data, and its chunks move to other disks. You can undo this.">Drain disk</button>
 @endif
-@if(disk.reading() == 0 && !"lost".equals(disk.mark()))
+@if(disk.reading() == 0 && disk.mark() != io.spillway.admin.ServicesAnswer.ServiceMark.LOST)
 <button class="quiet danger" hx-post="/nodes/${disk.volume()}/lost" hx-confirm="Declare ${disk.folder()} lost? Its chunks are rebuilt on other disks. Data stored only on it is lost.">Declare lost</button>
 @endif
 </div>

@@ -1,5 +1,6 @@
 package io.spillway.demo;
 
+import io.spillway.admin.GroupsAnswer.GroupState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -103,7 +104,7 @@ final class SixNodes extends ClusterTour {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         GroupsAnswer answer = nodes.getFirst().administration().groups();
         while (answer.pendingMoves() > 0
-                || answer.groups().stream().filter(group -> group.state().equals("healthy")).count() < count) {
+                || answer.groups().stream().filter(group -> group.state() == GroupState.HEALTHY).count() < count) {
             if (System.nanoTime() - deadline > 0) {
                 throw new DemoException("the Raft groups did not become healthy in time: " + answer);
             }

@@ -1,5 +1,6 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.admin.ClusterAnswer.NodeRole;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
@@ -56,16 +57,17 @@ class ClusterController {
                 .map(node -> new ClusterAnswer.NodeAnswer(node.node().toString(), node.address().toString(),
                         node.leads(), node.answers(),
                         survey.map(all -> all.entriesBehind(map, node.node().toString())).orElse(node.behind()),
-                        node.volumes(), roleOfNode(map, node.node()), groups.isCopyingRoot(node.node())))
+                        node.volumes(), roleOfNode(map, node.node()), groups.isCopyingRoot(node.node()),
+ groups.stalledReplicas().containsKey(node.node())))
                 .toList(),
                 repair(), RecurringJobSettings.of(membership.cluster().registry().stateStore(), Repair.NAME).isPaused(),
                 survey.map(_ -> groups.tolerableNodeFailures(membership.cluster().conscience()::isReachable))
                         .orElse(null));
     }
 
-    private static String roleOfNode(GroupMap map, NodeId node) {
+    private static NodeRole roleOfNode(GroupMap map, NodeId node) {
         return map.groups().stream().filter(group -> group.findReplicaOnNode(node.toString()).isPresent()).findFirst()
-                .map(group -> group.id() == GroupMap.ROOT_GROUP ? "root" : "metadata").orElse("storage");
+                .map(group -> group.id() == GroupMap.ROOT_GROUP ? NodeRole.ROOT : NodeRole.METADATA).orElse(NodeRole.STORAGE);
     }
 
     /** Sums the replicas created by all nodes. The other counts are already cluster-wide on each node. */

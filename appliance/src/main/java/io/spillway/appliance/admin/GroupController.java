@@ -1,5 +1,14 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.api.text.Plural;
+import io.micronaut.http.annotation.QueryValue;
+import io.spillway.admin.GroupsAnswer.ReplicaState;
+import io.spillway.admin.GroupsAnswer.GroupState;
+import java.time.Clock;
+import io.spillway.admin.AssessmentAnswer;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.ClusterClaims;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -48,8 +57,10 @@ class GroupController {
     private static final int LISTED_MOVES = 100;
 
     private final ClusterMembership membership;
+    private final Clock clock;
 
-    GroupController(ClusterMembership membership) {
+    GroupController(ClusterMembership membership, Clock clock) {
+ this.clock = clock;
         this.membership = membership;
     }
 
@@ -66,6 +77,12 @@ class GroupController {
         Map<Integer, LongSummaryStatistics> loads = groups().loads().stream()
                 .collect(Collectors.groupingBy(BucketLoad::group, Collectors.summarizingLong(BucketLoad::objects)));
         List<BucketMoves.Request> pending = groups().moves().pending();
+        long inRoot = loads.getOrDefault(GroupMap.ROOT_GROUP, new LongSummaryStatistics()).getCount();
+        Assessment rebalanced = ClusterClaims.REBALANCED.assess(clock.instant())
+                .require(ClusterClaims.MOVES_ENDED, pending.isEmpty(),
+                        "not finished: " + Plural.count(pending.size(), "move") + " pending; the appliance continues")
+                .require(ClusterClaims.ROOT_EMPTY, inRoot == 0,
+                        "the root group holds " + Plural.count(inRoot, "bucket") + "; run: spillway cluster rebalance");
         return new GroupsAnswer(map.groups().stream().map(group -> {
             LongSummaryStatistics load = loads.getOrDefault(group.id(), new LongSummaryStatistics());
             return new MetadataGroup(group.id(), groupState(group, survey), load.getCount(), load.getSum(),
@@ -76,28 +93,35 @@ class GroupController {
                             .toList());
         }).toList(),
                 pending.stream().limit(LISTED_MOVES).map(move -> toAnswer(move.bucket(), Optional.of(move))).toList(),
-                pending.size());
+                pending.size(), map.groups().size() > 1 ? AssessmentAnswer.of(rebalanced) : null);
     }
 
-    private static String groupState(Group group, GroupSurvey survey) {
+    private GroupState groupState(Group group, GroupSurvey survey) {
         if (group.forming()) {
-            return "forming";
+            return GroupState.FORMING;
         }
         if (survey.leader(group).isEmpty()) {
-            return survey.tolerableNodeFailures(group) < 0 ? "unavailable" : "electing";
+            return survey.tolerableNodeFailures(group) < 0 ? GroupState.UNAVAILABLE : GroupState.ELECTING;
         }
-        return !group.members().stream().allMatch(survey::isRunning)
-                ? "degraded"
-                : group.changing() ? "changing" : "healthy";
+        return !group.members().stream().allMatch(member -> survey.isRunning(member) && !isStalled(group, member))
+                ? GroupState.DEGRADED
+                : group.changing() ? GroupState.CHANGING : GroupState.HEALTHY;
     }
 
-    private static String replicaState(Group group, Replica replica, GroupSurvey survey) {
+    private ReplicaState replicaState(Group group, Replica replica, GroupSurvey survey) {
         if (!group.members().contains(replica)) {
-            return "joining";
+            return ReplicaState.JOINING;
         }
-        return survey.of(replica)
-                .map(status -> status.leads() ? "leader" : group.wanted().contains(replica) ? "follower" : "leaving")
-                .orElse("down");
+        if (isStalled(group, replica)) {
+ return ReplicaState.STALLED;
+ }
+ return survey.of(replica)
+                .map(status -> status.leads() ? ReplicaState.LEADER : group.wanted().contains(replica) ? ReplicaState.FOLLOWER : ReplicaState.LEAVING)
+                .orElse(ReplicaState.DOWN);
+    }
+
+    private boolean isStalled(Group group, Replica replica) {
+        return groups().isStalled(GroupMember.nodeOf(replica.node()), group.id());
     }
 
     /** The names of a group's buckets, in all namespaces. */
@@ -109,12 +133,21 @@ class GroupController {
                 .map(load -> toAnswer(load.bucket(), Optional.empty()).bucket()).sorted().toList();
     }
 
-    /** The group of a bucket, and its pending move. */
+    /** The group of a bucket, and its pending move. With {@code group}, also whether it has moved there. */
     @Get("/buckets/{bucket}")
     @Needs(Role.VIEWER)
-    BucketMove bucket(@PathVariable String bucket) throws ObjectStoreException {
+    BucketMove bucket(@PathVariable String bucket, @QueryValue @Nullable Integer group) throws ObjectStoreException {
         ContainerRef ref = find(bucket);
-        return toAnswer(ref, groups().moves().pending().stream().filter(move -> move.bucket().equals(ref)).findFirst());
+        BucketMove now = toAnswer(ref, groups().moves().pending().stream().filter(move -> move.bucket().equals(ref)).findFirst());
+        if (group == null) {
+            return now;
+        }
+        Assessment moved = ClusterClaims.BUCKET_MOVED.assess(clock.instant())
+                .require(ClusterClaims.MOVES_ENDED, now.to() == null,
+                        "not finished: the move is pending; the appliance continues")
+                .require(ClusterClaims.IN_WANTED_GROUP, now.group() == group,
+                        "the bucket is in group " + now.group() + "; its move was cancelled or replaced");
+        return new BucketMove(now.bucket(), now.group(), now.to(), now.problem(), AssessmentAnswer.of(moved));
     }
 
     /** Queues the move of a bucket's metadata to another group. */
@@ -124,7 +157,7 @@ class GroupController {
         String bucket = Parameter.read(Function.identity(), request.bucket());
         int to = Parameter.read(Integer::parseInt, Objects.toString(request.group(), null));
         applyChange(() -> groups().moves().requestMove(find(bucket), to));
-        return bucket(bucket);
+        return bucket(bucket, to);
     }
 
     @Serdeable
@@ -172,6 +205,6 @@ class GroupController {
                 membership.cluster().registry().findContainer(bucket).map(entry -> entry.name().value())
                         .orElse(bucket.value()),
                 groups().groupOf(bucket), move.map(BucketMoves.Request::to).orElse(null),
-                move.flatMap(BucketMoves.Request::problem).orElse(null));
+                move.flatMap(BucketMoves.Request::problem).orElse(null), null);
     }
 }

@@ -1,5 +1,10 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.admin.ServicesAnswer.ServiceMark;
+import java.time.Clock;
+import io.spillway.admin.AssessmentAnswer;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.ClusterClaims;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -41,8 +46,10 @@ import org.jspecify.annotations.Nullable;
 @ExecuteOn(TaskExecutors.BLOCKING)
 class ServiceController {
     private final ClusterMembership membership;
+    private final Clock clock;
 
-    ServiceController(ClusterMembership membership) {
+    ServiceController(ClusterMembership membership, Clock clock) {
+ this.clock = clock;
         this.membership = membership;
     }
 
@@ -61,8 +68,12 @@ class ServiceController {
     }
 
     @Nullable
-    private static String mark(Conscience conscience, Object id) {
-        return conscience.findMark(id).map(mark -> mark.text().split(" ", 2)[0]).orElse(null);
+    private static ServiceMark mark(Conscience conscience, Object id) {
+        return conscience.findMark(id).map(mark -> switch (mark) {
+            case Mark.Locked _ -> ServiceMark.LOCKED;
+            case Mark.Draining(boolean decommission) -> decommission ? ServiceMark.DECOMMISSIONED : ServiceMark.DRAINING;
+            case Mark.Lost _ -> ServiceMark.LOST;
+        }).orElse(null);
     }
 
     private static VolumeService toVolumeAnswer(VolumeScore volume, Conscience conscience, Job.Progress looked) {
@@ -72,7 +83,7 @@ class ServiceController {
                 volume.reason(), mark(conscience, of.id()), List.copyOf(new TreeSet<>(volume.slots())),
                 volume.status().totalBytes(),
                 volume.status().freeBytes(),
-                looked.ended().isPresent() ? looked.count(Repair.volumeCounter(of.id())) : null);
+                looked.ended().isPresent() && looked.count(Job.UNREADABLE_BUCKETS) == 0 ? looked.count(Repair.volumeCounter(of.id())) : null);
     }
 
     /** Locks, drains or decommissions a node or volume, or declares a volume lost. */
@@ -103,6 +114,31 @@ class ServiceController {
         }
         own.setMark(id, Optional.of(mark));
         return services();
+    }
+
+    /** Whether a node or volume is drained. A node that has left the cluster needs its full ID. */
+    @Get("/{id}/drain")
+    @Needs(Role.VIEWER)
+    ServicesAnswer.Drain drain(@PathVariable("id") String name) {
+        Conscience conscience = membership.cluster().conscience();
+        String id = isId(name) ? name : resolveIdPrefix(conscience, name);
+        ServiceMark mark = mark(conscience, id);
+        boolean isMember = membership.nodes().stream().anyMatch(node -> node.node().toString().equals(id));
+        // A decommissioned node loses its mark when it leaves.
+        boolean isGone = !isMember && !id.equals(membership.self().toString())
+                && conscience.volumes().stream().noneMatch(volume -> volume.id().toString().equals(id));
+        boolean draining = isGone || mark == ServiceMark.DRAINING || mark == ServiceMark.DECOMMISSIONED;
+        Assessment drained = ClusterClaims.DRAINED.assess(clock.instant())
+                .require(ClusterClaims.NO_NEW_CHUNKS, draining, id + " is not marked as draining")
+                .require(ClusterClaims.LEFT_CLUSTER, !isMember || mark != ServiceMark.DECOMMISSIONED,
+                        "the node is still a member; see: spillway cluster status");
+        if (isGone && mark == null && conscience.hasOneVolume()) {
+            // Repair does not run on the last volume. Its last pass let the node leave, which cleared the mark.
+            return new ServicesAnswer.Drain(true, AssessmentAnswer.of(drained
+                    .examined(ClusterClaims.BUCKETS_READ, 1, List.of()).examined(ClusterClaims.NO_CHUNKS_LEFT, 1, List.of())));
+        }
+        return new ServicesAnswer.Drain(draining,
+                AssessmentAnswer.of(membership.cluster().repair().assessDrain(drained, UUID.fromString(id))));
     }
 
     /** Clears the mark of a node or volume. */

@@ -1,5 +1,8 @@
 package io.spillway.appliance.admin;
 
+import java.time.Clock;
+import io.spillway.admin.AssessmentAnswer;
+import io.spillway.cluster.api.verdict.ClusterClaims;
 import java.io.IOException;
 
 import io.micronaut.context.annotation.Requires;
@@ -26,8 +29,10 @@ class UpgradeController {
     static final String ROUTE_PATH = "/v1/upgrade";
 
     private final Upgrade upgrade;
+    private final Clock clock;
 
-    UpgradeController(ClusterMembership nodes) {
+    UpgradeController(ClusterMembership nodes, Clock clock) {
+ this.clock = clock;
         this.upgrade = nodes.upgrade();
     }
 
@@ -50,13 +55,18 @@ class UpgradeController {
         return after;
     }
 
-    private static UpgradeAnswer toAnswer(Upgrade.Status status) {
+    private UpgradeAnswer toAnswer(Upgrade.Status status) {
         State unfinished = status.allNodesSupportNewest() ? State.READY : State.WAITING;
         State raised = status.format1Files().isPresent() ? State.READY : State.FINISHED;
         return new UpgradeAnswer(status.level(), status.newest(), status.isFinished() ? raised : unfinished,
                 status.nodes().stream()
                         .map(node -> new UpgradeAnswer.NodeLevel(node.node(), node.address(), node.supports()))
                         .toList(),
-                status.format1Files().map(Object::toString).orElse(null));
+                status.format1Files().map(Object::toString).orElse(null),
+                AssessmentAnswer.of(ClusterClaims.UPGRADED.assess(clock.instant())
+                        .require(ClusterClaims.NEWEST_LEVEL, status.isFinished(),
+                                "the format level is " + status.level() + "; see: spillway cluster upgrade status")
+                        .require(ClusterClaims.FORMAT_1_DELETED, status.format1Files().isEmpty(),
+                                "this node still has its metadata of format 1; run: spillway cluster upgrade finish")));
     }
 }

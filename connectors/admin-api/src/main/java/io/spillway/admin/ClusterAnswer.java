@@ -1,5 +1,7 @@
 package io.spillway.admin;
 
+import java.util.Locale;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,13 +41,24 @@ public record ClusterAnswer(List<NodeAnswer> nodes, @Nullable RepairAnswer repai
      * @param role root (a member of the root group), metadata (of other groups only) or storage (of none)
      * @param behind entries of the directory's log that it has not got yet
      * @param copying whether it is copying the root group's metadata, and so does not vote
+     * @param stalled whether it answers, but does not write or apply the log of one of its groups
      */
     @Serdeable
     public record NodeAnswer(String node, String address, boolean leads, boolean answers, long behind, int volumes,
-            @Nullable String role, boolean copying) {
-        public NodeAnswer(String node, String address, boolean leads, boolean answers, long behind, int volumes,
-                @Nullable String role) {
-            this(node, address, leads, answers, behind, volumes, role, false);
+            @Nullable NodeRole role, boolean copying, boolean stalled) {}
+
+    @Serdeable
+    public enum NodeRole {
+        @JsonProperty("root")
+        ROOT,
+        @JsonProperty("metadata")
+        METADATA,
+        @JsonProperty("storage")
+        STORAGE;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.spillway.admin;
 
+import java.util.Locale;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
 
@@ -14,6 +16,32 @@ public record ServicesAnswer(List<NodeService> nodes, List<VolumeService> volume
         volumes = List.copyOf(volumes);
     }
 
+    /** What an operator has set for a node or volume. */
+    @Serdeable
+    public enum ServiceMark {
+        @JsonProperty("locked")
+        LOCKED,
+        @JsonProperty("draining")
+        DRAINING,
+        @JsonProperty("decommissioned")
+        DECOMMISSIONED,
+        @JsonProperty("lost")
+        LOST;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * How far a node or volume is drained.
+     *
+     * @param draining whether it is still marked to be drained, so that the assessment can yet come to hold
+     */
+    @Serdeable
+    public record Drain(boolean draining, AssessmentAnswer assessment) {}
+
     /**
      * A node and its scores.
      *
@@ -22,7 +50,7 @@ public record ServicesAnswer(List<NodeService> nodes, List<VolumeService> volume
      * @param location as {@code site.room.rack}; empty if not configured
      */
     @Serdeable
-    public record NodeService(String node, int writing, int reading, String why, @Nullable String mark,
+    public record NodeService(String node, int writing, int reading, String why, @Nullable ServiceMark mark,
             String location, Map<String, String> tags) {}
 
     /**
@@ -31,10 +59,10 @@ public record ServicesAnswer(List<NodeService> nodes, List<VolumeService> volume
      * @param mark one of a node's marks, or {@code lost}
      * @param folder the path on its node
      * @param slots the labels by which storage policies select it
-     * @param copies its chunk count at the last scan; null before the first scan
+     * @param copies its chunk count at the last scan; null before the first scan, and if that could not read a bucket
      */
     @Serdeable
     public record VolumeService(String volume, String node, String folder, int writing, int reading, String why,
-            @Nullable String mark, List<String> slots,
+            @Nullable ServiceMark mark, List<String> slots,
             long capacityBytes, long freeBytes, @Nullable Long copies) {}
 }

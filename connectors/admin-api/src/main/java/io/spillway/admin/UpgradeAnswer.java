@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *     finished; null if there is none
  */
 @Serdeable
-public record UpgradeAnswer(int level, int newest, State state, List<NodeLevel> nodes, @Nullable String format1Files) {
+public record UpgradeAnswer(int level, int newest, State state, List<NodeLevel> nodes, @Nullable String format1Files,
+ @Nullable AssessmentAnswer assessment) {
     public UpgradeAnswer {
         nodes = List.copyOf(nodes);
     }

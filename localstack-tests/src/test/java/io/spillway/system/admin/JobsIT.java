@@ -134,8 +134,13 @@ class JobsIT {
             bucket.create();
             IntStream.range(0, 30).forEach(number -> bucket.put("film" + number, new byte[20_000]));
             cli.done("job wait repair");
-            cli.done("volume drain", cli.json("volume list").path(0).path("volume").asText());
+            String volume = cli.json("volume list").path(0).path("volume").asText();
+            cli.done("job pause repair");
+            var unfinished = cli.run("volume drain --wait --timeout 1s", volume);
+            assertThat(unfinished.code()).as("%s", unfinished).isEqualTo(4);
+            cli.done("job resume repair");
 
+            assertThat(cli.done("volume drain --wait --timeout 2m", volume)).contains("no object depends on it");
             cli.done("job wait repair");
 
             assertThat(cli.json("volume list").findValuesAsText("copies")).containsExactlyInAnyOrder("0", "30");

@@ -66,11 +66,8 @@ class ScaleOutIT {
         assertThat(cli.done("cluster groups --buckets-of " + other)).contains("photos");
 
         String leaving = nodes.id(0);
-        cli.done("node decommission", leaving);
-        Poll.awaitThat("the node's departure", TIMEOUT, () -> {
-            var status = cli.run("cluster status");
-            return status.code() == 0 && !status.out().contains(leaving);
-        });
+        assertThat(cli.done("node decommission --wait --timeout 2m", leaving)).contains("drained");
+        assertThat(cli.done("cluster status")).doesNotContain(leaving);
         nodes.running(0).close();
         try (Bucket photos = nodes.bucket(NODES - 1, "photos")) {
             assertThat(KEYS).allSatisfy(key -> assertThat(photos.read(key)).hasValue(body));

@@ -165,6 +165,13 @@ final class Site implements AutoCloseable {
                 status -> !status.findValuesAsText("answers").contains("false"));
     }
 
+    /** Requires that each running node answers the client by itself, which needs its metadata to be current. */
+    void requireEveryNodeServes(Client client, String path) throws Exception {
+        for (Node node : nodes.stream().filter(each -> each.serving).toList()) {
+            Client.Response _ = Unavailable.retry(() -> client.send(node.s3, "GET", path));
+        }
+    }
+
     boolean isUp() {
         return nodes.stream().anyMatch(node -> node.serving);
     }

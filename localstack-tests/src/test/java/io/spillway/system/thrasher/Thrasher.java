@@ -74,9 +74,21 @@ final class Thrasher {
         boolean fault = NodeFaults.ALL.contains(action) || LineFaults.ALL.contains(action);
         Map<Path, String> kept = fault && on.isUpgraded() ? on.config.export() : Map.of();
         action.body().run(on);
+        if (fault || MachineFaults.ALL.contains(action) || DataFaults.ALL.contains(action)) {
+            requireEveryNodeServes(on);
+        }
         check(on);
         if (on.isUpgraded() && (fault || SiteActions.ALL.contains(action) || Restores.ALL.contains(action))) {
             on.config.check(kept);
+        }
+    }
+
+    /** Clients and commands retry at the next node, and so would not notice one that never returns. */
+    private static void requireEveryNodeServes(Deployment on) throws Exception {
+        for (Site site : on.sites()) {
+            for (ModelBucket bucket : ClientActions.writable(on)) {
+                site.requireEveryNodeServes(bucket.tenant.client, "/" + bucket.name + "?max-keys=1");
+            }
         }
     }
 

@@ -1,7 +1,9 @@
 package io.spillway.cli.cluster;
 
-import java.io.PrintWriter;
-import java.util.Objects;
+import io.spillway.admin.GroupsAnswer;
+import io.spillway.admin.GroupsAnswer.BucketMove;
+import io.spillway.admin.ClusterAnswer.NodeRole;
+import io.spillway.cluster.api.verdict.ClusterClaims;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -51,14 +53,16 @@ public final class ClusterCommand extends ConsoleCommand {
             table.add(node.node(), node.address(),
                     !node.answers()
                             ? "away"
-                            : node.leads()
-                                    ? "leader"
+                            : node.stalled() ? "stalled" : node.leads() ? "leader"
                                     : describeRole(node),
                     isCopying(node) ? "?" : String.valueOf(node.behind()), String.valueOf(node.volumes()));
         }
         long away = cluster.nodes().stream().filter(node -> !node.answers()).count();
         long copying = cluster.nodes().stream().filter(ClusterCommand::isCopying).count();
-        int more = (cluster.nodes().size() - 1) / 2 - (int) (away + copying);
+        int quorum = (cluster.nodes().size() - 1) / 2 - (int) (away + copying);
+        // A stalled node is no spare, but it still votes.
+        long stalled = cluster.nodes().stream().filter(NodeAnswer::stalled).count();
+        int more = quorum <= 0 ? quorum : (int) Math.max(0, quorum - stalled);
         if (more < 0 && copying > 0 && cluster.tolerance() == null) {
             return table + ("%nA node does not vote while it copies the metadata, so there is no quorum, and nothing"
                     + " can be read or written. Start the nodes that are away, and do not remove any.%n").formatted();
@@ -91,7 +95,7 @@ public final class ClusterCommand extends ConsoleCommand {
     }
 
     private static String describeRole(NodeAnswer node) {
-        return node.copying() ? "copying" : Objects.requireNonNullElse(node.role(), "root").replace("root", "follower");
+        return node.copying() ? "copying" : node.role() == null || node.role() == NodeRole.ROOT ? "follower" : node.role().toString();
     }
 
     private static boolean isCopying(NodeAnswer node) {
@@ -154,10 +158,13 @@ public final class ClusterCommand extends ConsoleCommand {
                     description = "The destination. The bucket's own group cancels a pending move.") int to,
             @Mixin Waiting waiting, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            client.execute(ClusterCalls.moveBucket(bucket, to));
-            int code = awaitMoves(waiting, () -> client.call(ClusterCalls.bucketGroup(bucket)).to() == null ? 0 : 1);
-            answer.print(client, ClusterCalls.bucketGroup(bucket), GroupText::format);
-            return code;
+            BucketMove move = client.call(ClusterCalls.moveBucket(bucket, to));
+            BucketMove last = waiting.isRequested()
+                    ? Waiting.until(now -> now.to() == null, waiting.deadlineNanos(), move,
+                            () -> client.call(ClusterCalls.bucketGroup(bucket, to)), _ -> "pending moves: 1", err())
+                    : move;
+            answer.print(AdminClient.write(last), () -> GroupText.format(last));
+            return waiting.isRequested() ? answer.conclude(ClusterClaims.BUCKET_MOVED, last.assessment()) : ExitCode.DONE;
         }
     }
 
@@ -168,22 +175,14 @@ public final class ClusterCommand extends ConsoleCommand {
     int rebalance(@Mixin Waiting waiting, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
-            client.execute(ClusterCalls.rebalance());
-            int code = awaitMoves(waiting, () -> client.call(ClusterCalls.groups()).pendingMoves());
-            answer.print(client, ClusterCalls.groups(), GroupText::format);
-            return code;
+            GroupsAnswer groups = client.call(ClusterCalls.rebalance());
+            GroupsAnswer last = waiting.isRequested()
+                    ? Waiting.until(now -> now.pendingMoves() == 0, waiting.deadlineNanos(), groups,
+                            () -> client.call(ClusterCalls.groups()), now -> "pending moves: " + now.pendingMoves(), err())
+                    : groups;
+            answer.print(AdminClient.write(last), () -> GroupText.format(last));
+            return waiting.isRequested() ? answer.conclude(ClusterClaims.REBALANCED, last.assessment()) : ExitCode.DONE;
         }
-    }
-
-    private int awaitMoves(Waiting waiting, Waiting.Poll<Integer> pending) throws Exception {
-        PrintWriter err = err();
-        if (!waiting.isRequested()
-                || Waiting.until(left -> left == 0, waiting.deadlineNanos(), pending.fetch(), pending,
-                        left -> "pending moves: " + left, err) == 0) {
-            return ExitCode.DONE;
-        }
-        err.println("spillway: not finished after " + waiting.timeoutText() + "; the appliance continues");
-        return ExitCode.FAILED;
     }
 
     @Command(name = "recover-group", description = {

@@ -1,5 +1,11 @@
 package io.spillway.cli.cluster;
 
+import io.spillway.admin.ServicesAnswer.VolumeService;
+import io.spillway.admin.ServicesAnswer.NodeService;
+import io.spillway.admin.ServicesAnswer.Drain;
+import io.spillway.cli.common.AnswerOptions;
+import io.spillway.cli.common.Waiting;
+import io.spillway.cluster.api.verdict.ClusterClaims;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -45,9 +51,9 @@ abstract class ServiceVerbs extends ConsoleCommand {
 
     @Command(description = "Moves its replicas elsewhere. It gets no new data.", footer = {"%nExample:",
             "  spillway ${PARENT-COMMAND-NAME} drain 0b1c7f0e"})
-    int drain(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin ApplianceOptions appliance)
+    int drain(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin Waiting waiting, @Mixin AnswerOptions answer, @Mixin ApplianceOptions appliance)
             throws Exception {
-        return changeServiceState(id, ClusterCalls.mark(id, "draining"), appliance,
+        return beginDrain(id, ClusterCalls.mark(id, "draining"), waiting, answer, appliance,
                 id + " is draining. \"spillway volume list\" shows how much is left. To use it again: spillway "
                         + commandName() + " unlock " + id);
     }
@@ -55,11 +61,11 @@ abstract class ServiceVerbs extends ConsoleCommand {
     @Command(description = "Drains it permanently. A node then leaves the cluster, and a volume can be removed.",
             footer = {
                     "%nExample:", "  spillway ${PARENT-COMMAND-NAME} decommission 0b1c7f0e"})
-    int decommission(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin ApplianceOptions appliance)
+    int decommission(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin Waiting waiting, @Mixin AnswerOptions answer, @Mixin ApplianceOptions appliance)
             throws Exception {
-        return changeServiceState(id, ClusterCalls.mark(id, "decommissioned"), appliance, id
-                + " is draining. When \"spillway volume list\" shows no chunks there, a node leaves automatically."
-                + " For a volume, then remove it from \"volumes\" in the configuration and restart its node.");
+        return beginDrain(id, ClusterCalls.mark(id, "decommissioned"), waiting, answer, appliance, id
+                + " is draining. A node leaves automatically once it is empty; --wait confirms that."
+ + " For a volume, then remove it from \"volumes\" in the configuration and restart its node.");
     }
 
     @Command(description = "Returns it to service after lock, drain, decommission or abandon.", footer = {"%nExample:",
@@ -76,16 +82,40 @@ abstract class ServiceVerbs extends ConsoleCommand {
                 + " is declared lost, and its replicas are being rebuilt; see: spillway job show repair");
     }
 
+    private int beginDrain(String id, Call<ServicesAnswer> call, Waiting waiting, AnswerOptions answer,
+            ApplianceOptions appliance, String begun) throws Exception {
+        try (AdminClient client = appliance.connect()) {
+            ServicesAnswer services = mark(client, id, call);
+            // A node that has left is known only by its full ID.
+            String fullId = Stream.concat(services.nodes().stream().map(NodeService::node),
+                    services.volumes().stream().map(VolumeService::volume)).filter(each -> each.startsWith(id))
+                    .findFirst().orElse(id);
+            if (!waiting.isRequested()) {
+                answer.print(AdminClient.write(services), () -> Paragraph.of(begun));
+                return ExitCode.DONE;
+            }
+            Waiting.Poll<Drain> poll = () -> client.call(ClusterCalls.drain(fullId));
+            Drain last = Waiting.until(now -> !now.draining() || now.assessment().holds(), waiting.deadlineNanos(),
+                    poll.fetch(), poll, _ -> "draining", err());
+            answer.print(AdminClient.write(last), () -> "");
+            return answer.conclude(ClusterClaims.DRAINED, last.assessment());
+        }
+    }
+
     private int changeServiceState(String id, Call<ServicesAnswer> call, ApplianceOptions appliance, String done)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
-            if (idsOfOtherKind(client.call(ClusterCalls.services())).anyMatch(other -> other.startsWith(id))) {
-                throw new RefusedException("%s is not the ID of a %2$s; see: spillway %2$s list".formatted(id,
-                        commandName()));
-            }
-            client.execute(call);
+            ServicesAnswer _ = mark(client, id, call);
         }
         out().println(Paragraph.of(done).strip());
         return ExitCode.DONE;
+    }
+
+    private ServicesAnswer mark(AdminClient client, String id, Call<ServicesAnswer> call) throws Exception {
+        if (idsOfOtherKind(client.call(ClusterCalls.services())).anyMatch(other -> other.startsWith(id))) {
+            throw new RefusedException("%s is not the ID of a %2$s; see: spillway %2$s list".formatted(id,
+                    commandName()));
+        }
+        return client.call(call);
     }
 }

@@ -1,5 +1,6 @@
 package io.spillway.cli.cluster;
 
+import io.spillway.cluster.api.verdict.ClusterClaims;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.UpgradeAnswer;
 import io.spillway.admin.call.ClusterCalls;
@@ -7,7 +8,6 @@ import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.text.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,12 +39,12 @@ public final class UpgradeCommand extends ConsoleCommand {
                 }
                 confirmation.require(consequences(before));
             }
-            answer.print(client, ClusterCalls.finishUpgrade(),
-                    after -> (before.state() == UpgradeAnswer.State.FINISHED
-                            ? "The format level is %d already.%n"
-                            : "The upgrade is finished: the format level is %d.%n").formatted(after.level()));
+            UpgradeAnswer after = client.call(ClusterCalls.finishUpgrade());
+            answer.print(AdminClient.write(after), () -> (before.state() == UpgradeAnswer.State.FINISHED
+                    ? "The format level is %d already.%n"
+                    : "The format level is %d.%n").formatted(after.level()));
+            return answer.conclude(ClusterClaims.UPGRADED, after.assessment());
         }
-        return ExitCode.DONE;
     }
 
     private static String consequences(UpgradeAnswer upgrade) {

@@ -58,6 +58,11 @@ public final class ClusterCalls {
         return Call.get(GroupsAnswer.BucketMove.class, "/v1/cluster/buckets/%s", bucket);
     }
 
+    /** Also asks whether the bucket has moved to that group. */
+    public static Call<GroupsAnswer.BucketMove> bucketGroup(String bucket, int group) {
+        return Call.get(GroupsAnswer.BucketMove.class, "/v1/cluster/buckets/%s?group=%s", bucket, Integer.toString(group));
+    }
+
     public static Call<GroupsAnswer.BucketMove> moveBucket(String bucket, int group) {
         return Call.post(GroupsAnswer.BucketMove.class, "/v1/cluster/moves")
                 .with(Map.of("bucket", bucket, "group", group));
@@ -85,6 +90,10 @@ public final class ClusterCalls {
 
     public static Call<ServicesAnswer> mark(String id, String mark) {
         return Call.post(ServicesAnswer.class, "/v1/services/%s/mark", id).with(Map.of("mark", mark));
+    }
+
+    public static Call<ServicesAnswer.Drain> drain(String id) {
+        return Call.get(ServicesAnswer.Drain.class, "/v1/services/%s/drain", id);
     }
 
     public static Call<ServicesAnswer> unmark(String id) {

@@ -1,5 +1,9 @@
 package io.spillway.cluster.upkeep;
 
+import java.util.stream.Stream;
+import java.util.UUID;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.ClusterClaims;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -146,6 +150,23 @@ public final class Repair implements AutoCloseable {
                 .filter(last -> !last.counts().containsKey(nodeCounter(node))
                         && last.count(Job.UNREADABLE_BUCKETS) == 0)
                 .isPresent();
+    }
+
+    /** Records what the last pass says about a node or volume that is being drained. */
+    public Assessment assessDrain(Assessment drained, UUID id) {
+        Optional<Job.Progress> pass = lastCompletedPass();
+        if (pass.isEmpty()) {
+            String why = "repair has not finished a pass since the change; see: spillway job show repair";
+            return drained.unknown(ClusterClaims.BUCKETS_READ, why).unknown(ClusterClaims.NO_CHUNKS_LEFT, why);
+        }
+        // Only a pass that found nothing to move has exact totals, so a count of zero is not enough.
+        boolean found = Stream.of(volumeCounter(new VolumeId(id)), nodeCounter(new NodeId(id)))
+                .anyMatch(pass.get().counts()::containsKey);
+        return drained
+                .require(ClusterClaims.BUCKETS_READ, pass.get().count(Job.UNREADABLE_BUCKETS) == 0,
+                        "repair could not read some buckets; see: spillway status")
+                .require(ClusterClaims.NO_CHUNKS_LEFT, !found,
+                        "the last pass of repair found chunks there; see: spillway job show repair");
     }
 
     /** Returns the name of the counter of a volume's files. */

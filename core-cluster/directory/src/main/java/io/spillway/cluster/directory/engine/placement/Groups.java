@@ -388,11 +388,12 @@ public final class Groups {
                 .filter(this::isCopyingRoot).toList();
     }
 
-    /** How many more nodes can fail before some group lacks a quorum; negative if one does. */
+    /** How many more nodes can fail before some group lacks a quorum; negative if one does. A stalled member still votes, but is no spare. */
     public int tolerableNodeFailures(Predicate<NodeId> reachable) {
         GroupMap map = map();
         return map.groups().stream().filter(group -> !group.forming())
-                .mapToInt(group -> tolerableNodeFailures(map, group, reachable.and(node -> !isStalled(node, group.id())))).min().orElse(0);
+                .mapToInt(group -> Math.min(tolerableNodeFailures(map, group, reachable), Math.max(0,
+                        tolerableNodeFailures(map, group, reachable.and(node -> !isStalled(node, group.id())))))).min().orElse(0);
     }
 
     private int tolerableNodeFailures(GroupMap map, Group group, Predicate<NodeId> reachable) {
