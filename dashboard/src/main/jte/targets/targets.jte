@@ -30,9 +30,9 @@
 <p class="notice bad">Target ${name} ${Words.formatEmbeddedTimes(row.target().state())}. It has the only copy of ${Words.size(holds.bytesOnlyThere())}.</p>
 @endif
 <dl class="stats">
-<div><dt>Stored</dt><dd>${Words.size(holds.bytes())}</dd><dd class="muted">${Words.count(holds.objects(), "object version")}</dd></div>
+<div><dt>Stored</dt><dd>${targets.counted() ? Words.size(holds.bytes()) : "Unknown"}</dd><dd class="muted">${targets.counted() ? Words.count(holds.objects(), "object version") : "still being counted"}</dd></div>
 <div><dt>Moved today</dt><dd>${Words.size(holds.bytesToday())}</dd><dd class="muted">${Words.count(holds.movedToday(), "move")}@if(holds.waiting() > 0), <a href="/work">${Words.count(holds.waiting())} queued</a>@endif</dd></div>
-<div><dt>Last backup</dt><dd>@template.part.time(at = holds.lastBackup())</dd><dd class="muted">next: @template.part.time(at = holds.nextBackup())</dd></div>
+<div><dt>Last backup</dt><dd>@if(holds.lastBackup() == null && !targets.counted())Unknown@else@template.part.time(at = holds.lastBackup())@endif</dd><dd class="muted">next: @template.part.time(at = holds.nextBackup())</dd></div>
 <div><dt>Restore check passed</dt><dd>@template.part.time(at = holds.lastRestoreCheck())</dd></div>
 <div><dt>Requests since startup</dt><dd>${Words.count(row.target().calls())}</dd><dd class="muted">${Words.count(row.target().failedCalls())} failed</dd></div>
 </dl>

@@ -58,7 +58,8 @@ public class TargetPages {
                                     alarm -> alarm.subject().matches("(.* )?target " + Pattern.quote(target.name())))
                                     .toList())));
         }
-        Targets targets = new Targets(rows, new Places(rows.stream().map(row -> row.target().name()).toList()));
+        Targets targets = new Targets(rows, new Places(rows.stream().map(row -> row.target().name()).toList()),
+ status.counted() != null);
         return Visit.renderHtml(out -> JtetargetsGenerated.render(out, null, visit, targets));
     }
 
@@ -168,7 +169,7 @@ public class TargetPages {
         }
     }
 
-    public record Targets(List<Row> rows, Places places) {
+    public record Targets(List<Row> rows, Places places, boolean counted) {
 
         public boolean anyEncrypted() {
             return rows.stream().anyMatch(row -> row.target().encryption().equals("on"));

@@ -294,6 +294,11 @@ public final class TierStatistics {
         return new Count(at, Duration.ofNanos(System.nanoTime() - begin), targets, buckets, shares, gone[0], lostBytes);
     }
 
+    /** Whether a restore or a salvage has listed objects as lost. */
+    public boolean mayCountLostObjects() {
+        return lost.list().hasList();
+    }
+
     /** Whether the bytes of a version, which may have expired, went with a former node. */
     public boolean isLost(ContainerRef container, ObjectKey key, VersionId version) throws ObjectStoreException {
         Optional<Candidate> now = lost.list().hasList()
