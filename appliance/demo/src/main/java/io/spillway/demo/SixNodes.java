@@ -1,6 +1,5 @@
 package io.spillway.demo;
 
-import io.spillway.admin.GroupsAnswer.GroupState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.stream.IntStream;
 
 import io.spillway.admin.ClusterAnswer.RepairAnswer;
 import io.spillway.admin.GroupsAnswer;
+import io.spillway.admin.GroupsAnswer.GroupState;
 import io.spillway.cli.text.TextTable;
 import io.spillway.demo.SourceFiles.SourceFile;
 

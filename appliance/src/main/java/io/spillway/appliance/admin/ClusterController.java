@@ -1,6 +1,5 @@
 package io.spillway.appliance.admin;
 
-import io.spillway.admin.ClusterAnswer.NodeRole;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
@@ -20,6 +19,7 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.ClusterAnswer;
 import io.spillway.admin.ClusterAnswer.InvitationAnswer;
+import io.spillway.admin.ClusterAnswer.NodeRole;
 import io.spillway.admin.ClusterAnswer.RepairAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
@@ -58,7 +58,7 @@ class ClusterController {
                         node.leads(), node.answers(),
                         survey.map(all -> all.entriesBehind(map, node.node().toString())).orElse(node.behind()),
                         node.volumes(), roleOfNode(map, node.node()), groups.isCopyingRoot(node.node()),
- groups.stalledReplicas().containsKey(node.node())))
+                        groups.stalledReplicas().containsKey(node.node())))
                 .toList(),
                 repair(), RecurringJobSettings.of(membership.cluster().registry().stateStore(), Repair.NAME).isPaused(),
                 survey.map(_ -> groups.tolerableNodeFailures(membership.cluster().conscience()::isReachable))
@@ -67,7 +67,8 @@ class ClusterController {
 
     private static NodeRole roleOfNode(GroupMap map, NodeId node) {
         return map.groups().stream().filter(group -> group.findReplicaOnNode(node.toString()).isPresent()).findFirst()
-                .map(group -> group.id() == GroupMap.ROOT_GROUP ? NodeRole.ROOT : NodeRole.METADATA).orElse(NodeRole.STORAGE);
+                .map(group -> group.id() == GroupMap.ROOT_GROUP ? NodeRole.ROOT : NodeRole.METADATA)
+                .orElse(NodeRole.STORAGE);
     }
 
     /** Sums the replicas created by all nodes. The other counts are already cluster-wide on each node. */

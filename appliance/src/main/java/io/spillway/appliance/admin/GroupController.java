@@ -1,15 +1,7 @@
 package io.spillway.appliance.admin;
 
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.api.text.Plural;
-import io.micronaut.http.annotation.QueryValue;
-import io.spillway.admin.GroupsAnswer.ReplicaState;
-import io.spillway.admin.GroupsAnswer.GroupState;
-import java.time.Clock;
-import io.spillway.admin.AssessmentAnswer;
-import io.spillway.cluster.api.verdict.Assessment;
-import io.spillway.cluster.api.verdict.ClusterClaims;
 import java.io.IOException;
+import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -26,19 +18,27 @@ import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.PathVariable;
 import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.GroupsAnswer;
 import io.spillway.admin.GroupsAnswer.BucketMove;
 import io.spillway.admin.GroupsAnswer.GroupReplica;
+import io.spillway.admin.GroupsAnswer.GroupState;
 import io.spillway.admin.GroupsAnswer.MetadataGroup;
+import io.spillway.admin.GroupsAnswer.ReplicaState;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.ClusterClaims;
+import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.engine.placement.BucketMoves;
 import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.topology.BucketLoad;
@@ -60,7 +60,7 @@ class GroupController {
     private final Clock clock;
 
     GroupController(ClusterMembership membership, Clock clock) {
- this.clock = clock;
+        this.clock = clock;
         this.membership = membership;
     }
 
@@ -113,10 +113,12 @@ class GroupController {
             return ReplicaState.JOINING;
         }
         if (isStalled(group, replica)) {
- return ReplicaState.STALLED;
- }
- return survey.of(replica)
-                .map(status -> status.leads() ? ReplicaState.LEADER : group.wanted().contains(replica) ? ReplicaState.FOLLOWER : ReplicaState.LEAVING)
+            return ReplicaState.STALLED;
+        }
+        return survey.of(replica)
+                .map(status -> status.leads()
+                        ? ReplicaState.LEADER
+                        : group.wanted().contains(replica) ? ReplicaState.FOLLOWER : ReplicaState.LEAVING)
                 .orElse(ReplicaState.DOWN);
     }
 
@@ -138,7 +140,8 @@ class GroupController {
     @Needs(Role.VIEWER)
     BucketMove bucket(@PathVariable String bucket, @QueryValue @Nullable Integer group) throws ObjectStoreException {
         ContainerRef ref = find(bucket);
-        BucketMove now = toAnswer(ref, groups().moves().pending().stream().filter(move -> move.bucket().equals(ref)).findFirst());
+        BucketMove now = toAnswer(ref,
+                groups().moves().pending().stream().filter(move -> move.bucket().equals(ref)).findFirst());
         if (group == null) {
             return now;
         }

@@ -1,10 +1,6 @@
 package io.spillway.appliance.admin;
 
-import io.spillway.admin.ServicesAnswer.ServiceMark;
 import java.time.Clock;
-import io.spillway.admin.AssessmentAnswer;
-import io.spillway.cluster.api.verdict.Assessment;
-import io.spillway.cluster.api.verdict.ClusterClaims;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -24,13 +20,17 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.ServicesAnswer;
 import io.spillway.admin.ServicesAnswer.NodeService;
+import io.spillway.admin.ServicesAnswer.ServiceMark;
 import io.spillway.admin.ServicesAnswer.VolumeService;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.ClusterClaims;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Conscience.VolumeScore;
@@ -49,7 +49,7 @@ class ServiceController {
     private final Clock clock;
 
     ServiceController(ClusterMembership membership, Clock clock) {
- this.clock = clock;
+        this.clock = clock;
         this.membership = membership;
     }
 
@@ -71,7 +71,8 @@ class ServiceController {
     private static ServiceMark mark(Conscience conscience, Object id) {
         return conscience.findMark(id).map(mark -> switch (mark) {
             case Mark.Locked _ -> ServiceMark.LOCKED;
-            case Mark.Draining(boolean decommission) -> decommission ? ServiceMark.DECOMMISSIONED : ServiceMark.DRAINING;
+            case Mark.Draining(boolean decommission) ->
+                decommission ? ServiceMark.DECOMMISSIONED : ServiceMark.DRAINING;
             case Mark.Lost _ -> ServiceMark.LOST;
         }).orElse(null);
     }
@@ -83,7 +84,9 @@ class ServiceController {
                 volume.reason(), mark(conscience, of.id()), List.copyOf(new TreeSet<>(volume.slots())),
                 volume.status().totalBytes(),
                 volume.status().freeBytes(),
-                looked.ended().isPresent() && looked.count(Job.UNREADABLE_BUCKETS) == 0 ? looked.count(Repair.volumeCounter(of.id())) : null);
+                looked.ended().isPresent() && looked.count(Job.UNREADABLE_BUCKETS) == 0
+                        ? looked.count(Repair.volumeCounter(of.id()))
+                        : null);
     }
 
     /** Locks, drains or decommissions a node or volume, or declares a volume lost. */
@@ -135,7 +138,8 @@ class ServiceController {
         if (isGone && mark == null && conscience.hasOneVolume()) {
             // Repair does not run on the last volume. Its last pass let the node leave, which cleared the mark.
             return new ServicesAnswer.Drain(true, AssessmentAnswer.of(drained
-                    .examined(ClusterClaims.BUCKETS_READ, 1, List.of()).examined(ClusterClaims.NO_CHUNKS_LEFT, 1, List.of())));
+                    .examined(ClusterClaims.BUCKETS_READ, 1, List.of())
+                    .examined(ClusterClaims.NO_CHUNKS_LEFT, 1, List.of())));
         }
         return new ServicesAnswer.Drain(draining,
                 AssessmentAnswer.of(membership.cluster().repair().assessDrain(drained, UUID.fromString(id))));

@@ -1,9 +1,7 @@
 package io.spillway.appliance.admin;
 
-import java.time.Clock;
-import io.spillway.admin.AssessmentAnswer;
-import io.spillway.cluster.api.verdict.ClusterClaims;
 import java.io.IOException;
+import java.time.Clock;
 
 import io.micronaut.context.annotation.Requires;
 import io.micronaut.http.HttpStatus;
@@ -13,11 +11,13 @@ import io.micronaut.http.annotation.Post;
 import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.UpgradeAnswer;
 import io.spillway.admin.UpgradeAnswer.State;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.verdict.ClusterClaims;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.membership.Upgrade;
 
@@ -32,7 +32,7 @@ class UpgradeController {
     private final Clock clock;
 
     UpgradeController(ClusterMembership nodes, Clock clock) {
- this.clock = clock;
+        this.clock = clock;
         this.upgrade = nodes.upgrade();
     }
 

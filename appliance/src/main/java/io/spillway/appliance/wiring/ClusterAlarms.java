@@ -59,7 +59,8 @@ final class ClusterAlarms implements Alerts.Source {
         if (!membership.cluster().directory().isLeader()) {
             return Optional.empty();
         }
-        if (outage || tierStatistics.mayCountLostObjects() || tierCount.filter(last -> last.at().plus(RECOUNT_INTERVAL).isAfter(clock.instant())).isEmpty()) {
+        if (outage || tierStatistics.mayCountLostObjects()
+                || tierCount.filter(last -> last.at().plus(RECOUNT_INTERVAL).isAfter(clock.instant())).isEmpty()) {
             tierCount = tierStatistics.latest();
         }
         List<AlarmNotice> notices = active.list(view.get().status(), tierCount);

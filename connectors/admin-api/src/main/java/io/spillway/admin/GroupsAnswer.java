@@ -1,9 +1,9 @@
 package io.spillway.admin;
 
-import java.util.Locale;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
+import java.util.Locale;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Serdeable
 public record GroupsAnswer(List<MetadataGroup> groups, List<BucketMove> moves, int pendingMoves,
- @Nullable AssessmentAnswer assessment) {
+        @Nullable AssessmentAnswer assessment) {
     public GroupsAnswer {
         groups = List.copyOf(groups);
         moves = List.copyOf(moves);
@@ -84,5 +84,5 @@ public record GroupsAnswer(List<MetadataGroup> groups, List<BucketMove> moves, i
      */
     @Serdeable
     public record BucketMove(String bucket, int group, @Nullable Integer to, @Nullable String problem,
- @Nullable AssessmentAnswer assessment) {}
+            @Nullable AssessmentAnswer assessment) {}
 }

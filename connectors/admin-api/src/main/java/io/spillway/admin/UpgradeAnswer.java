@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Serdeable
 public record UpgradeAnswer(int level, int newest, State state, List<NodeLevel> nodes, @Nullable String format1Files,
- @Nullable AssessmentAnswer assessment) {
+        @Nullable AssessmentAnswer assessment) {
     public UpgradeAnswer {
         nodes = List.copyOf(nodes);
     }

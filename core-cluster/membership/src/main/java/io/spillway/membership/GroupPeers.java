@@ -1,16 +1,16 @@
 package io.spillway.membership;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
-import java.util.Objects;
-import java.util.Set;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.NodeId;
@@ -93,7 +93,8 @@ record GroupPeers(ClusterMembership membership) implements Peers {
                     try {
                         answers.given().put(node, call.on(client(node, timeout)));
                     } catch (IOException | UncheckedIOException e) {
-                        answers.failures().put(node, String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+                        answers.failures().put(node,
+                                String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
                     }
                     return node;
                 });

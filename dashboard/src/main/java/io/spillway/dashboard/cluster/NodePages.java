@@ -126,8 +126,8 @@ public class NodePages {
             long more = (all - 1) / 2
                     - cluster.nodes().stream().filter(node -> !node.answers() || node.copying()).count();
             if (more > 0) {
- more = Math.max(0, more - cluster.nodes().stream().filter(ClusterAnswer.NodeAnswer::stalled).count());
- }
+                more = Math.max(0, more - cluster.nodes().stream().filter(ClusterAnswer.NodeAnswer::stalled).count());
+            }
             if (all == 1) {
                 return "If it is lost, service stops until it is restored. Three nodes tolerate the failure of one.";
             }

@@ -59,7 +59,7 @@ public class TargetPages {
                                     .toList())));
         }
         Targets targets = new Targets(rows, new Places(rows.stream().map(row -> row.target().name()).toList()),
- status.counted() != null);
+                status.counted() != null);
         return Visit.renderHtml(out -> JtetargetsGenerated.render(out, null, visit, targets));
     }
 

@@ -64,7 +64,6 @@ class AlarmsOfManyGroupsIT {
         }
     }
 
-    /** Rounds are an hour apart, so the alarms cannot wait for one. */
     private CommandLine startWithHistories() throws Exception {
         nodes = Nodes.start(folder, 0);
         for (int node = 0; node < NODES; node++) {
@@ -84,10 +83,11 @@ class AlarmsOfManyGroupsIT {
                 apiVersion: spillway/v1
                 policy: safe
                 applies: { containers: ["share-*"] }
-                protect: { history: 7d, every: 1h }
+                protect: { history: 7d }
                 """));
         Poll.awaitThat("the histories", TIMEOUT,
-                () -> cli.run("bucket protection --json").out().split("\"history\"\\s*:\\s*\\{", -1).length > BUCKETS.size());
+                () -> cli.run("bucket protection --json").out().split("\"history\"\\s*:\\s*\\{", -1).length > BUCKETS
+                        .size());
         Poll.awaitThat("a status without alarms", TIMEOUT, () -> cli.done("status").contains("no alarms"));
         return cli;
     }

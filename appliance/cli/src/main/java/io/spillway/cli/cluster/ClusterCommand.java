@@ -1,16 +1,15 @@
 package io.spillway.cli.cluster;
 
-import io.spillway.admin.GroupsAnswer;
-import io.spillway.admin.GroupsAnswer.BucketMove;
-import io.spillway.admin.ClusterAnswer.NodeRole;
-import io.spillway.cluster.api.verdict.ClusterClaims;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.ClusterAnswer;
 import io.spillway.admin.ClusterAnswer.NodeAnswer;
+import io.spillway.admin.ClusterAnswer.NodeRole;
 import io.spillway.admin.ClusterAnswer.RepairAnswer;
+import io.spillway.admin.GroupsAnswer;
+import io.spillway.admin.GroupsAnswer.BucketMove;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
@@ -21,6 +20,7 @@ import io.spillway.cli.common.Waiting;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.ClusterClaims;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,8 +53,11 @@ public final class ClusterCommand extends ConsoleCommand {
             table.add(node.node(), node.address(),
                     !node.answers()
                             ? "away"
-                            : node.stalled() ? "stalled" : node.leads() ? "leader"
-                                    : describeRole(node),
+                            : node.stalled()
+                                    ? "stalled"
+                                    : node.leads()
+                                            ? "leader"
+                                            : describeRole(node),
                     isCopying(node) ? "?" : String.valueOf(node.behind()), String.valueOf(node.volumes()));
         }
         long away = cluster.nodes().stream().filter(node -> !node.answers()).count();
@@ -95,7 +98,9 @@ public final class ClusterCommand extends ConsoleCommand {
     }
 
     private static String describeRole(NodeAnswer node) {
-        return node.copying() ? "copying" : node.role() == null || node.role() == NodeRole.ROOT ? "follower" : node.role().toString();
+        return node.copying()
+                ? "copying"
+                : node.role() == null || node.role() == NodeRole.ROOT ? "follower" : node.role().toString();
     }
 
     private static boolean isCopying(NodeAnswer node) {
@@ -164,7 +169,9 @@ public final class ClusterCommand extends ConsoleCommand {
                             () -> client.call(ClusterCalls.bucketGroup(bucket, to)), _ -> "pending moves: 1", err())
                     : move;
             answer.print(AdminClient.write(last), () -> GroupText.format(last));
-            return waiting.isRequested() ? answer.conclude(ClusterClaims.BUCKET_MOVED, last.assessment()) : ExitCode.DONE;
+            return waiting.isRequested()
+                    ? answer.conclude(ClusterClaims.BUCKET_MOVED, last.assessment())
+                    : ExitCode.DONE;
         }
     }
 
@@ -178,7 +185,8 @@ public final class ClusterCommand extends ConsoleCommand {
             GroupsAnswer groups = client.call(ClusterCalls.rebalance());
             GroupsAnswer last = waiting.isRequested()
                     ? Waiting.until(now -> now.pendingMoves() == 0, waiting.deadlineNanos(), groups,
-                            () -> client.call(ClusterCalls.groups()), now -> "pending moves: " + now.pendingMoves(), err())
+                            () -> client.call(ClusterCalls.groups()), now -> "pending moves: " + now.pendingMoves(),
+                            err())
                     : groups;
             answer.print(AdminClient.write(last), () -> GroupText.format(last));
             return waiting.isRequested() ? answer.conclude(ClusterClaims.REBALANCED, last.assessment()) : ExitCode.DONE;

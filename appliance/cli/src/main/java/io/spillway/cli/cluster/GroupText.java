@@ -27,7 +27,8 @@ final class GroupText {
     }
 
     private static String format(GroupReplica member) {
-        return member.address() + (member.state() == GroupsAnswer.ReplicaState.FOLLOWER ? "" : " (" + member.state() + ")");
+        return member.address()
+                + (member.state() == GroupsAnswer.ReplicaState.FOLLOWER ? "" : " (" + member.state() + ")");
     }
 
     static String format(BucketMove move) {

@@ -1,11 +1,5 @@
 package io.spillway.cli.cluster;
 
-import io.spillway.admin.ServicesAnswer.VolumeService;
-import io.spillway.admin.ServicesAnswer.NodeService;
-import io.spillway.admin.ServicesAnswer.Drain;
-import io.spillway.cli.common.AnswerOptions;
-import io.spillway.cli.common.Waiting;
-import io.spillway.cluster.api.verdict.ClusterClaims;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -13,12 +7,18 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.Call;
 import io.spillway.admin.ServicesAnswer;
+import io.spillway.admin.ServicesAnswer.Drain;
+import io.spillway.admin.ServicesAnswer.NodeService;
+import io.spillway.admin.ServicesAnswer.VolumeService;
 import io.spillway.admin.call.ClusterCalls;
+import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
+import io.spillway.cli.common.Waiting;
 import io.spillway.cli.text.Paragraph;
+import io.spillway.cluster.api.verdict.ClusterClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,7 +51,8 @@ abstract class ServiceVerbs extends ConsoleCommand {
 
     @Command(description = "Moves its replicas elsewhere. It gets no new data.", footer = {"%nExample:",
             "  spillway ${PARENT-COMMAND-NAME} drain 0b1c7f0e"})
-    int drain(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin Waiting waiting, @Mixin AnswerOptions answer, @Mixin ApplianceOptions appliance)
+    int drain(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin Waiting waiting,
+            @Mixin AnswerOptions answer, @Mixin ApplianceOptions appliance)
             throws Exception {
         return beginDrain(id, ClusterCalls.mark(id, "draining"), waiting, answer, appliance,
                 id + " is draining. \"spillway volume list\" shows how much is left. To use it again: spillway "
@@ -61,11 +62,12 @@ abstract class ServiceVerbs extends ConsoleCommand {
     @Command(description = "Drains it permanently. A node then leaves the cluster, and a volume can be removed.",
             footer = {
                     "%nExample:", "  spillway ${PARENT-COMMAND-NAME} decommission 0b1c7f0e"})
-    int decommission(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin Waiting waiting, @Mixin AnswerOptions answer, @Mixin ApplianceOptions appliance)
+    int decommission(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin Waiting waiting,
+            @Mixin AnswerOptions answer, @Mixin ApplianceOptions appliance)
             throws Exception {
         return beginDrain(id, ClusterCalls.mark(id, "decommissioned"), waiting, answer, appliance, id
                 + " is draining. A node leaves automatically once it is empty; --wait confirms that."
- + " For a volume, then remove it from \"volumes\" in the configuration and restart its node.");
+                + " For a volume, then remove it from \"volumes\" in the configuration and restart its node.");
     }
 
     @Command(description = "Returns it to service after lock, drain, decommission or abandon.", footer = {"%nExample:",

@@ -151,7 +151,8 @@ public final class StatusCommand extends ClientCommand {
         TextTable table = new TextTable("TARGET", "OBJECTS", "BYTES", "MOVED TODAY", "WAITING", "STATE");
         for (Target target : status.targets()) {
             table.add(target.target(), counted ? target.objects() : "?", counted ? new DataSize(target.bytes()) : "?",
-                    target.movedToday() + " (" + new DataSize(target.bytesToday()) + ")", counted ? target.waiting() : "?",
+                    target.movedToday() + " (" + new DataSize(target.bytesToday()) + ")",
+                    counted ? target.waiting() : "?",
                     target.state());
         }
         TextTable backups = new TextTable("TARGET", "OWNER", "LAST BACKUP", "NEXT BACKUP");
@@ -169,7 +170,7 @@ public final class StatusCommand extends ClientCommand {
             }
         }
         if (!counted) {
- text.append("the objects in targets are still being counted\n");
+            text.append("the objects in targets are still being counted\n");
         }
         for (Target target : status.targets()) {
             if (target.waiting() > 0) {

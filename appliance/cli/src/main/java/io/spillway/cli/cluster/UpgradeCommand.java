@@ -1,6 +1,5 @@
 package io.spillway.cli.cluster;
 
-import io.spillway.cluster.api.verdict.ClusterClaims;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.UpgradeAnswer;
 import io.spillway.admin.call.ClusterCalls;
@@ -9,6 +8,7 @@ import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.text.TextTable;
+import io.spillway.cluster.api.verdict.ClusterClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

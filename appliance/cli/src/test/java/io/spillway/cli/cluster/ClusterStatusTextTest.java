@@ -1,10 +1,10 @@
 package io.spillway.cli.cluster;
 
-import io.spillway.admin.ClusterAnswer.NodeRole;
 import java.util.List;
 
 import io.spillway.admin.ClusterAnswer;
 import io.spillway.admin.ClusterAnswer.NodeAnswer;
+import io.spillway.admin.ClusterAnswer.NodeRole;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

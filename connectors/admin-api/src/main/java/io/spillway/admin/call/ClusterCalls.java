@@ -60,7 +60,8 @@ public final class ClusterCalls {
 
     /** Also asks whether the bucket has moved to that group. */
     public static Call<GroupsAnswer.BucketMove> bucketGroup(String bucket, int group) {
-        return Call.get(GroupsAnswer.BucketMove.class, "/v1/cluster/buckets/%s?group=%s", bucket, Integer.toString(group));
+        return Call.get(GroupsAnswer.BucketMove.class, "/v1/cluster/buckets/%s?group=%s", bucket,
+                Integer.toString(group));
     }
 
     public static Call<GroupsAnswer.BucketMove> moveBucket(String bucket, int group) {

@@ -158,7 +158,8 @@ public final class Alerts {
             List<AlarmNotice> raised = causes.raised(sent);
             List<String> resolved = causes.resolved(sent.reported());
             if (raised.isEmpty() && resolved.isEmpty() || sent.deliveries().stream()
-                    .anyMatch(last -> Math.abs(clock.millis() - last.epochMillis()) < (last.error().isEmpty() ? MIN_GAP : RETRY_AFTER).toMillis())) {
+                    .anyMatch(last -> Math.abs(clock.millis()
+                            - last.epochMillis()) < (last.error().isEmpty() ? MIN_GAP : RETRY_AFTER).toMillis())) {
                 return;
             }
             String error = deliver(channel, AlertMessage.of(source.origin(), source.dashboard(), raised, resolved),

@@ -1,16 +1,16 @@
 package io.spillway.notifications.alert;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.ArrayList;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmNotice;
@@ -43,7 +43,8 @@ final class Causes {
         firstCheckTime = firstCheckTime.isAfter(now) ? now : firstCheckTime;
         for (AlarmNotice alarm : alarms) {
             seen.merge(causeNameOf(alarm), new ObservedAlarm(alarm, now, now, now),
-                    (old, _) -> new ObservedAlarm(alarm, old.first(), old.alarm().severity() == alarm.severity() ? old.changed() : now, now));
+                    (old, _) -> new ObservedAlarm(alarm, old.first(),
+                            old.alarm().severity() == alarm.severity() ? old.changed() : now, now));
         }
         ended.addAll(seen.keySet());
         seen.values().removeIf(cause -> !now.isBefore(cause.last().plus(RESOLVE_AFTER)));
@@ -74,7 +75,8 @@ final class Causes {
         Set<AlarmKind> kinds = sent.reported().stream().flatMap(name -> Stream.ofNullable(seen.get(name)))
                 .map(cause -> cause.alarm().alarm().kind()).collect(Collectors.toCollection(HashSet::new));
         List<ObservedAlarm> admitted = new ArrayList<>();
-        for (ObservedAlarm cause : fresh.stream().sorted(Comparator.comparing(one -> one.alarm().severity())).toList()) {
+        for (ObservedAlarm cause : fresh.stream().sorted(Comparator.comparing(one -> one.alarm().severity()))
+                .toList()) {
             if (kinds.add(cause.alarm().alarm().kind()) || sent.reported().size() + admitted.size() < MAX_REPORTED
                     || sent.reported().contains(causeNameOf(cause.alarm()))) {
                 admitted.add(cause);

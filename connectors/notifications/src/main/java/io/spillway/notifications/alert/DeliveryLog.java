@@ -1,16 +1,16 @@
 package io.spillway.notifications.alert;
 
-import io.spillway.cluster.api.alarm.AlarmNotice;
-import java.util.function.Predicate;
-import java.util.Objects;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;

@@ -1,7 +1,5 @@
 package io.spillway.notifications.alert;
 
-import java.util.stream.IntStream;
-import java.util.ArrayList;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -9,9 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
@@ -124,7 +124,8 @@ class AlertsTest implements Alerts.Source {
 
     @Test
     void aFloodOfOneKindHidesNoOtherAlarm() throws Exception {
-        List<AlarmSubject> subjects = new ArrayList<>(IntStream.range(0, 150).mapToObj(AlarmKind.CHANGE_WAVE::of).toList());
+        List<AlarmSubject> subjects = new ArrayList<>(
+                IntStream.range(0, 150).mapToObj(AlarmKind.CHANGE_WAVE::of).toList());
         pass(60, subjects.toArray(AlarmSubject[]::new));
         subjects.add(AlarmKind.NODE_DOWN.of("a"));
         pass(60, subjects.toArray(AlarmSubject[]::new));

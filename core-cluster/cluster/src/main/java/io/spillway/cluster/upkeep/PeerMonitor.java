@@ -1,12 +1,12 @@
 package io.spillway.cluster.upkeep;
 
-import java.util.Arrays;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
@@ -148,7 +148,8 @@ public final class PeerMonitor implements AutoCloseable {
                     .filter(peer -> peer.isCopying && conscience.isReachable(peer.node)).map(peer -> peer.node)
                     .collect(Collectors.toSet()));
             directory.groups().setStalledPeers(peers.values().stream()
-                    .filter(peer -> conscience.isReachable(peer.node)).map(peer -> Map.entry(peer.node, peer.stalledGroups))
+                    .filter(peer -> conscience.isReachable(peer.node))
+                    .map(peer -> Map.entry(peer.node, peer.stalledGroups))
                     .filter(peer -> !peer.getValue().isEmpty())
                     .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
             hasProbed = true;
@@ -271,7 +272,8 @@ public final class PeerMonitor implements AutoCloseable {
 
         private void probe() throws IOException {
             String status = new String(
-                    client.call("GET", STATUS_PATH + "?" + ASKS_COPYING + "=true&" + STALLED + "=true", new byte[0], TIMEOUT),
+                    client.call("GET", STATUS_PATH + "?" + ASKS_COPYING + "=true&" + STALLED + "=true", new byte[0],
+                            TIMEOUT),
                     StandardCharsets.UTF_8);
             int end = status.startsWith(STALLED + " ") ? status.indexOf('\n') + 1 : 0;
             stalledGroups = Arrays.stream(status.substring(0, end).strip().split(" ", -1)).skip(1).map(Integer::valueOf)

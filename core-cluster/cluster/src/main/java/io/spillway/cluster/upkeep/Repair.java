@@ -1,9 +1,5 @@
 package io.spillway.cluster.upkeep;
 
-import java.util.stream.Stream;
-import java.util.UUID;
-import io.spillway.cluster.api.verdict.Assessment;
-import io.spillway.cluster.api.verdict.ClusterClaims;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -11,8 +7,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -21,6 +19,8 @@ import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.ClusterClaims;
 import io.spillway.cluster.api.view.FaultTolerance;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.conscience.Conscience;

@@ -1,6 +1,5 @@
 package io.spillway.cluster.view;
 
-import java.util.stream.Collectors;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.AccountUsage;
@@ -157,8 +157,10 @@ public final class NodeView implements ClusterView {
 
     @Override
     public List<Alarm> nodeAlarms() {
-        return Stream.concat(directory.writeBlocker().stream().map(blocker -> report(AlarmKind.DIRECTORY.of(), blocker)),
-                faultsOfThisNode()).toList();
+        return Stream
+                .concat(directory.writeBlocker().stream().map(blocker -> report(AlarmKind.DIRECTORY.of(), blocker)),
+                        faultsOfThisNode())
+                .toList();
     }
 
     private Stream<Alarm> faultsOfThisNode() {

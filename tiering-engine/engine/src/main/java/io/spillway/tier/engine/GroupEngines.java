@@ -1,8 +1,7 @@
 package io.spillway.tier.engine;
 
-import java.time.Clock;
-import io.spillway.cluster.api.alarm.AlarmCollector;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmCollector;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Peers;
@@ -76,7 +76,7 @@ final class GroupEngines {
             BackupMaker backups, PressureRelief relief, TargetWatch watch, ArchiveRestores restores, RecallJobs jobs,
             PlanNotices notices, TransitionScheduler transitions, Runnable wakeEngine, Clock clock) {
         this.ports = ports;
-        
+
         this.breaker = breaker;
         this.journal = journal;
         this.backups = backups;

@@ -1,6 +1,5 @@
 package io.spillway.tier.engine;
 
-import io.spillway.cluster.api.alarm.AlarmCollector;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -20,6 +19,7 @@ import java.util.stream.Collectors;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmCollector;
 import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -616,7 +616,8 @@ public final class TieringEngine implements AutoCloseable {
 
     /** Returns the active alarms, oldest first. */
     public List<Alarm> alarms() {
-        return engines.alarms().collect(List.of()).stream().filter(alarm -> alarm.kind() != AlarmKind.ALARMS_UNKNOWN).toList();
+        return engines.alarms().collect(List.of()).stream().filter(alarm -> alarm.kind() != AlarmKind.ALARMS_UNKNOWN)
+                .toList();
     }
 
     public AlarmCollector alarmCollector() {

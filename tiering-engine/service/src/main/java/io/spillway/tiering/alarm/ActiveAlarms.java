@@ -1,6 +1,5 @@
 package io.spillway.tiering.alarm;
 
-import io.spillway.cluster.api.view.ClusterView;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
@@ -15,6 +14,7 @@ import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.keys.AccountKeys;
 import io.spillway.tier.engine.TieringEngine;

@@ -1,7 +1,5 @@
 package io.spillway.cluster.api.schedule;
 
-import io.spillway.cluster.api.name.NodeId;
-import java.util.Set;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -9,11 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
 /** Divides background work among the leaders of the metadata groups. The defaults describe a node that is alone. */

@@ -1,10 +1,10 @@
 package io.spillway.cluster.directory.engine.placement;
 
-import java.util.HashMap;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -393,7 +393,8 @@ public final class Groups {
         GroupMap map = map();
         return map.groups().stream().filter(group -> !group.forming())
                 .mapToInt(group -> Math.min(tolerableNodeFailures(map, group, reachable), Math.max(0,
-                        tolerableNodeFailures(map, group, reachable.and(node -> !isStalled(node, group.id())))))).min().orElse(0);
+                        tolerableNodeFailures(map, group, reachable.and(node -> !isStalled(node, group.id()))))))
+                .min().orElse(0);
     }
 
     private int tolerableNodeFailures(GroupMap map, Group group, Predicate<NodeId> reachable) {

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.replica;
 
-import java.util.Set;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
@@ -342,7 +342,8 @@ public final class HostedGroups implements AutoCloseable {
     /** Returns the groups in which this node's member runs, and makes no progress. A copy is progress. */
     public Set<Integer> stalledGroups() {
         return runningGroups.entrySet().stream()
-                .filter(group -> !group.getValue().catchUp().isCopying() && !group.getValue().isClosed() && group.getValue().log().isStalled())
+                .filter(group -> !group.getValue().catchUp().isCopying() && !group.getValue().isClosed()
+                        && group.getValue().log().isStalled())
                 .map(Map.Entry::getKey).collect(Collectors.toSet());
     }
 
