@@ -35,7 +35,7 @@
 <thead><tr><th scope="col">Policy</th><th scope="col">Last run</th><th scope="col">Found</th><th scope="col">Runs next</th><th scope="col" class="wide"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var policy : work.policies())
-<tr><td><a href="/policies/${policy.policy()}">${policy.policy()}</a></td><td>@if(policy.last() == null)none yet@else@template.part.time(at = policy.last().asked()), ${policy.last().state()}@endif</td><td>@if(policy.last() != null)${PolicyPages.describeRunResult(policy.last())}@endif</td><td>@if(policy.state().equals("in force"))@template.part.time(at = policy.next())@else${policy.state()}@endif</td><td class="wide">@if(visit.hasRole("author"))<button class="quiet" hx-post="/policies/${policy.policy()}/${policy.state().equals("paused") ? "resume" : "pause"}" hx-target="#answer">${policy.state().equals("paused") ? "Resume" : "Pause"}<span class="unseen"> ${policy.policy()}</span></button>@endif</td></tr>
+<tr><td><a href="/policies/${policy.policy()}">${policy.policy()}</a></td><td>@if(policy.last() == null)none yet@else@template.part.time(at = policy.last().asked()), ${policy.last().state().label()}@endif</td><td>@if(policy.last() != null)${PolicyPages.describeRunResult(policy.last())}@endif</td><td>@if(policy.state().equals("in force"))@template.part.time(at = policy.next())@else${policy.state()}@endif</td><td class="wide">@if(visit.hasRole("author"))<button class="quiet" hx-post="/policies/${policy.policy()}/${policy.state().equals("paused") ? "resume" : "pause"}" hx-target="#answer">${policy.state().equals("paused") ? "Resume" : "Pause"}<span class="unseen"> ${policy.policy()}</span></button>@endif</td></tr>
 @endfor
 </tbody>
 </table>
@@ -50,7 +50,7 @@
 <thead><tr><th scope="col">Target</th><th scope="col">Last</th><th scope="col">Next</th><th scope="col">Last result</th></tr></thead>
 <tbody>
 @for(var target : work.status().targets())
-<tr><td>${target.target()}</td><td>@template.part.time(at = target.lastBackup())</td><td>@template.part.time(at = target.nextBackup())</td><td>@for(var backup : work.backups().stream().filter(one -> one.target().equals(target.target())).limit(1).toList())${backup.state()}: ${Words.count(backup.sent(), "bucket")} sent, ${Words.count(backup.unchanged())} unchanged, ${Words.size(backup.bytes())}@if(backup.problem() != null). <span class="alarm">${backup.problem()}</span>@endif@endfor</td></tr>
+<tr><td>${target.target()}</td><td>@template.part.time(at = target.lastBackup())</td><td>@template.part.time(at = target.nextBackup())</td><td>@for(var backup : work.backups().stream().filter(one -> one.target().equals(target.target())).limit(1).toList())${backup.state().label()}: ${Words.count(backup.sent(), "bucket")} sent, ${Words.count(backup.unchanged())} unchanged, ${Words.size(backup.bytes())}@if(backup.problem() != null). <span class="alarm">${backup.problem()}</span>@endif@endfor</td></tr>
 @endfor
 </tbody>
 </table>

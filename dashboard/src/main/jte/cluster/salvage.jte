@@ -9,7 +9,7 @@
 <div id="now" hx-get="/nodes/salvage?refresh" hx-trigger="every 5s" hx-select="#now" hx-swap="outerHTML">
 @for(var one : salvages)
 <section class="thing">
-<div class="title"><h2>${one.bucket()}${one.into() == null ? "" : " into " + one.into()}</h2><span class="badge ${one.problem() != null ? "bad" : one.findings().isEmpty() ? "" : "warn"}">${Words.capitalize(one.state())}</span></div>
+<div class="title"><h2>${one.bucket()}${one.into() == null ? "" : " into " + one.into()}</h2><span class="badge ${one.problem() != null ? "bad" : one.findings().isEmpty() ? "" : "warn"}">${Words.capitalize(one.state().label())}</span></div>
 @if(one.problem() != null)
 <p class="notice bad">${Words.capitalize(one.problem())}</p>
 @endif

@@ -1,3 +1,4 @@
+@import io.spillway.admin.WorkState
 @import java.util.List
 @import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.Visit
@@ -6,7 +7,7 @@
 @param Visit visit
 @param Charts charts
 @param List<String> buckets
-!{var answer = charts.answer(); var running = answer.state().equals("running");}
+!{var answer = charts.answer(); var running = answer.state() == WorkState.RUNNING;}
 @template.layout(visit = visit, title = "Insights", command = "spillway bucket insights" + (charts.bucket().isEmpty() ? "" : " --bucket " + Shell.quote(charts.bucket())), content = @`
 <div class="title"><h1>Insights</h1>
 <form class="deeds" action="/insights">

@@ -1,3 +1,4 @@
+@import io.spillway.admin.WorkState
 @import io.spillway.admin.AdminClient
 @import io.spillway.admin.BackgroundJobAnswer
 @import io.spillway.dashboard.Visit
@@ -17,17 +18,17 @@
 @elseif(job.kind().equals("survey") && visit.hasRole("operator"))<a href="/offload/surveys/${job.id()}">${job.id()}</a>
 @elseif(job.kind().equals("free-source") && visit.hasRole("operator"))<a href="/offload/free-jobs/${job.id()}">${job.id()}</a>
 @else${job.id()}@endif</small></td>
-<td data-name="State"><span class="${job.state().equals("failed") || job.failures() > 0 ? "badge bad" : job.state().equals("done") ? "badge good" : "badge"}">${Words.capitalize(job.outcome())}</span>@if(job.begun() != null)<br><small>begun @template.part.time(at = job.begun())</small>@endif</td>
+<td data-name="State"><span class="${job.state() == WorkState.FAILED || job.failures() > 0 || (job.state() == WorkState.DONE && !job.verdict().holds()) ? "badge bad" : job.state() == WorkState.DONE ? "badge good" : "badge"}">${Words.capitalize(job.outcome())}</span>@if(job.begun() != null)<br><small>begun @template.part.time(at = job.begun())</small>@endif</td>
 <td class="key" data-name="Progress">${job.progress()}
 @if(!job.ended() && job.total() != null)<div><progress value="${job.done()}" max="${Math.max(1, job.total())}" aria-label="${job.title()}"></progress></div>@endif
-@for(var one : job.transfers())<div><small>${job.state().equals("running") && (one.running() || one.waiting()) ? one.progress() : one.summary()}</small></div>@endfor
+@for(var one : job.transfers())<div><small>${job.state() == WorkState.RUNNING && (one.running() || one.waiting()) ? one.progress() : one.summary()}</small></div>@endfor
 @if(job.rateLimit() > 0)<div><small>limited to ${Words.size(job.rateLimit())}/s</small></div>@endif
 @if(job.problem() != null)<div><small class="alarm">${job.problem()}</small></div>@endif
 @for(var finding : job.findings().stream().limit(5).toList())<div><small>${finding}</small></div>@endfor
 </td>
 <td class="n">@if(visit.hasRole(job.kind().equals("recall") ? "author" : "operator"))
 @if(job.actions().contains("pause"))<button hx-post="${path}/pause" hx-target="#answer">Pause<span class="unseen"> ${job.id()}</span></button>@endif
-@if(job.state().equals("paused"))<button hx-post="${path}/resume" hx-target="#answer">Resume<span class="unseen"> ${job.id()}</span></button>@endif
+@if(job.state() == WorkState.PAUSED)<button hx-post="${path}/resume" hx-target="#answer">Resume<span class="unseen"> ${job.id()}</span></button>@endif
 @if(job.actions().contains("cancel") && !job.ended())<button class="danger" hx-post="${path}/cancel" hx-target="#answer" hx-confirm="Cancel this ${job.kind()}? What it has done stays.">Cancel<span class="unseen"> ${job.id()}</span></button>@endif
 @endif</td></tr>
 @endfor

@@ -1,3 +1,4 @@
+@import io.spillway.admin.WorkState
 @import io.spillway.admin.free.FreeJobAnswer
 @import io.spillway.dashboard.Remedies
 @import io.spillway.dashboard.Visit
@@ -5,15 +6,15 @@
 @import io.spillway.dashboard.offload.OffloadView
 @param Visit visit
 @param FreeJobAnswer job
-!{var ready = job.state().equals("ready"); var inGrace = OffloadView.isInGracePeriod(job);}
+!{var ready = job.state() == WorkState.READY; var inGrace = OffloadView.isInGracePeriod(job);}
 !{var waits = inGrace && job.graceEnd() != null && job.graceEnd().isAfter(java.time.Instant.now().plusSeconds(300));}
-!{var busy = !job.ended() && !ready && !waits && !job.state().equals("paused");}
+!{var busy = !job.ended() && !ready && !waits && job.state() != WorkState.PAUSED;}
 @template.layout(visit = visit, title = "Free the source", command = "spillway job show " + job.id(), content = @`
 <div id="now" hx-get="/offload/free-jobs/${job.id()}?refresh" hx-trigger="every ${busy ? "1s" : "300s"}"
 hx-select="#now" hx-swap="outerHTML" hx-disinherit="*">
 <p class="path"><a href="/offload?step=free">Offload</a> /</p>
 <h1>Free the source</h1>
-<p class="key">@template.offload.state(state = inGrace ? "in quarantine" : job.state(), problems = job.problems())
+<p class="key">@template.offload.state(state = inGrace ? "in quarantine" : job.state().label(), problems = job.problems())
 <code>${job.folder()}</code>, offloaded to <code>${job.bucket()}/${job.prefix()}</code></p>
 @if(job.problem() != null)<p class="notice bad">${Remedies.forPage(Words.capitalize(job.problem()))}.</p>@endif
 @if(job.missingGrant() != null)<p class="notice warn">${Words.capitalize(job.missingGrant())}</p>@endif
@@ -37,12 +38,12 @@ back, and then checks them like all others.</p>
 + ". The target then has their only copy. Continue?";}
 <button class="main danger" hx-post="/jobs/${job.id()}/resume" hx-target="#answer"
 hx-confirm="${question}">Remove from the share</button>
-@elseif(job.state().equals("paused"))
+@elseif(job.state() == WorkState.PAUSED)
 <button hx-post="/jobs/${job.id()}/resume" hx-target="#answer">Resume</button>
 @endif
 @if(job.ended())
 <a class="button main" href="/offload?step=put-back">See the saving</a>
-@elseif(!job.state().equals("cancelling"))
+@elseif(job.state() != WorkState.CANCELLING)
 <button hx-post="/jobs/${job.id()}/cancel"
 hx-target="#answer">${job.quarantined().files() > 0 ? "Cancel and return the files" : "Cancel"}</button>
 @endif

@@ -30,7 +30,7 @@ on the share, and is checked again before it is deleted. You review a plan first
 <tr><td class="key">
 @if(visit.hasRole("operator"))<a href="/offload/free-jobs/${job.id()}">${job.folder()}</a>@else${job.folder()}@endif</td>
 <td class="wide">@template.part.time(at = job.begun())</td>
-<td>@template.offload.state(state = OffloadView.isInGracePeriod(job) ? "in quarantine" : job.state(),
+<td>@template.offload.state(state = OffloadView.isInGracePeriod(job) ? "in quarantine" : job.state().label(),
 problems = job.problems())</td>
 <td class="n">${Words.size(job.deleted().bytes())}</td></tr>
 @endfor

@@ -1,3 +1,4 @@
+@import io.spillway.admin.WorkState
 @import io.spillway.admin.ActivityAnswer
 @import io.spillway.admin.AdminClient
 @import io.spillway.admin.SurveyAnswer.SurveyJobAnswer
@@ -13,12 +14,12 @@
 <p class="path"><a href="/offload">Offload</a> /</p>
 <h1>Survey of ${job.folder()}</h1>
 @if(job.problem() != null)<p class="notice bad">${Words.capitalize(job.problem())}</p>@endif
-@if(job.state().equals("running"))
+@if(job.state() == WorkState.RUNNING)
 <p role="status" hx-get="/offload/surveys/${job.id()}?refresh" hx-trigger="every 1s" hx-select="#survey"
 hx-target="#survey" hx-swap="outerHTML">Surveying: ${Words.count(job.files(), "file")} so far.</p>
 <p>You can leave this page, or cancel the survey under <a href="/jobs">Jobs</a>.</p>
 @elseif(survey == null)
-<p>@template.offload.state(state = job.state(), problems = 0)</p>
+<p>@template.offload.state(state = job.state().label(), problems = 0)</p>
 @else
 <p class="muted">${Words.size(survey.bytes())} in ${Words.count(survey.files(), "file")},
 ${Words.size(survey.usedBytes())} on disk, as of ${Words.formatTime(survey.asOf())}.</p>

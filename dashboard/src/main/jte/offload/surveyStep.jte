@@ -26,7 +26,7 @@
 @for(var job : view.surveys())
 <tr><td class="key"><a href="/offload/surveys/${job.id()}">${job.folder()}</a></td>
 <td class="wide">@template.part.time(at = job.begun())</td>
-<td>@template.offload.state(state = job.state(), problems = job.result() == null ? 0 : job.result().unreadable())</td>
+<td>@template.offload.state(state = job.state().label(), problems = job.result() == null ? 0 : job.result().unreadable())</td>
 <td class="n">${job.result() == null ? "" : Words.size(job.result().suggestedScenario().freedBytes())}</td></tr>
 @endfor
 </tbody>

@@ -1,3 +1,4 @@
+@import io.spillway.admin.WorkState
 @import io.spillway.admin.BillAnswer
 @import io.spillway.admin.PlanAnswer
 @import io.spillway.dashboard.policy.EditorPage
@@ -8,7 +9,7 @@
 @param String price
 <div class="plan">
 <input type="hidden" name="plan" value="${plan.plan()}">
-@if(plan.state().equals("running"))
+@if(plan.state() == WorkState.RUNNING)
 <%-- The bill may not have arrived yet, and htmx reports a selector without any match as an error. --%>
 <p role="status" hx-get="/editor/plans/${plan.plan()}" hx-include="[name=plan], [name=bill]" hx-trigger="load delay:400ms" hx-target="closest .plan" hx-swap="outerHTML">Planning: ${Words.count(plan.looked(), "object")} so far.</p>
 @elseif(plan.problem() != null)

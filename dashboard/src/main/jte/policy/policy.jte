@@ -67,7 +67,7 @@
 <thead><tr><th scope="col" class="n">Run</th><th scope="col">At</th><th scope="col" class="wide">Started by</th><th scope="col">State</th><th scope="col">Result</th></tr></thead>
 <tbody>
 @for(var run : inForce.runs())
-<tr><td class="n">${run.run()}</td><td>@template.part.time(at = run.asked())</td><td class="wide">${run.by()}</td><td>${run.state()}</td><td>${PolicyPages.describeRunResult(run)}</td></tr>
+<tr><td class="n">${run.run()}</td><td>@template.part.time(at = run.asked())</td><td class="wide">${run.by()}</td><td>${run.state().label()}</td><td>${PolicyPages.describeRunResult(run)}</td></tr>
 @endfor
 </tbody>
 </table>

@@ -1,3 +1,4 @@
+@import io.spillway.admin.WorkState
 @import io.spillway.admin.AdminClient
 @import io.spillway.admin.SuggestionAnswer
 @import io.spillway.cluster.api.name.Shell
@@ -10,7 +11,7 @@
 <p class="path"><a href="/insights?${query}">Insights</a> /</p>
 <h1 class="key">Policies for ${found.bucket()}</h1>
 <div id="suggestions">
-@if(found.state().equals("running"))
+@if(found.state() == WorkState.RUNNING)
 <p class="muted" role="status" hx-get="/editor/suggestions?${query}" hx-trigger="load delay:600ms" hx-select="#suggestions" hx-target="#suggestions" hx-swap="outerHTML">Scanning: ${Words.count(found.scanned(), "object")} so far.</p>
 @else
 <ul>@for(var reason : found.reasons())<li>${reason}</li>@endfor</ul>

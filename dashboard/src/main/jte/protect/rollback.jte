@@ -1,3 +1,4 @@
+@import io.spillway.admin.WorkState
 @import io.spillway.admin.RollbackAnswer
 @import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.Visit
@@ -8,12 +9,12 @@
 @param Visit visit
 @param RollbackAnswer job
 !{var home = ProtectionPages.link(visit, job.bucket()); var self = home + "/rollbacks/" + job.id(); var plan = job.planned(); var done = job.done();}
-!{boolean busy = job.state().equals("planning") || job.state().equals("running"); boolean over = List.of("done", "failed", "cancelled").contains(job.state());}
+!{boolean busy = job.state() == WorkState.PLANNING || job.state() == WorkState.RUNNING; boolean over = job.state().isOver();}
 @template.layout(visit = visit, title = "Rollback of " + job.bucket(), command = "spillway bucket rollback " + Shell.quote(job.bucket()) + " --to " + job.to() + (job.prefix().isEmpty() ? "" : (job.exact() ? " --key " : " --prefix ") + Shell.quote(job.prefix())), content = @`
 <div id="now" hx-get="${self}?refresh" hx-trigger="every ${busy ? "1s" : "300s"}" hx-select="#now" hx-swap="outerHTML" hx-disinherit="*">
 <p class="path"><a href="/protection">Protection</a> / <a href="${home}">${job.bucket()}</a> /</p>
 <h1>Rollback</h1>
-<p class="key"><span class="badge ${job.state().equals("done") ? "good" : job.state().equals("failed") ? "bad" : ""}">${Words.capitalize(job.state())}</span> @if(job.prefix().isEmpty())The whole bucket@else${job.exact() ? "Key" : "Folder"} <code>${job.prefix()}</code>@endif to ${PastFolder.formatExactTime(job.to())}</p>
+<p class="key"><span class="badge ${job.state() == WorkState.DONE ? "good" : job.state() == WorkState.FAILED ? "bad" : ""}">${Words.capitalize(job.state().label())}</span> @if(job.prefix().isEmpty())The whole bucket@else${job.exact() ? "Key" : "Folder"} <code>${job.prefix()}</code>@endif to ${PastFolder.formatExactTime(job.to())}</p>
 @if(job.problem() != null)<p class="notice bad">${Words.capitalize(job.problem())}.</p>@endif
 @if(job.undo() != null)
 <section>
@@ -29,7 +30,7 @@
 @endif
 <section>
 <h2>Plan</h2>
-@if(job.state().equals("planning"))
+@if(job.state() == WorkState.PLANNING)
 <p>Counting: ${Words.count(plan.changes(), "difference")} so far. Nothing has changed yet.</p>
 @else
 @if(job.deletedBucket())<p>The bucket was deleted. It comes back with its settings.</p>@endif
@@ -43,14 +44,14 @@
 </dl>
 @if(plan.copied() > 0)<p>Locked versions stay. The copies on top of them take ${Words.size(plan.copiedBytes())}${job.copyCost() == null ? "" : ", and cost at most " + job.copyCost() + " to download"}.</p>
 @elseif(plan.changes() > 0)<p>${Words.size(plan.bytes())} come back. Nothing is downloaded or copied. What is newer is set aside for a week at least.</p>
-@elseif(job.state().equals("ready") && plan.gone() == 0)<p>No object differs from what it was then.</p>@endif
+@elseif(job.state() == WorkState.READY && plan.gone() == 0)<p>No object differs from what it was then.</p>@endif
 @if(job.warning() != null)<p class="notice warn">${job.warning()}</p>@endif
 @if(job.byVersions())<p class="notice warn">No history reaches that far, so this uses the bucket's versions. It cannot see versions that were permanently deleted, or changes of tags; an even older version may then become current.</p>@endif
 @endif
 </section>
 @if(!over && visit.hasRole("operator"))
 <div class="deeds" hx-target="#answer">
-@if(!busy && (plan.changes() > 0 || job.deletedBucket()))<button class="main" hx-post="${self}/start">${job.state().equals("paused") ? "Resume" : "Roll back " + Words.count(plan.changes(), "key")}</button>@endif
+@if(!busy && (plan.changes() > 0 || job.deletedBucket()))<button class="main" hx-post="${self}/start">${job.state() == WorkState.PAUSED ? "Resume" : "Roll back " + Words.count(plan.changes(), "key")}</button>@endif
 <button hx-post="${self}/cancel">${job.undo() == null ? "Discard the plan" : "Stop"}</button>
 </div>
 @endif

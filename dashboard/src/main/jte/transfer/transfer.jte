@@ -1,3 +1,4 @@
+@import io.spillway.admin.WorkState
 @import java.time.Duration
 @import io.spillway.dashboard.transfer.TransferPages
 @import io.spillway.dashboard.Remedies
@@ -18,10 +19,10 @@
 @if(job.problem() != null)
 <p class="notice bad">${Remedies.forPage(Words.capitalize(job.problem()))}.</p>
 @endif
-@if(job.state().equals("running") || job.state().equals("paused"))
+@if(job.state() == WorkState.RUNNING || job.state() == WorkState.PAUSED)
 <p><progress value="${job.progress().done().bytes()}" max="${Math.max(1, plan.bytes())}" aria-label="Bytes done"></progress> ${Words.count(job.progress().done().objects())} of ${Words.count(plan.objects(), "object")}; @if(job.report() != null)comparing the copy with its source.@elseif(busy && shown.activity().filter(one -> one.running()).isPresent())${shown.activity().get().progress()}.@else about ${Words.duration(Duration.ofSeconds(job.progress().secondsLeft()))} left.@endif</p>
 @endif
-@if(job.state().equals("ready"))
+@if(job.state() == WorkState.READY)
 @if(plan.locks() != null && !plan.warnings().contains(plan.locks()))<p class="notice warn">${Remedies.forPage(plan.locks())}</p>@endif
 @for(var warning : plan.warnings())
 <p class="notice warn">${Remedies.forPage(warning)}</p>
@@ -29,18 +30,18 @@
 @endif
 @if(visit.hasRole("operator") && !job.isOver())
 <div class="deeds">
-@if(job.state().equals("running"))
+@if(job.state() == WorkState.RUNNING)
 <button hx-post="/transfers/${job.transfer()}/pause" hx-target="#answer">Pause</button>
 @elseif(!busy)
-<button class="main" hx-post="/transfers/${job.transfer()}/resume" hx-target="#answer" hx-confirm="${job.state().equals("ready") && plan.locks() != null ? Remedies.forPage(plan.locks()) + " Start the import?" : null}">${job.state().equals("ready") ? "Start" : "Resume"}</button>
+<button class="main" hx-post="/transfers/${job.transfer()}/resume" hx-target="#answer" hx-confirm="${job.state() == WorkState.READY && plan.locks() != null ? Remedies.forPage(plan.locks()) + " Start the import?" : null}">${job.state() == WorkState.READY ? "Start" : "Resume"}</button>
 @endif
 <button class="danger" hx-post="/transfers/${job.transfer()}/cancel" hx-target="#answer">Cancel</button>
 </div>
 @endif
-@if(job.report() != null && job.state().equals("done"))
+@if(job.report() != null && job.state() == WorkState.DONE)
 <section>
 <h2>Report</h2>
-<p class="notice ${job.problems() > 0 ? "bad" : "good"}">${job.problems() > 0 ? "The copy is incomplete; see the findings below." : Words.capitalize(job.verdict()) + "."}</p>
+@template.part.assessment(assessment = job.assessment(), acceptPath = visit.hasRole("operator") ? "/transfers/" + job.transfer() + "/accept" : "")
 <dl class="facts">
 <div><dt>Copied</dt><dd>${job.progress().copied().toString()}</dd></div>
 @if(shown.activity().isPresent())<div><dt>Speed</dt><dd>${shown.activity().get().summary()}</dd></div>@endif
@@ -52,9 +53,6 @@
 @endif
 </dl>
 @if(job.kind().equals("import"))
-@if(job.progress().unchanged().objects() > 0)
-<p>Unchanged objects were compared by their metadata; their stored data was not read. If they are tiered, <a href="/targets">audit the target</a> before you delete the source.</p>
-@endif
 <div class="deeds"><a class="button main" href="/policies">Choose a policy</a><a class="button" href="/insights">Show insights</a></div>
 @elseif(job.selection() != null && job.selection().due().objects() > 0)
 <div class="deeds"><a class="button main" href="/offload?step=free">Next: free the source</a></div>
@@ -77,7 +75,7 @@
 @endfor
 </dl>
 @for(var note : plan.notes())
-@if(!job.state().equals("ready") || !note.equals(plan.locks()))<p>${Remedies.forPage(note)}</p>@endif
+@if(job.state() != WorkState.READY || !note.equals(plan.locks()))<p>${Remedies.forPage(note)}</p>@endif
 @endfor
 </section>
 @if(!job.findings().isEmpty())

@@ -15,6 +15,7 @@ import io.spillway.admin.BillAnswer;
 import io.spillway.admin.BillAnswer.Line;
 import io.spillway.admin.BillAnswer.Standing;
 import io.spillway.admin.BillAnswer.Week;
+import io.spillway.admin.WorkState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,12 +45,14 @@ public record Forecast(BillAnswer bill, Places places) {
     static Forecast ofFailure(String why, Places places) {
         Line nothing = new Line(null, null, null, null, null, 0, 0, 0, null, 0, List.of(), 0, true, null, null, null,
                 null);
-        return new Forecast(new BillAnswer(null, "failed", why, 0, 0, 0, Instant.now(), "USD", List.of(), nothing,
-                List.of(), List.of(), List.of(), null, List.of(), null, null, List.of(), List.of(), List.of()), places);
+        return new Forecast(
+                new BillAnswer(null, WorkState.FAILED, why, 0, 0, 0, Instant.now(), "USD", List.of(), nothing,
+                        List.of(), List.of(), List.of(), null, List.of(), null, null, List.of(), List.of(), List.of()),
+                places);
     }
 
     public boolean isRunning() {
-        return bill.state().equals("running");
+        return bill.state() == WorkState.RUNNING;
     }
 
     /** Whether there is anything to show: the whole, or an estimate. */

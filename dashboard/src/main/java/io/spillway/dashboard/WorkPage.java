@@ -21,6 +21,7 @@ import io.spillway.admin.BackupAnswer;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.RunAnswer;
 import io.spillway.admin.StatusAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.admin.call.TargetCalls;
@@ -104,7 +105,7 @@ public class WorkPage {
                 return "Data is being transferred.";
             }
             boolean running = policies.stream().map(PolicyAnswer::last).anyMatch(run -> run != null && run.isOpen())
-                    || backups.stream().anyMatch(backup -> backup.state().equals("running"));
+                    || backups.stream().anyMatch(backup -> backup.state() == WorkState.RUNNING);
             return running ? "Nothing is moving; a run or a backup is under way." : "Nothing is running.";
         }
 

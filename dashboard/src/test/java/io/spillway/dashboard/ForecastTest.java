@@ -13,6 +13,7 @@ import io.spillway.admin.BillAnswer.Line;
 import io.spillway.admin.BillAnswer.Room;
 import io.spillway.admin.BillAnswer.Standing;
 import io.spillway.admin.BillAnswer.Week;
+import io.spillway.admin.WorkState;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -26,9 +27,11 @@ class ForecastTest {
         List<Double> months = Stream.generate(() -> 20.0).limit(12).toList();
         Line total = new Line(null, null, null, null, null, 9, 9, 9, null, 1.5, months, 241.5, true, null, null, null,
                 null);
-        return new Forecast(new BillAnswer("id", "done", null, 9, 9, 9, NOW, "USD", List.of("list, 2026-10-15"), total,
-                List.of(), List.of(weeks), List.of(new Standing("cold", "aws:x:Y", 9, 4.0)), room, List.of(), null,
-                null, List.of(), List.of(), List.of()),
+        return new Forecast(
+                new BillAnswer("id", WorkState.DONE, null, 9, 9, 9, NOW, "USD", List.of("list, 2026-10-15"), total,
+                        List.of(), List.of(weeks), List.of(new Standing("cold", "aws:x:Y", 9, 4.0)), room, List.of(),
+                        null,
+                        null, List.of(), List.of(), List.of()),
                 new Places(List.of("cold")));
     }
 
@@ -97,8 +100,10 @@ class ForecastTest {
     void theEditorNamesDeletions() {
         Line rule = new Line("p", "old logs", "expire", "", null, 7, GIB, 0, null, 0, Collections.nCopies(12, 0.0), 0,
                 true, null, null, null, null);
-        Forecast forecast = new Forecast(new BillAnswer("id", "done", null, 9, 9, 9, NOW, "USD", List.of(), rule,
-                List.of(rule), List.of(), List.of(), null, List.of(), null, null, List.of(), List.of(), List.of()),
+        Forecast forecast = new Forecast(
+                new BillAnswer("id", WorkState.DONE, null, 9, 9, 9, NOW, "USD", List.of(), rule,
+                        List.of(rule), List.of(), List.of(), null, List.of(), null, null, List.of(), List.of(),
+                        List.of()),
                 new Places(List.of()));
 
         assertThat(HostileNamesTest.page(out -> JtebillGenerated.render(out, null, HostileNamesTest.VISIT, forecast)))

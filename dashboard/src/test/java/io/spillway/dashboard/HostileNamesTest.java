@@ -28,6 +28,7 @@ import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.StatisticsAnswer;
 import io.spillway.admin.WebhookAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.Sessions.Session;
 import io.spillway.dashboard.Visit.Template;
@@ -113,7 +114,8 @@ class HostileNamesTest {
                 now)));
 
         String salvage = page(out -> JtesalvageGenerated.render(out, null, VISIT, new SalvageAnswer[]{
-                new SalvageAnswer(name, name, "failed", name, now, Map.of(), List.of(name), List.of(name), name)}));
+                new SalvageAnswer(name, name, WorkState.FAILED, name, now, Map.of(), List.of(name), List.of(name),
+                        name)}));
 
         for (String page : List.of(listing, object, gone, webhooks, expired, problem, check, sites, promotion,
                 salvage)) {

@@ -22,6 +22,7 @@ import io.spillway.admin.RunAnswer;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.TargetAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.admin.call.SiteCalls;
@@ -59,7 +60,7 @@ final class Administration implements AutoCloseable {
     /** Plans the policy change and waits for the complete plan. */
     PlanAnswer plan(String policy) throws UnreachableException, RefusedException, DemoException, InterruptedException {
         PlanAnswer plan = client.call(PolicyCalls.startPlan(policy));
-        while (plan.state().equals("running")) {
+        while (plan.state() == WorkState.RUNNING) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             plan = client.call(PolicyCalls.plan(plan.plan()));
         }

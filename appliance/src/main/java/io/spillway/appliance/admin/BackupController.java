@@ -15,6 +15,7 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.BackupAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.job.JobState;
@@ -69,7 +70,8 @@ public class BackupController {
             case DONE, FAILED -> run.problem();
             case PLANNING, READY, RUNNING, CANCELLING, IDLE -> Optional.empty();
         };
-        return new BackupAnswer(run.id(), run.target(), done ? "done" : run.state().isActive() ? "running" : "failed",
+        return new BackupAnswer(run.id(), run.target(),
+                done ? WorkState.DONE : run.state().isActive() ? WorkState.RUNNING : WorkState.FAILED,
                 problem.orElse(null), run.sent(), run.unchanged(), run.bytes(),
                 run.failures().stream().map(failure -> new BackupAnswer.Failure(failure.bucket(), failure.reason()))
                         .toList(),

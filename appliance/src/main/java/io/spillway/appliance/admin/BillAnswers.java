@@ -16,6 +16,7 @@ import io.spillway.admin.BillAnswer.Standing;
 import io.spillway.admin.BillAnswer.Week;
 import io.spillway.admin.Caveat;
 import io.spillway.admin.PromiseAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.Bill.CostSummary;
 import io.spillway.policy.bill.Bill.RuleBill;
@@ -35,11 +36,11 @@ public final class BillAnswers {
 
     /** Converts a finished estimate. */
     public static BillAnswer of(Bill bill, BillingTerms terms, long unreadRows) {
-        return of(new Progress(null, "done", null, bill.objects()), bill, terms, null, unreadRows);
+        return of(new Progress(null, WorkState.DONE, null, bill.objects()), bill, terms, null, unreadRows);
     }
 
     /** How far a bill is that is made in the background. */
-    record Progress(@Nullable String id, String state, @Nullable String problem, long looked) {}
+    record Progress(@Nullable String id, WorkState state, @Nullable String problem, long looked) {}
 
     static BillAnswer of(Progress stage, Bill bill, BillingTerms terms, BillAnswer.@Nullable Room room) {
         return of(stage, bill, terms, room, 0);

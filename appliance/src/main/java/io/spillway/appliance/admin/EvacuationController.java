@@ -1,5 +1,6 @@
 package io.spillway.appliance.admin;
 
+import java.time.Instant;
 import java.util.Optional;
 
 import io.micronaut.http.HttpStatus;
@@ -14,11 +15,17 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.EvacuationAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.job.JobRefusedException;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.tier.targets.Targets.Evacuation;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.targets.LineSpeeds;
@@ -69,9 +76,16 @@ public class EvacuationController {
     }
 
     private EvacuationAnswer toAnswer(Evacuations.EvacuationStatus look, @Nullable String to) {
-        String state = look.evacuation().map(evacuation -> look.isEmpty()
-                ? "done"
-                : evacuation.paused() ? "paused" : "running").orElse("none");
+        WorkState state = look.evacuation().map(evacuation -> look.isEmpty()
+                ? WorkState.DONE
+                : evacuation.paused() ? WorkState.PAUSED : WorkState.RUNNING).orElse(WorkState.NONE);
+        Assessment empty = JobClaims.TARGET_EMPTY.assess(Instant.now())
+                .require(JobClaims.EVACUATING, look.evacuation().isPresent(),
+                        "the target is not being evacuated; begin with: spillway target evacuate "
+                                + NamespaceName.local(look.target()) + " --to TARGET")
+                .require(JobClaims.NOTHING_LEFT, look.isEmpty(),
+                        Plural.count(look.left().objects() + look.arriving(), "object", "is", "are") + " left"
+                                + (state == WorkState.PAUSED ? ", and the evacuation is paused" : ""));
         return new EvacuationAnswer(look.target(), state, look.evacuation().map(Evacuation::to).orElse(to),
                 look.left().objects(), look.left().remoteObjects(), look.left().bytes(),
                 look.archived().map(EvacuationController::toAnswer).orElse(null),
@@ -82,7 +96,7 @@ public class EvacuationController {
                         .map(other -> lines.upload(other, look.left().bytes())
                                 .orSlower(lines.download(look.target(), look.left().bytes())))
                         .map(LineAnswers::of).orElse(null),
-                look.stranded());
+                look.stranded() + look.shredded(), AssessmentAnswer.of(empty));
     }
 
     private static EvacuationAnswer.Archive toAnswer(Evacuations.Archived archived) {

@@ -13,6 +13,7 @@ import io.spillway.admin.InsightsAnswer;
 import io.spillway.admin.InsightsAnswer.InsightBar;
 import io.spillway.admin.InsightsAnswer.InsightChart;
 import io.spillway.admin.InsightsAnswer.InsightShare;
+import io.spillway.admin.WorkState;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.account.Quotas;
@@ -51,12 +52,13 @@ public class InsightsController {
             var _ = quotas.bucket(name.get());
         }
         return switch (insights.of(new Insights.Selection(RequestNamespace.current(), name))) {
-            case State.Done<Report>(Report report) -> toAnswer("done", total(report).objects(), report, bucket);
+            case State.Done<Report>(Report report) -> toAnswer(WorkState.DONE, total(report).objects(), report, bucket);
             case State.Running<Report>(long scanned, Optional<Report> previous) ->
-                previous.map(report -> toAnswer("running", scanned, report, bucket))
-                        .orElseGet(() -> new InsightsAnswer("running", scanned, null, 0, 0, List.of(), List.of()));
+                previous.map(report -> toAnswer(WorkState.RUNNING, scanned, report, bucket))
+                        .orElseGet(
+                                () -> new InsightsAnswer(WorkState.RUNNING, scanned, null, 0, 0, List.of(), List.of()));
             case State.Failed<Report>(String reason) ->
-                new InsightsAnswer("failed", 0, null, 0, 0, List.of(), List.of(reason));
+                new InsightsAnswer(WorkState.FAILED, 0, null, 0, 0, List.of(), List.of(reason));
         };
     }
 
@@ -64,7 +66,7 @@ public class InsightsController {
         return report.histograms().getFirst().total();
     }
 
-    private static InsightsAnswer toAnswer(String state, long scanned, Report report, @Nullable String bucket) {
+    private static InsightsAnswer toAnswer(WorkState state, long scanned, Report report, @Nullable String bucket) {
         List<InsightChart> charts = report.histograms().stream()
                 .map(histogram -> new InsightChart(histogram.dimension(),
                         histogram.bars().stream().map(bar -> toAnswer(bar, bucket)).toList()))

@@ -29,6 +29,7 @@ import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.PromiseAnswer;
 import io.spillway.admin.RunAnswer;
 import io.spillway.admin.RunAnswer.AskedAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.alarm.AlarmKind;
@@ -314,7 +315,7 @@ public class PolicyController {
                         .map(rule -> toAnswer(rule, report, counts)).toList();
         return new RunAnswer(run.policy(), run.number(), run.version(), lowerCaseName(run.trigger()), run.asked(),
                 run.instant(),
-                run.ended().orElse(null), lowerCaseName(run.state()), run.problem().orElse(null), report.containers(),
+                run.ended().orElse(null), WorkState.of(run.state()), run.problem().orElse(null), report.containers(),
                 report.objects(), report.passed(), report.staying(), rules,
                 problems(report, /* wait= */ false).toList(), settled,
                 Stream.concat(problems(report, /* wait= */ true), waitsFor.stream()).toList());

@@ -25,6 +25,7 @@ import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.PlanAnswer.ObjectEffect;
 import io.spillway.admin.PlanAnswer.ObjectsAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -191,7 +192,7 @@ public class PolicyPlanController {
         long looked = planned.state() instanceof State.Running<PlanResult>(long objects, var _)
                 ? objects
                 : found.map(PlanResult::objects).orElse(0L);
-        String state = found.isPresent() ? "done" : problem != null ? "failed" : "running";
+        WorkState state = found.isPresent() ? WorkState.DONE : problem != null ? WorkState.FAILED : WorkState.RUNNING;
         var buckets = planned.change().basis().buckets();
         return new PlanAnswer(planned.id(), planned.change().policy(),
                 planned.change().plan().from().map(PolicyVersion::number).orElse(null),

@@ -18,6 +18,7 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.RecallJobAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.job.JobAction;
@@ -130,7 +131,7 @@ public class RecallJobController {
 
     private RecallJobAnswer toAnswer(RecallJob job) {
         RecallSelection selection = job.selection();
-        return new RecallJobAnswer(job.id(), job.state().countingName().toLowerCase(Locale.ROOT),
+        return new RecallJobAnswer(job.id(), WorkState.valueOf(job.state().countingName()),
                 selection.bucket().map(bucket -> bucket.name().value()).orElse(null), selection.prefix(),
                 selection.policy().orElse(null), selection.rule().orElse(null),
                 selection.since().map(Instant::toString).orElse(null),

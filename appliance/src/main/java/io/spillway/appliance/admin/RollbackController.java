@@ -16,7 +16,9 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.RollbackAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.protect.ProtectionReport;
@@ -26,26 +28,34 @@ import io.spillway.cluster.api.job.JobAction;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.RemoteObjects;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.CommandClaims;
+import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.policy.price.Tariff;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.protect.Rollback;
 import io.spillway.tier.protect.RollbackJobs;
 import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.recall.Recalls;
 import org.jspecify.annotations.Nullable;
 
 /** Rollbacks: each is planned first, and starts when it is resumed. */
 @Controller("/v1/rollbacks")
 @ExecuteOn(TaskExecutors.BLOCKING)
 class RollbackController {
+    private final Recalls recalls;
     private final RollbackJobs jobs;
     private final ProtectionReport report;
     private final History history;
     private final RemoteObjects remote;
     private final PolicyRegistry policies;
 
-    RollbackController(RollbackJobs jobs, ProtectionReport report, TieringEngine engine, PolicyRegistry policies) {
+    RollbackController(Recalls recalls, RollbackJobs jobs, ProtectionReport report, TieringEngine engine,
+            PolicyRegistry policies) {
+        this.recalls = recalls;
         this.jobs = jobs;
         this.report = report;
         this.history = engine.protector().history();
@@ -111,7 +121,14 @@ class RollbackController {
         boolean byVersions = false;
         Optional<String> cost = Optional.empty();
         Optional<String> warning = Optional.empty();
+        long gone = job.planned().count(Action.GONE);
+        Assessment plan = CommandClaims.SELECTION_CHANGED.assess(Instant.now()).require(JobClaims.COMPLETE, gone == 0,
+                "the earlier content of " + Plural.count(gone, "key") + " no longer exists");
         try {
+            plan = plan.require(JobClaims.SCOPE, what.prefix().isEmpty() || job.planned().changes() + gone > 0
+                    || recalls.listKeys(what.bucket(), what.prefix(), Optional.empty()).stream()
+                            .anyMatch(key -> !what.exact() || key.value().equals(what.prefix())),
+                    "no key matches the selection, now or at that time; check --key or --prefix");
             byVersions = !history.state(what.container()).covers(what.moment());
             warning = jobs.clockWarning(what);
             cost = job.planned().copiedBytes() == 0 ? Optional.empty() : copyCost(job);
@@ -120,9 +137,10 @@ class RollbackController {
         }
         return new RollbackAnswer(job.id(), what.bucket().localName(), what.moment(), what.prefix(), what.exact(),
                 what.deleted(),
-                byVersions, job.state().label(), job.problem().orElse(null), job.started().orElse(null),
+                byVersions, WorkState.of(job.state()), job.problem().orElse(null), job.started().orElse(null),
                 toKeyCounts(job.planned()),
-                toKeyCounts(job.done()), cost.orElse(null), job.reasons(), warning.orElse(null));
+                toKeyCounts(job.done()), cost.orElse(null), job.reasons(), warning.orElse(null),
+                AssessmentAnswer.of(plan));
     }
 
     private Optional<String> copyCost(Rollback job) throws ObjectStoreException {

@@ -4,7 +4,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,6 +20,7 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.SalvageAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.job.JobRefusedException;
@@ -98,7 +98,7 @@ class SalvageController {
                         "The new bucket has versioning enabled. Of the bucket's settings, only the storage policy,"
                                 + " object lock and encryption are copied.");
         return new SalvageAnswer(status.bucket().value(), status.into().map(ContainerName::value).orElse(null),
-                status.state().name().toLowerCase(Locale.ROOT), status.problem().orElse(null),
+                WorkState.of(status.state()), status.problem().orElse(null),
                 status.backup().orElse(null), counts,
                 status.findings(), unknown, status.report());
     }

@@ -18,6 +18,7 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.BillAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.BillAnswers.Progress;
 import io.spillway.appliance.credentials.AdminKeys.Role;
@@ -70,7 +71,8 @@ public class SimulationController {
             return toAnswer(made);
         }
         DiskFullForecast room = costEstimates.capacityForecast(made, bill);
-        return BillAnswers.of(new Progress(made.id(), "done", null, bill.objects()), bill, made.subject().terms(),
+        return BillAnswers.of(new Progress(made.id(), WorkState.DONE, null, bill.objects()), bill,
+                made.subject().terms(),
                 new BillAnswer.Room(room.weeklyIngestBytes(), room.fullWithoutMoves().orElse(null),
                         room.fullWithMoves().orElse(null)));
     }
@@ -80,12 +82,13 @@ public class SimulationController {
         BillingTerms terms = made.subject().terms();
         return switch (made.state()) {
             case State.Done<Bill>(Bill bill) ->
-                BillAnswers.of(new Progress(made.id(), "done", null, bill.objects()), bill, terms, null);
+                BillAnswers.of(new Progress(made.id(), WorkState.DONE, null, bill.objects()), bill, terms, null);
             case State.Running<Bill>(long objects, Optional<Bill> estimate) ->
-                BillAnswers.of(new Progress(made.id(), "running", null, objects), estimate.orElse(nothing), terms,
+                BillAnswers.of(new Progress(made.id(), WorkState.RUNNING, null, objects), estimate.orElse(nothing),
+                        terms,
                         null);
             case State.Failed<Bill>(String reason) ->
-                BillAnswers.of(new Progress(made.id(), "failed", reason, 0), nothing, terms, null);
+                BillAnswers.of(new Progress(made.id(), WorkState.FAILED, reason, 0), nothing, terms, null);
         };
     }
 

@@ -11,6 +11,7 @@ import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.SuggestionAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -59,12 +60,13 @@ public class SuggestionController {
                         ? "there is no target to move objects to; add one with: spillway target add"
                         : "no target " + target + " takes objects; choose one of " + String.join(", ", targets)));
         return switch (insights.of(new Insights.Selection(RequestNamespace.current(), Optional.of(entry.name())))) {
-            case State.Done<Report>(Report report) -> toAnswer("done", entry, to, report);
+            case State.Done<Report>(Report report) -> toAnswer(WorkState.DONE, entry, to, report);
             case State.Running<Report>(long _, Optional<Report> previous) when previous
                     .filter(SuggestionController::isUsable).isPresent() ->
-                toAnswer("running", entry, to, previous.get());
+                toAnswer(WorkState.RUNNING, entry, to, previous.get());
             case State.Running<Report> scan ->
-                new SuggestionAnswer("running", scan.objects(), entry.name().localName(), to, List.of(), 0, List.of());
+                new SuggestionAnswer(WorkState.RUNNING, scan.objects(), entry.name().localName(), to, List.of(), 0,
+                        List.of());
             case State.Failed<Report>(String reason) -> throw new TierException("the scan failed: " + reason);
         };
     }
@@ -73,7 +75,7 @@ public class SuggestionController {
         return report.problems().isEmpty() && report.histograms().getFirst().total().bytes() > 0;
     }
 
-    private SuggestionAnswer toAnswer(String state, Candidates.ContainerEntry bucket, String target, Report report)
+    private SuggestionAnswer toAnswer(WorkState state, Candidates.ContainerEntry bucket, String target, Report report)
             throws TierException {
         Amount total = report.histograms().getFirst().total();
         if (!isUsable(report)) {

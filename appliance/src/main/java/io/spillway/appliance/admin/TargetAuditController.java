@@ -14,6 +14,7 @@ import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.TargetAuditAnswer;
 import io.spillway.admin.TargetAuditAnswer.Stray;
 import io.spillway.admin.TargetAuditAnswer.Trouble;
+import io.spillway.admin.WorkState;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -70,11 +71,11 @@ public class TargetAuditController {
                         trouble.example(), trouble.remedy().orElse(null))).toList());
     }
 
-    private static String state(AuditReport report) {
+    private static WorkState state(AuditReport report) {
         if (report.began().isEmpty()) {
-            return "none";
+            return WorkState.NONE;
         }
-        return report.over() ? "done" : report.waits().isPresent() ? "waiting" : "running";
+        return report.over() ? WorkState.DONE : report.waits().isPresent() ? WorkState.WAITING : WorkState.RUNNING;
     }
 
     private static Stray toStrayObjectCount(AuditReport report, Figure objects, Optional<Figure> bytes) {

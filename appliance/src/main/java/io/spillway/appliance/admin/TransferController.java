@@ -207,6 +207,15 @@ public class TransferController {
                 TransferRequests.validateRate(wanted.rate())));
     }
 
+    /** Accepts losses of a transfer, by the names of their checks in its assessment. */
+    @Post("/transfers/{id}/accept")
+    @Needs(Role.OPERATOR)
+    TransferAnswer accept(@PathVariable String id, @Body WantedLosses wanted)
+            throws JobRefusedException, ObjectStoreException {
+        return TransferAnswers
+                .of(requests.jobs().accept(find(id).transfer(), wanted.accept() == null ? List.of() : wanted.accept()));
+    }
+
     @Error
     HttpResponse<ErrorAnswer> refused(JobRefusedException e) {
         return refused(new Refused(String.valueOf(e.getMessage())));
@@ -220,4 +229,7 @@ public class TransferController {
     /** Requests a rate limit in bytes per second; 0 removes the limit. */
     @Serdeable
     record WantedRate(@Nullable Long rate) {}
+
+    @Serdeable
+    record WantedLosses(@Nullable List<String> accept) {}
 }

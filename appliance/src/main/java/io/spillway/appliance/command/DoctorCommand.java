@@ -1,6 +1,7 @@
 package io.spillway.appliance.command;
 
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,10 +23,10 @@ import io.spillway.appliance.doctor.Doctor.Finding;
 import io.spillway.appliance.doctor.Doctor.Severity;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ConsoleCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.cluster.datadirectory.AdminToken;
 import io.spillway.cluster.datadirectory.RunFile;
 import picocli.CommandLine.Command;
@@ -63,11 +64,9 @@ final class DoctorCommand extends ConsoleCommand implements Callable<Integer> {
                 .toList();
         answer.print(AdminClient.write(lines), () -> formatFindings(findings));
         Severity worst = findings.stream().map(Finding::grade).max(Severity::compareTo).orElse(Severity.OK);
-        return switch (worst) {
-            case OK -> ExitCode.DONE;
-            case WARNING -> ExitCode.PARTLY;
-            case FAILURE -> ExitCode.FAILED;
-        };
+        return answer.concludeQuietly(CommandClaims.HEALTHY.assess(Instant.now())
+                .require(CommandClaims.NO_FAILURE, worst != Severity.FAILURE, "something is broken; see the findings")
+                .require(CommandClaims.NO_WARNING, worst == Severity.OK, "see the warnings"));
     }
 
     /** Returns the running appliance's alarms as findings. */

@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cluster.api.verdict.CopyClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -46,6 +47,6 @@ final class ExportCommand extends ConsoleCommand implements Callable<Integer> {
                 throw new RefusedException("the folder " + destination + " cannot be created: " + e);
             }
         }
-        return transfer.run(TransferCalls::planExport, request, err());
+        return transfer.run(CopyClaims.EXPORTED, TransferCalls::planExport, request, err());
     }
 }

@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.FreeCalls;
 import io.spillway.admin.call.JobCalls;
 import io.spillway.admin.free.FreeJobAnswer;
@@ -31,6 +32,7 @@ import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.Waiting;
 import io.spillway.cli.job.FreeText;
 import io.spillway.cli.job.TransferWatch;
+import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.transfer.folder.FileNames;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -102,15 +104,18 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
         Map<String, Object> request = buildRequest();
         try (var watch = new TransferWatch(appliance, err())) {
             FreeJobAnswer created = watch.call(FreeCalls.plan(request));
-            if (created.state().equals("planning")) {
-                FreeJobAnswer plan = await(watch, created, job -> !job.state().equals("planning"), Optional.empty());
+            if (created.state() == WorkState.PLANNING) {
+                FreeJobAnswer plan = await(watch, created, job -> job.state() != WorkState.PLANNING, Optional.empty());
                 if (plan.ended()) {
                     throw new RefusedException(Objects.requireNonNullElse(plan.problem(), "the plan was cancelled"));
                 }
                 if (planOnly || !(FreeText.hasWork(plan) || list.isPresent())) {
                     watch.call(JobCalls.control(plan.id(), "cancel"));
                     answer.print(AdminClient.write(plan), () -> FreeText.plan(plan) + "\nNothing was changed.\n");
-                    return planOnly || plan.problems() == 0 ? ExitCode.DONE : ExitCode.FAILED;
+                    if (!planOnly && plan.problems() > 0) {
+                        throw new RefusedException("no file is safe to remove; the plan says why");
+                    }
+                    return ExitCode.DONE;
                 }
                 start(watch, plan);
             } else {
@@ -168,7 +173,7 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
     }
 
     private boolean isSettled(FreeJobAnswer job) {
-        return job.ended() || (job.state().equals("running") && job.phase().equals("grace")
+        return job.ended() || (job.state() == WorkState.RUNNING && job.phase() == FreeJobAnswer.Phase.GRACE
                 && job.quarantined().files() > 0 && grace.compareTo(MAX_AWAITED_GRACE) > 0);
     }
 
@@ -178,16 +183,12 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
     }
 
     private int report(TransferWatch watch, FreeJobAnswer job) throws Exception {
-        boolean succeeded = job.ended() ? job.state().equals("done") : isSettled(job);
+        boolean succeeded = job.ended() ? job.state() == WorkState.DONE : isSettled(job);
         if (succeeded && list.isPresent()) {
             writeList(watch, job, list.get());
         }
         answer.print(AdminClient.write(job), () -> succeeded || list.isEmpty() ? FreeText.report(job) : "");
-        if (!succeeded) {
-            throw new RefusedException("job %s is %s%s; see: spillway job show %1$s".formatted(job.id(), job.state(),
-                    job.problem() == null ? "" : ": " + job.problem()));
-        }
-        return job.problems() > 0 ? ExitCode.PARTLY : ExitCode.DONE;
+        return answer.conclude(JobClaims.DONE, job.assessment());
     }
 
     /** The file gets its name last, because a list that is cut off inside a path would name another file. */

@@ -11,6 +11,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cluster.api.account.CredentialsFile;
+import io.spillway.cluster.api.verdict.CopyClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -107,7 +108,7 @@ final class ImportCommand extends ConsoleCommand implements Callable<Integer> {
         if (!source.startsWith("s3://") && transfer.isLocal()) {
             transfer.nameSourceFolder(request, source, "name a folder, or s3://BUCKET");
         }
-        return transfer.run(TransferCalls::planImport, request, err());
+        return transfer.run(CopyClaims.IMPORTED, TransferCalls::planImport, request, err());
     }
 
 }

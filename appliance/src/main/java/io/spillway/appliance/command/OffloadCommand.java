@@ -6,6 +6,7 @@ import java.util.concurrent.Callable;
 
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cluster.api.verdict.CopyClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,6 +53,6 @@ final class OffloadCommand extends ConsoleCommand implements Callable<Integer> {
         if (transfer.isLocal()) {
             transfer.nameSourceFolder(request, source, "mount the share");
         }
-        return transfer.run(TransferCalls::planOffload, request, err());
+        return transfer.run(CopyClaims.OFFLOADED, TransferCalls::planOffload, request, err());
     }
 }

@@ -25,11 +25,11 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ConsoleCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.tiering.TargetOptions;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.keys.RecoveryKey;
 import io.spillway.tier.pack.PackIdentity;
 import io.spillway.tier.restore.PackedVersions;
@@ -102,7 +102,8 @@ final class PackExtractCommand extends ConsoleCommand implements Callable<Intege
             }
             SalvagedFiles result = extract(versions, problems);
             answer.print(AdminClient.write(result), () -> formatSummary(result));
-            return problems.isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
+            return answer.concludeQuietly(
+                    CommandClaims.change(problems.isEmpty(), "the listed packs or objects could not be extracted"));
         } catch (CloudException | IOException e) {
             throw new RefusedException("the extraction has stopped: " + e + "; run it again into an empty folder");
         }

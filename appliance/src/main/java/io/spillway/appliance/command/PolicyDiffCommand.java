@@ -18,7 +18,6 @@ import io.spillway.admin.BillAnswer;
 import io.spillway.admin.BillAnswer.Line;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ConsoleCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cli.tiering.BillReport;
@@ -55,7 +54,7 @@ final class PolicyDiffCommand extends ConsoleCommand implements Callable<Integer
         PrintWriter err = err();
         var both = new Both(options.estimate(before, err), options.estimate(after, err));
         answer.print(AdminClient.write(both), () -> formatDiff(both));
-        return both.old().unread() == null && both.next().unread() == null ? ExitCode.DONE : ExitCode.PARTLY;
+        return answer.concludeQuietly(both.old().verdict().and(both.next().verdict()));
     }
 
     /** The cost estimates of the old and the new policy. */

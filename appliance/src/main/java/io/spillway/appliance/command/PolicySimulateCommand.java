@@ -7,7 +7,6 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.BillAnswer;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ConsoleCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.tiering.BillReport;
 import io.spillway.cli.tiering.PolicyCommand.PolicyFile;
 import picocli.CommandLine.Command;
@@ -47,6 +46,6 @@ final class PolicySimulateCommand extends ConsoleCommand implements Callable<Int
         } else {
             answer.print(AdminClient.write(bill), report::text);
         }
-        return bill.unread() == null ? ExitCode.DONE : ExitCode.PARTLY;
+        return answer.concludeQuietly(bill.verdict());
     }
 }

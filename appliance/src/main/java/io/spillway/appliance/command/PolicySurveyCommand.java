@@ -19,13 +19,13 @@ import io.spillway.appliance.survey.SurveyRequest;
 import io.spillway.appliance.survey.Surveyor;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ConsoleCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.RateConverter;
 import io.spillway.cli.survey.SurveyPage;
 import io.spillway.cli.survey.SurveyText;
 import io.spillway.cli.text.Progress;
 import io.spillway.cli.tiering.PolicyCommand.PolicyFile;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.tiering.cost.price.BillRequest;
 import io.spillway.transfer.TransferException;
@@ -98,7 +98,8 @@ final class PolicySurveyCommand extends ConsoleCommand implements Callable<Integ
         if (policyOutput.isPresent()) {
             write(policyOutput.get(), survey.suggestedScenario().policy(), StandardOpenOption.CREATE_NEW);
         }
-        return survey.unreadable() == 0 ? ExitCode.DONE : ExitCode.PARTLY;
+        return answer.concludeQuietly(CommandClaims.report(survey.unreadable() == 0,
+                Plural.count(survey.unreadable(), "path") + " could not be read"));
     }
 
     /** A walk can take hours, so a mistake in an output's name is reported before it. */

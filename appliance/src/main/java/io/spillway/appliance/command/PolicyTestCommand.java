@@ -14,9 +14,9 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ConsoleCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.tiering.PolicyCommand;
 import io.spillway.cli.tiering.PolicyCommand.PolicyFile;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.policy.Policy;
 import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.bill.BillingTerms.Growth;
@@ -79,7 +79,7 @@ final class PolicyTestCommand extends ConsoleCommand implements Callable<Integer
                 outcome.line(), outcome.failure().orElse(null))).toList(), result.coverage().undecided(), result
                         .coverage().parts());
         answer.print(AdminClient.write(found), () -> formatResults(beside, result));
-        return result.passed() ? ExitCode.DONE : ExitCode.FAILED;
+        return answer.concludeQuietly(CommandClaims.test(result.passed(), "the policy does not pass its cases"));
     }
 
     private TargetPrices prices() throws TierException {

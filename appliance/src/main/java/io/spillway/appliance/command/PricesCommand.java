@@ -20,8 +20,10 @@ import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
+import io.spillway.cli.common.Verdict;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cli.tiering.PolicyCommand;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.policy.price.Money;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.PriceNotice;
@@ -85,8 +87,8 @@ final class PricesCommand extends ConsoleCommand {
                 books.notices().forEach(notice -> out().print(
                         (notice.misspelt() ? "" : "warning: ") + notice.problem().render(file.toString(), text)));
                 if (books.notices().stream().anyMatch(PriceNotice::misspelt)) {
-                    out().flush();
-                    return ExitCode.FAILED;
+                    return Verdict.concludeQuietly(CommandClaims.test(false, "the price book is not valid"),
+                            spec.commandLine());
                 }
                 out().println(file + " is valid; it has prices for " + classes.size() + " storage class"
                         + (classes.size() == 1 ? "" : "es"));
@@ -95,8 +97,8 @@ final class PricesCommand extends ConsoleCommand {
             }
             case PriceBooks.ParseResult.Rejected(List<Problem> problems) -> {
                 problems.forEach(problem -> out().print(problem.render(file.toString(), text)));
-                out().flush();
-                return ExitCode.FAILED;
+                return Verdict.concludeQuietly(CommandClaims.test(false, "the price book is not valid"),
+                        spec.commandLine());
             }
         }
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cluster.api.verdict.CopyClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -44,6 +45,6 @@ final class PutBackCommand extends ConsoleCommand implements Callable<Integer> {
                         "the folder " + share + " cannot be opened; check its name, and mount the share");
             }
         }
-        return transfer.run(TransferCalls::planPutBack, request, err());
+        return transfer.run(CopyClaims.EXPORTED, TransferCalls::planPutBack, request, err());
     }
 }

@@ -21,10 +21,12 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.Call;
 import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.transfer.FolderGrant;
 import io.spillway.appliance.transfer.MasterSeal;
+import io.spillway.cli.common.AcceptedLosses;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.Confirmation;
@@ -33,6 +35,7 @@ import io.spillway.cli.common.RateConverter;
 import io.spillway.cli.common.Waiting;
 import io.spillway.cli.job.TransferText;
 import io.spillway.cli.job.TransferWatch;
+import io.spillway.cluster.api.verdict.Claim;
 import io.spillway.keys.MasterKey;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FileNames;
@@ -69,6 +72,9 @@ sealed class TransferOptions {
     private final Confirmation confirmation = new Confirmation();
 
     @Mixin
+    private final AcceptedLosses accepted = new AcceptedLosses();
+
+    @Mixin
     private final ApplianceOptions appliance = new ApplianceOptions();
 
     @Mixin
@@ -80,8 +86,8 @@ sealed class TransferOptions {
         private boolean overwrite;
 
         @Option(names = "--checksum",
-                description = "Read the folder's files to compare their contents, not only sizes and times, with the"
-                        + " checksums in the bucket's metadata. From S3,"
+                description = "Compare contents, not only sizes and times. An import or offload also reads all"
+                        + " unchanged objects back, and copies damaged ones again. From S3,"
                         + " download twice what has no usable ETag or checksum.")
         private boolean checksum;
 
@@ -147,12 +153,13 @@ sealed class TransferOptions {
     }
 
     /** Plans the transfer, starts it unless only the plan is wanted, and returns the exit code. */
-    int run(Function<Map<String, Object>, Call<TransferAnswer>> plan, Map<String, Object> request,
+    int run(Claim claim, Function<Map<String, Object>, Call<TransferAnswer>> plan, Map<String, Object> request,
             PrintWriter err) throws Exception {
+        List<String> losses = accepted.of(claim);
         try (TransferWatch watch = new TransferWatch(appliance, err)) {
             TransferAnswer created = watch.call(plan.apply(request));
-            boolean running = created.state().equals("running");
-            TransferAnswer job = watch.until(created, now -> !now.state().equals("planning"), Optional.empty());
+            boolean running = created.state() == WorkState.RUNNING;
+            TransferAnswer job = watch.until(created, now -> now.state() != WorkState.PLANNING, Optional.empty());
             if (job.isOver() && !running) {
                 throw new RefusedException(TransferText.failure(job));
             }
@@ -165,7 +172,10 @@ sealed class TransferOptions {
                         () -> text + "\nNothing was copied; leave out --plan to start.\n");
                 return ExitCode.DONE;
             }
-            answer.printNotice(TransferText.plan(job) + TransferText.caveats(job));
+            answer.printNotice(TransferText.plan(job) + TransferText.caveats(job, losses));
+            if (!losses.isEmpty()) {
+                job = watch.call(TransferCalls.accept(job.transfer(), losses));
+            }
             if (!running) {
                 confirm(watch, job);
                 job = watch.call(TransferCalls.resume(job.transfer()));
@@ -182,11 +192,10 @@ sealed class TransferOptions {
 
     private void confirm(TransferWatch watch, TransferAnswer job) throws Exception {
         try {
-            // Scripts have always imported into locking buckets without --yes, so locks alone are asked about only on a
-            // terminal.
+            // Locks that can be lifted are no warning, and are asked about only on a terminal.
             if (!job.plan().warnings().isEmpty() || (job.plan().locks() != null && Confirmation.hasTerminal())) {
-                confirmation
-                        .require(Stream.concat(job.plan().warnings().stream(), Stream.ofNullable(job.plan().locks()))
+                confirmation.requireAfterShowing(
+                        Stream.concat(job.plan().warnings().stream(), Stream.ofNullable(job.plan().locks()))
                                 .distinct().collect(Collectors.joining("\n")));
             }
         } catch (RefusedException e) {

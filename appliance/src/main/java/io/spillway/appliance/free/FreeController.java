@@ -1,5 +1,6 @@
 package io.spillway.appliance.free;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +18,9 @@ import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.ErrorAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.free.FreeJobAnswer;
 import io.spillway.admin.free.FreeJobAnswer.ExampleFile;
 import io.spillway.admin.free.FreeJobAnswer.FileCount;
@@ -32,6 +35,9 @@ import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.policy.DurationText;
 import io.spillway.tiering.recall.Recalls;
 import io.spillway.transfer.Tally.Amount;
@@ -122,7 +128,8 @@ class FreeController {
         if (ready) {
             progress.tally().targets().forEach((target, amount) -> notices.addFirst(describeDownload(target, amount)));
         }
-        return new FreeJobAnswer(job.id(), job.state().label(), progress.phase().name().toLowerCase(Locale.ROOT),
+        return new FreeJobAnswer(job.id(), WorkState.of(job.state()),
+                FreeJobAnswer.Phase.valueOf(progress.phase().name()),
                 job.problem().orElse(null), request.folder().path(), request.bucket().localName(), request.prefix(),
                 job.begun(), DurationText.format(request.grace()), progress.graceEnd().orElse(null), request.listOnly(),
                 count(progress.get(Total.PLANNED)), count(progress.get(Total.QUARANTINED)),
@@ -131,7 +138,18 @@ class FreeController {
                 progress.tally().problems(), notices,
                 ready && !request.listOnly() && !requests.jobs().access().mayWrite(request.folder())
                         ? FreeJobs.describeMissingGrant(request.folder())
-                        : null);
+                        : null,
+                AssessmentAnswer.of(assess(job)));
+    }
+
+    private static Assessment assess(FreeJob job) {
+        FreeProgress progress = job.progress();
+        boolean quarantined = job.state() == JobState.RUNNING && progress.phase() == FreeProgress.Phase.GRACE
+                && progress.get(Total.QUARANTINED).objects() > 0;
+        return JobClaims.assess(JobClaims.DONE, Instant.now(), job.id(), quarantined ? JobState.DONE : job.state(),
+                job.problem()).require(JobClaims.COMPLETE, progress.tally().problems() == 0,
+                        Plural.count(progress.tally().problems(), "file", "stays", "stay")
+                                + " on the share for a reason that needs an operator");
     }
 
     private String describeDownload(String target, Amount amount) {

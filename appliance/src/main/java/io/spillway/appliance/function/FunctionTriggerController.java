@@ -2,7 +2,6 @@ package io.spillway.appliance.function;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -24,6 +23,7 @@ import io.spillway.admin.ErrorAnswer;
 import io.spillway.admin.FunctionBatchAnswer;
 import io.spillway.admin.FunctionEventsAnswer;
 import io.spillway.admin.FunctionEventsAnswer.DeadLetterCount;
+import io.spillway.admin.WorkState;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.TenantFilter;
 import io.spillway.appliance.admin.TenantFilter.ForOwners;
@@ -146,7 +146,7 @@ public class FunctionTriggerController {
 
     private FunctionBatchAnswer toAnswer(Batch batch) {
         return new FunctionBatchAnswer(batch.id(), Instant.ofEpochMilli(batch.epochMillis()),
-                batch.state().countingName().toLowerCase(Locale.ROOT), batch.bucket(), batch.prefix(), batch.filter(),
+                WorkState.valueOf(batch.state().countingName()), batch.bucket(), batch.prefix(), batch.filter(),
                 batch.total().objects(), batch.total().bytes(), batch.checkpoint().succeeded(),
                 batch.checkpoint().failed(),
                 batch.tiered().entrySet().stream()

@@ -21,6 +21,7 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.BackgroundJobAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.appliance.admin.AccessFilter;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.RequestNamespace;
@@ -64,7 +65,8 @@ class BackgroundJobController {
         List<Reading> readings = activity.list();
         return jobs.stream().map(job -> job.toAnswer(readings)).filter(job -> kind == null || job.kind().equals(kind))
                 .sorted(Comparator.comparing(BackgroundJobAnswer::ended)
-                        .thenComparing(job -> job.failures() == 0 && !job.state().equals("failed"))
+                        .thenComparing(job -> job.failures() == 0 && job.state() != WorkState.FAILED
+                                && (job.state() != WorkState.DONE || job.verdict().holds()))
                         .thenComparing(job -> job.kind().equals("upkeep"))
                         .thenComparing(job -> Objects.requireNonNullElse(job.begun(), Instant.EPOCH),
                                 Comparator.reverseOrder()))

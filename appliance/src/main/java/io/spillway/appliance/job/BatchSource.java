@@ -30,6 +30,7 @@ record BatchSource(FunctionTriggers triggers) implements JobSource {
                 function.id().name() + " on " + Shell.quote(batch.bucket() + "/" + batch.prefix()))
                 .withProgress(at.succeeded(), "object")
                 .of(batch.total().objects())
+                .withScope(batch.total().objects() > 0, "no object has this prefix and passes the filter")
                 .addFailures(at.failed(), "objects that became dead letters");
     }
 

@@ -14,6 +14,9 @@ import jakarta.inject.Singleton;
 /** Counts jobs for the metrics. */
 @Singleton
 public final class JobCounts {
+    /** Stands for the state in the count of those jobs that are done, and whose claim does not hold. */
+    public static final String WITH_ERRORS = "done with errors";
+
     private final List<JobSource> sources;
 
     JobCounts(List<JobSource> sources) {
@@ -29,8 +32,14 @@ public final class JobCounts {
                 for (NamespaceName namespace : source instanceof UpkeepSource
                         ? List.of(NamespaceName.DEFAULT)
                         : namespaces.names()) {
-                    source.list(namespace).forEach(job -> counts.merge(job.labels(), 1, Integer::sum));
+                    for (JobView job : source.list(namespace)) {
+                        counts.merge(job.labels(), 1, Integer::sum);
+                        if (job.state() == JobState.DONE && !job.assess().holds()) {
+                            counts.merge(List.of(job.labels().getFirst(), WITH_ERRORS), 1, Integer::sum);
+                        }
+                    }
                 }
+                source.kinds().forEach(kind -> counts.putIfAbsent(List.of(kind, WITH_ERRORS), 0));
                 source.kinds().forEach(kind -> Stream.of(JobState.values())
                         .forEach(state -> counts.putIfAbsent(List.of(kind, state.label()), 0)));
             } catch (ObjectStoreException | RuntimeException _) {

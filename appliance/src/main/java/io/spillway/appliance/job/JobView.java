@@ -8,11 +8,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.exceptions.HttpStatusException;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.BackgroundJobAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.transfer.ActivityAnswers;
 import io.spillway.cluster.api.job.JobAction;
@@ -20,6 +23,9 @@ import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.job.StoredJob;
 import io.spillway.cluster.api.state.UnreadableRowException;
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.line.meter.Reading;
 import io.spillway.line.meter.TransferId;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +66,8 @@ final class JobView {
     private @Nullable RateLimit limit;
     private long bytesPerSecondLimit;
     private String adviceForUnsupportedAction = "";
+    private UnaryOperator<Assessment> scope = UnaryOperator.identity();
+    private @Nullable Assessment ownAssessment;
 
     JobView(String id, String kind, String title, JobState state) {
         this.id = id;
@@ -234,10 +242,34 @@ final class JobView {
     }
 
     BackgroundJobAnswer toAnswer(List<Reading> readings) {
-        return new BackgroundJobAnswer(id, kind, title, lowerCaseName(state), startedAt, completedCount, total, unit,
+        return new BackgroundJobAnswer(id, kind, title, WorkState.of(state), startedAt, completedCount, total, unit,
                 problem, failures,
                 findings, accepted(), bytesPerSecondLimit,
-                readings.stream().filter(reading -> meterFilter.test(reading.id())).map(ActivityAnswers::of).toList());
+                readings.stream().filter(reading -> meterFilter.test(reading.id())).map(ActivityAnswers::of).toList(),
+                AssessmentAnswer.of(assess()));
+    }
+
+    /** Replaces the assessment that follows from the job's state and failures. */
+    JobView withAssessment(Assessment own) {
+        ownAssessment = own;
+        return this;
+    }
+
+    /** States whether the job's selection has matched anything, which a kind with a selection has to say. */
+    JobView withScope(boolean matches, String otherwise) {
+        scope = assessment -> assessment.require(JobClaims.SCOPE, matches, otherwise);
+        return this;
+    }
+
+    Assessment assess() {
+        if (ownAssessment != null) {
+            return ownAssessment;
+        }
+        Assessment ended = JobClaims.assess(JobClaims.of(kind), Instant.now(), id, state, Optional.ofNullable(problem));
+        return state == JobState.DONE || state == JobState.IDLE
+                ? scope.apply(ended).require(JobClaims.COMPLETE, failures == 0,
+                        "it has " + Plural.count(failures, "failure") + "; see: spillway job show " + id)
+                : ended;
     }
 
     static String lowerCaseName(Enum<?> value) {

@@ -1,11 +1,13 @@
 package io.spillway.appliance.job;
 
 import java.util.List;
+import java.util.Optional;
 
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.Shell;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.tier.recall.RecallJob;
 import io.spillway.tier.recall.RecallSelection;
 import io.spillway.tiering.recall.Recalls;
@@ -35,7 +37,21 @@ record RecallSource(Recalls recalls) implements JobSource {
         return JobView.of(recalls.jobs(), job, job.id(), "recall", title).controlledBy(Role.AUTHOR)
                 .withProgress(state == JobState.PLANNING ? 0 : Math.max(0, job.objects() - job.left()), "object")
                 .of(job.objects())
+                .withScope(state != JobState.DONE || job.objects() + job.staying() > 0 || namesLocalObjects(selection),
+                        "the selection matches no object; check the bucket, prefix, tags and rule")
                 .addFailures(state == JobState.DONE ? job.left() : 0, "objects that were not recalled");
+    }
+
+    /** A recall of a folder whose objects are all local has nothing to do, and is done. */
+    private boolean namesLocalObjects(RecallSelection selection) {
+        if (selection.bucket().isEmpty() || selection.policy().isPresent() || !selection.tags().isEmpty()) {
+            return false;
+        }
+        try {
+            return !recalls.listKeys(selection.bucket().get().name(), selection.prefix(), Optional.empty()).isEmpty();
+        } catch (ObjectStoreException _) {
+            return false;
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.spillway.appliance.job;
 
+import java.time.Instant;
 import java.util.List;
 
 import io.spillway.admin.TransferAnswer;
@@ -8,6 +9,7 @@ import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.Shell;
+import io.spillway.transfer.job.CopyAssessment;
 import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJobs;
 import jakarta.inject.Singleton;
@@ -36,7 +38,8 @@ record TransferSource(TransferRequests requests) implements JobSource {
                 : now.progress().copied().objects() + now.progress().unchanged().objects();
         JobView view = JobView.of(jobs, job, job.id(), now.kind(),
                 Shell.quote(now.source()) + " to " + Shell.quote(now.destination()))
-                .withProgress(done, "object").of(now.plan().objects())
+                .withAssessment(CopyAssessment.of(job, Instant.now())).withProgress(done, "object")
+                .of(now.plan().objects())
                 .addFailures(job.failedItems(), "files or objects that are missing or different")
                 .addFindings(job.state() == JobState.READY ? now.plan().warnings() : List.of());
         return job.state().isOver()

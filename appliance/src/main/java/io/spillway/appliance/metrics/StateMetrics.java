@@ -27,6 +27,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import io.spillway.appliance.job.JobCounts;
 import io.spillway.appliance.protect.ProtectionReport;
 import io.spillway.cloud.api.MeteredCloudStore.CloudOperation;
 import io.spillway.cloud.api.MeteredCloudStore.CloudUsage;
@@ -134,8 +135,15 @@ public final class StateMetrics {
                         + " damaged or lost.",
                 jobs);
         Map<Tags, Number> states = new LinkedHashMap<>();
-        sources.jobCounts().get().forEach(
-                (labels, count) -> states.put(Tags.of("kind", labels.getFirst(), "state", labels.getLast()), count));
+        Map<Tags, Number> withErrors = new LinkedHashMap<>();
+        sources.jobCounts().get().forEach((labels, count) -> {
+            if (labels.getLast().equals(JobCounts.WITH_ERRORS)) {
+                withErrors.put(Tags.of("kind", labels.getFirst()), count);
+            } else {
+                states.put(Tags.of("kind", labels.getFirst(), "state", labels.getLast()), count);
+            }
+        });
+        setGauge("jobs.incomplete", "Remembered jobs that are done, but whose verdict does not hold.", withErrors);
         setGauge("jobs", "Open and remembered jobs, without policy runs. Only the leader reports them.",
                 states);
         setGauge("alarms", "Active alarms, by kind of subject.", alarms());

@@ -17,6 +17,7 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.ErrorAnswer;
 import io.spillway.admin.SurveyAnswer.SurveyJobAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.free.SavingAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.RequestNamespace;
@@ -73,7 +74,7 @@ class SurveyController {
 
     private static SurveyJobAnswer toAnswer(SurveyJob job) {
         return new SurveyJobAnswer(job.id(), job.folder(), job.request().bucket(),
-                Optional.ofNullable(job.request().exclude()).orElse(List.of()), job.begun(), job.state().label(),
+                Optional.ofNullable(job.request().exclude()).orElse(List.of()), job.begun(), WorkState.of(job.state()),
                 job.error(), job.files(), job.result());
     }
 

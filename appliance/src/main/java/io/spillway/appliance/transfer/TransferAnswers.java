@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.OffloadedShareAnswer;
 import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.TransferAnswer.FindingAnswer;
@@ -17,6 +18,7 @@ import io.spillway.admin.TransferAnswer.Progress;
 import io.spillway.admin.TransferAnswer.Report;
 import io.spillway.admin.TransferAnswer.RuleEffect;
 import io.spillway.admin.TransferAnswer.Volume;
+import io.spillway.admin.WorkState;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.policy.DurationText;
 import io.spillway.tiering.targets.LineSpeeds;
@@ -26,6 +28,7 @@ import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.Tally.Count;
 import io.spillway.transfer.Transfer.Notice;
 import io.spillway.transfer.TransferRequest;
+import io.spillway.transfer.job.CopyAssessment;
 import io.spillway.transfer.job.OffloadedShare;
 import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJob.Phase;
@@ -53,7 +56,8 @@ public final class TransferAnswers {
         Volume done = toObjectsAndBytes(copy.get(Count.TOTAL).plus(new Amount(0, job.progress().bytesInFlight())));
         return new TransferAnswer(job.id(), job.request().kind(), job.request().source(),
                 job.request().endpoint().map(URI::toString).orElse(null), job.request().destination(),
-                job.request().account().value(), kebabCaseName(job.state()), kebabCaseName(job.progress().phase()),
+                job.request().account().value(), WorkState.of(job.state()),
+                TransferAnswer.Phase.valueOf(job.progress().phase().name()),
                 job.begun().toString(), job.ended().map(Instant::toString).orElse(null), job.rate(),
                 job.problem().orElse(null), toPlanAnswer(job, download),
                 new Progress(done, toObjectsAndBytes(copy, Count.COPIED), toObjectsAndBytes(copy, Count.UNCHANGED),
@@ -64,7 +68,8 @@ public final class TransferAnswers {
                 job.problems(),
                 job.request().offload().map(terms -> new TransferAnswer.Selection(terms.policy(), terms.version(),
                         toObjectsAndBytes(plan, Count.DUE), toObjectsAndBytes(plan, Count.NOT_DUE),
-                        toObjectsAndBytes(plan, Count.EXPIRING))).orElse(null));
+                        toObjectsAndBytes(plan, Count.EXPIRING))).orElse(null),
+                AssessmentAnswer.of(CopyAssessment.of(job, Instant.now())));
     }
 
     public static OffloadedShareAnswer of(OffloadedShare share) {
@@ -98,6 +103,10 @@ public final class TransferAnswers {
         if (expires.objects() > 0) {
             warnings.add("The rules in force would DELETE " + toObjectsAndBytes(expires)
                     + " at their next run, since imported objects keep their age.");
+        }
+        if (job.request().has(TransferRequest.Option.CHECKSUM) && !job.request().isExport()
+                && plan.get(Count.UNCHANGED).bytes() > 0) {
+            notes.add("The unchanged objects are read back. For those in a cloud, the provider may bill the download.");
         }
         long free = Math.max(0, job.progress().survey().free());
         long staying = job.toCopy().bytes() - moves.bytes();

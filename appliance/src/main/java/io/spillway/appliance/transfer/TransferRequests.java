@@ -238,7 +238,7 @@ public final class TransferRequests {
         return jobs.plan(
                 new TransferRequest(route, account, bucket, validatePrefix(wanted.prefix()),
                         validateExcludes(wanted.exclude()), Set.of(), Optional.empty(),
-                        Optional.of(path)),
+                        Optional.of(path), Set.of()),
                 Map.of(), validateRate(wanted.rate()));
     }
 

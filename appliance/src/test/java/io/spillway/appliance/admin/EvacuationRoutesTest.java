@@ -23,6 +23,7 @@ import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetGarbage;
+import io.spillway.admin.WorkState;
 import io.spillway.appliance.command.SpillwayCommand;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
@@ -111,12 +112,12 @@ class EvacuationRoutesTest {
         client.post("/v1/policies/archive/runs", Map.of("at", Instant.now().plus(Duration.ofDays(31)).toString()));
 
         EvacuationAnswer before = until(now -> now.objects() == 1);
-        assertThat(before.state()).isEqualTo("none");
+        assertThat(before.state()).isEqualTo(WorkState.NONE);
         assertThat(before.objects()).isOne();
         assertThat(before.policies()).containsExactly("archive");
         client.post("/v1/evacuations", Map.of("target", "cold", "to", "deep"));
 
-        assertThat(until(now -> now.state().equals("done")).to()).isEqualTo("deep");
+        assertThat(until(now -> now.state() == WorkState.DONE).to()).isEqualTo("deep");
         assertThat(AdminClient.read(client.get("/v1/evacuations/deep", Map.of()), EvacuationAnswer.class).objects())
                 .as("it is read from there now").isOne();
         assertThat(tier.read("raw", "film.mov")).isEqualTo(film);
@@ -130,7 +131,7 @@ class EvacuationRoutesTest {
 
         assertThat(client.post("/v1/policies/check", Map.of("text", POLICY))).contains(warning);
         PlanAnswer plan = AdminClient.read(client.post("/v1/policy-plans", Map.of("text", POLICY)), PlanAnswer.class);
-        while (plan.state().equals("running")) {
+        while (plan.state() == WorkState.RUNNING) {
             plan = AdminClient.read(client.get("/v1/policy-plans/" + plan.plan(), Map.of()), PlanAnswer.class);
         }
         assertThat(plan.warnings()).singleElement().asString().startsWith(warning);
@@ -303,8 +304,8 @@ class EvacuationRoutesTest {
 
         client.post("/v1/evacuations", Map.of("target", "cold", "to", "deep"));
 
-        assertThat(look(Map.of()).state()).isEqualTo("running");
+        assertThat(look(Map.of()).state()).isEqualTo(WorkState.RUNNING);
         client.post("/v1/targets/paces", Map.of("name", "cold", "bandwidth", "none"));
-        assertThat(until(now -> now.state().equals("done")).objects()).isZero();
+        assertThat(until(now -> now.state() == WorkState.DONE).objects()).isZero();
     }
 }

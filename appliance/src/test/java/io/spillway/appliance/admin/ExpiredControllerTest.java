@@ -58,7 +58,8 @@ class ExpiredControllerTest {
                     .as("an expired object is named by the list of those").hasSize(versions ? 1 : 0);
             BroughtBack back = controller.restore("raw-1", new ExpiredController.Wanted(null, null, null, null, null));
 
-            assertThat(back).isEqualTo(new BroughtBack(1, 0, List.of(), List.of("lost"), null));
+            assertThat(back).usingRecursiveComparison().ignoringFields("assessment")
+                    .isEqualTo(new BroughtBack(1, 0, List.of(), List.of("lost"), null));
             assertThat(node.read("raw-1", "whole")).isEmpty();
         }
     }

@@ -321,15 +321,15 @@ class PagesTest {
     @Test
     void whatThePagesAskIsAnsweredByTheApi() throws Exception {
         assertThat(api("/v1/admin-keys/self")).contains("\"name\":\"admin-token\",\"role\":\"operator\"");
-        assertThat(api("/v1/buckets")).isEqualTo(
-                "{\"buckets\":[{\"bucket\":\"raw-1\",\"account\":\"default\",\"objects\":1,\"bytes\":5000,\"mostObjects\":null,\"mostBytes\":null,\"problem\":null}],\"next\":null}");
+        assertThat(api("/v1/buckets")).startsWith(
+                "{\"buckets\":[{\"bucket\":\"raw-1\",\"account\":\"default\",\"objects\":1,\"bytes\":5000,\"mostObjects\":null,\"mostBytes\":null,\"problem\":null}],\"next\":null,");
         assertThat(api("/v1/objects?bucket=raw-1&prefix=%3Cimg")).contains("\"size\":5000", "\"here\":true",
                 "\"next\":null");
         assertThat(api("/v1/objects?bucket=raw-1&prefix=none")).isEqualTo("{\"objects\":[],\"next\":null}");
         assertThat(api("/v1/backups")).isEqualTo("[]");
         assertThat(api("/v1/configuration")).contains(
                 "{\"key\":\"tier.parallel-moves\",\"value\":\"64\",\"origin\":\"\",\"fallback\":\"64\",\"meaning\":");
-        assertThat(api("/v1/audit")).isEqualTo("{\"changes\":[],\"unreadNodes\":[]}");
+        assertThat(api("/v1/audit")).startsWith("{\"changes\":[],\"unreadNodes\":[],");
     }
 
     /** Strangers reach this route, and what they send would be held in memory. */

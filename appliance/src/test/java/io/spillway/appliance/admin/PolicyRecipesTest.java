@@ -15,6 +15,7 @@ import java.util.Optional;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.BillAnswer;
 import io.spillway.admin.PlanAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.AccessCalls;
 import io.spillway.admin.call.ObjectCalls;
 import io.spillway.admin.call.PolicyCalls;
@@ -240,7 +241,7 @@ class PolicyRecipesTest {
                 """), QUIET);
         operator.execute(PolicyCalls.applyConfirmed(plan));
         BillAnswer outlook = operator.call(PolicyCalls.outlook());
-        while (outlook.state().equals("running")) {
+        while (outlook.state() == WorkState.RUNNING) {
             outlook = operator.call(PolicyCalls.outlook());
         }
         SoftAssertions softly = new SoftAssertions();

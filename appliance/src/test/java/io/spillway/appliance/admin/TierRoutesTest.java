@@ -43,6 +43,7 @@ import io.spillway.admin.RunAnswer.AskedAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetAuditAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.admin.call.TransferCalls;
@@ -234,7 +235,7 @@ class TierRoutesTest {
         assertThat(settled(run).settled()).isTrue();
 
         String recall = recallJob("", Map.of("bucket", "raw-1")).recall();
-        await("/" + recall, "ready");
+        await("/" + recall, WorkState.READY);
         limitCold("512KiB/s");
         recallJob("/" + recall + "/resume", Map.of());
         assertProgress(recall, film.length);
@@ -390,21 +391,21 @@ class TierRoutesTest {
 
     private BillAnswer outlook() throws Exception {
         BillAnswer bill = AdminClient.read(client.get("/v1/outlook", Map.of()), BillAnswer.class);
-        for (int i = 0; i < 2400 && bill.state().equals("running"); i++) {
+        for (int i = 0; i < 2400 && bill.state() == WorkState.RUNNING; i++) {
             Thread.sleep(50);
             bill = AdminClient.read(client.get("/v1/outlook", Map.of()), BillAnswer.class);
         }
-        assertThat(bill.state()).as(bill.problem()).isEqualTo("done");
+        assertThat(bill.state()).as(bill.problem()).isEqualTo(WorkState.DONE);
         return bill;
     }
 
     private BillAnswer done(BillAnswer begun) throws Exception {
         BillAnswer bill = begun;
-        for (int i = 0; i < 2400 && bill.state().equals("running"); i++) {
+        for (int i = 0; i < 2400 && bill.state() == WorkState.RUNNING; i++) {
             Thread.sleep(100);
             bill = AdminClient.read(client.get("/v1/simulations/" + begun.simulation(), Map.of()), BillAnswer.class);
         }
-        assertThat(bill.state()).as(bill.problem()).isEqualTo("done");
+        assertThat(bill.state()).as(bill.problem()).isEqualTo(WorkState.DONE);
         return bill;
     }
 
@@ -413,11 +414,11 @@ class TierRoutesTest {
         addCold();
         BackupAnswer backup = AdminClient.read(client.post("/v1/backups", Map.of("target", "cold")),
                 BackupAnswer.class);
-        for (int i = 0; i < 2400 && backup.state().equals("running"); i++) {
+        for (int i = 0; i < 2400 && backup.state() == WorkState.RUNNING; i++) {
             Thread.sleep(100);
             backup = AdminClient.read(client.get("/v1/backups/" + backup.backup(), Map.of()), BackupAnswer.class);
         }
-        assertThat(backup.state()).isEqualTo("done");
+        assertThat(backup.state()).isEqualTo(WorkState.DONE);
         assertThat(backup.complete()).isTrue();
         assertThatExceptionOfType(RefusedException.class)
                 .isThrownBy(() -> client.post("/v1/backups", Map.of("target", "warm")))
@@ -645,6 +646,7 @@ class TierRoutesTest {
 
         assertThat(run.rules().get(1).states()).containsExactly(Map.entry("released", 2L));
         assertThat(recall(Map.of("bucket", "raw-1", "prefix", "film")))
+                .usingRecursiveComparison().ignoringFields("assessment")
                 .isEqualTo(new RecallAnswer(0, 1, 0, 0, null, null));
         assertThatExceptionOfType(RefusedException.class)
                 .isThrownBy(() -> client.post("/v1/policies/runs",
@@ -688,7 +690,7 @@ class TierRoutesTest {
 
         TargetAuditAnswer audit = audited();
 
-        assertThat(audit.state()).isEqualTo("done");
+        assertThat(audit.state()).isEqualTo(WorkState.DONE);
         assertThat(audit.troubles()).extracting(TargetAuditAnswer.Trouble::cause,
                 TargetAuditAnswer.Trouble::versions).containsExactly(tuple("missing", 1L));
         assertThat(lost()).extracting(LostAnswer.Lost::bucket, LostAnswer.Lost::key, LostAnswer.Lost::target)
@@ -706,7 +708,7 @@ class TierRoutesTest {
     private TargetAuditAnswer audited() throws Exception {
         TargetAuditAnswer audit = AdminClient.read(client.post("/v1/target-audits", Map.of("target", "cold")),
                 TargetAuditAnswer.class);
-        for (int i = 0; i < 2400 && audit.state().equals("running"); i++) {
+        for (int i = 0; i < 2400 && audit.state() == WorkState.RUNNING; i++) {
             Thread.sleep(50);
             audit = AdminClient.read(client.get("/v1/target-audits", Map.of()), TargetAuditAnswer[].class)[0];
         }
@@ -839,7 +841,7 @@ class TierRoutesTest {
         assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> run("archive", Instant.now()))
                 .withMessageContaining("spillway policy resume archive");
         assertThat(client.post("/v1/policies/archive/resume", Map.of())).contains("\"state\":\"in force\"");
-        assertThat(run("archive", Instant.now()).state()).isEqualTo("done");
+        assertThat(run("archive", Instant.now()).state()).isEqualTo(WorkState.DONE);
     }
 
     @Test
@@ -872,7 +874,7 @@ class TierRoutesTest {
 
         RecallJobAnswer job = recallJob("", Map.of("policy", "archive", "rule", "old"));
         String route = "/" + job.recall();
-        job = await(route, "ready");
+        job = await(route, WorkState.READY);
 
         assertThat(job.objects()).isEqualTo(2);
         assertThat(job.bytes()).isEqualTo(11_000);
@@ -880,14 +882,15 @@ class TierRoutesTest {
                 .satisfies(part -> assertThat(part.target()).isEqualTo("cold"));
         assertThat(history("film.mov").stays()).isNull();
         recallJob(route + "/resume", Map.of());
-        assertThat(await(route, "done").left()).isZero();
+        assertThat(await(route, WorkState.DONE).left()).isZero();
         assertThat(recall(Map.of("bucket", "raw-1", "key", "film-2.mov")).local()).isEqualTo(1);
         assertThat(List.of(AdminClient.read(client.get("/v1/recall-jobs", Map.of()), RecallJobAnswer[].class)))
                 .extracting(RecallJobAnswer::recall).containsExactly(job.recall());
         assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> recallJob(route + "/pause", Map.of()))
                 .withMessageContaining("it is done");
         RecallJobAnswer tagged = recallJob("", Map.of("tags", List.of("project=apollo")));
-        assertThat(await("/" + tagged.recall(), "done")).as("nothing has it").returns(0L, RecallJobAnswer::objects)
+        assertThat(await("/" + tagged.recall(), WorkState.DONE)).as("nothing has it")
+                .returns(0L, RecallJobAnswer::objects)
                 .returns(List.of("project=apollo"), RecallJobAnswer::tags);
         assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> recallJob("", Map.of()))
                 .withMessageContaining("name a bucket, a policy, a time or a tag");
@@ -900,13 +903,13 @@ class TierRoutesTest {
         return AdminClient.read(client.post("/v1/recall-jobs" + route, body), RecallJobAnswer.class);
     }
 
-    private RecallJobAnswer await(String route, String state) throws Exception {
+    private RecallJobAnswer await(String route, WorkState state) throws Exception {
         long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         RecallJobAnswer job;
         do {
             assertThat(System.nanoTime()).as("the recall is " + state).isLessThan(deadline);
             job = AdminClient.read(client.get("/v1/recall-jobs" + route, Map.of()), RecallJobAnswer.class);
-        } while (!job.state().equals(state));
+        } while (job.state() != state);
         return job;
     }
 
@@ -952,11 +955,11 @@ class TierRoutesTest {
     private PlanAnswer plan(Map<String, String> change) throws Exception {
         PlanAnswer plan = AdminClient.read(client.post("/v1/policy-plans", change), PlanAnswer.class);
         long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
-        while (plan.state().equals("running")) {
+        while (plan.state() == WorkState.RUNNING) {
             assertThat(System.nanoTime()).as("the plan is made").isLessThan(deadline);
             plan = AdminClient.read(client.get("/v1/policy-plans/" + plan.plan(), Map.of()), PlanAnswer.class);
         }
-        assertThat(plan.state()).as(plan.problem()).isEqualTo("done");
+        assertThat(plan.state()).as(plan.problem()).isEqualTo(WorkState.DONE);
         return plan;
     }
 

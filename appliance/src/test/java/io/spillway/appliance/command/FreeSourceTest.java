@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.Call;
 import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.FreeCalls;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.admin.free.FreeJobAnswer;
@@ -138,7 +139,7 @@ class FreeSourceTest {
         try (var _ = FileChannel.open(quarantined(job, "a/open-later"), StandardOpenOption.WRITE)) {
             job = endGrace(job);
         }
-        assertThat(job.state()).isEqualTo("done");
+        assertThat(job.state()).isEqualTo(WorkState.DONE);
         assertThat(List.of(job.deleted().files(), job.returned().files(), job.quarantined().files()))
                 .containsExactly(4L, 3L, 0L);
         assertThat(listFiles(share)).containsExactlyInAnyOrder("a/" + NOTE, "elsewhere/" + NOTE, ".snapshot/daily/gone",
@@ -275,7 +276,7 @@ class FreeSourceTest {
 
         succeed("job", "cancel", job.id());
         job = awaitEnd(job);
-        assertThat(job.state()).isEqualTo("failed");
+        assertThat(job.state()).isEqualTo(WorkState.FAILED);
         assertThat(kept(job)).containsOnly(Map.entry("b/taken", "stranded"), Map.entry("c/behind-link", "stranded"),
                 Map.entry("d/private", "stranded"));
         assertThat(share.resolve("a").toFile().list()).containsExactly("back");
@@ -333,11 +334,11 @@ class FreeSourceTest {
         String source = call(TransferCalls.pause(paused)).source();
         succeed("node", "folder", "add", source);
         String plan = call(TransferCalls.planImport(Map.of("source", source, "bucket", bucket))).transfer();
-        DisasterScenario.await(() -> call(TransferCalls.show(plan)).state().equals("ready"));
+        DisasterScenario.await(() -> call(TransferCalls.show(plan)).state() == WorkState.READY);
         free(ExitCode.DONE, "--grace", "0s");
 
         assertThat(run("job", "resume", plan).err()).containsIgnoringWhitespaces("holds the files of " + share);
-        assertThat(call(TransferCalls.show(paused)).state()).isEqualTo("paused");
+        assertThat(call(TransferCalls.show(paused)).state()).isEqualTo(WorkState.PAUSED);
     }
 
     @Test

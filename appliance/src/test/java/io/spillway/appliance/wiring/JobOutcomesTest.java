@@ -27,6 +27,7 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.BackgroundJobAnswer;
 import io.spillway.admin.BackupAnswer;
 import io.spillway.admin.BillAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.AccessCalls;
 import io.spillway.admin.call.JobCalls;
 import io.spillway.admin.call.PolicyCalls;
@@ -195,7 +196,7 @@ class JobOutcomesTest {
             run("job pause " + id);
 
             BackupAnswer backup = admin.call(TargetCalls.backup(id));
-            assertThat(backup.state()).isEqualTo("failed");
+            assertThat(backup.state()).isEqualTo(WorkState.FAILED);
             assertThat(backup.problem()).contains("spillway job resume " + id);
         } finally {
             try (FileChannel _ = FileChannel.open(lock, StandardOpenOption.READ, StandardOpenOption.WRITE)) {

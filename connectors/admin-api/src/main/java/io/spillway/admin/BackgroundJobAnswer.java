@@ -2,11 +2,12 @@ package io.spillway.admin;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.JobClaims;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,28 +20,32 @@ import org.jspecify.annotations.Nullable;
  *     idle
  * @param done how many of its {@code unit} it has finished; null if it does not count them, like {@code total}
  * @param problem why it has failed, or what it waits for
- * @param failures what it could not do or has found damaged. A job has succeeded if it is done with 0 failures.
+ * @param failures what it could not do or has found damaged.
  * @param actions those of pause, resume, cancel and limit that it accepts now
  * @param rateLimit in bytes a second; 0 if no operator has set one
  * @param transfers its rate and time left, for each target that it uses
+ * @param assessment whether the job has succeeded
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)
-public record BackgroundJobAnswer(String id, String kind, String title, String state, @Nullable Instant begun,
+public record BackgroundJobAnswer(String id, String kind, String title, WorkState state, @Nullable Instant begun,
         @Nullable Long done, @Nullable Long total, String unit, @Nullable String problem, long failures,
-        List<String> findings, List<String> actions, long rateLimit, List<ActivityAnswer> transfers) {
-    private static final Set<String> ENDED = Set.of("done", "failed", "cancelled", "idle");
-
+        List<String> findings, List<String> actions, long rateLimit, List<ActivityAnswer> transfers,
+        @Nullable AssessmentAnswer assessment) {
     public boolean ended() {
-        return ENDED.contains(state);
+        return state.isOver() || state == WorkState.IDLE;
     }
 
-    /** The state for people, which never shows a job with failures as simply done. */
+    public Assessment verdict() {
+        return AssessmentAnswer.read(JobClaims.of(kind), assessment);
+    }
+
+    /** The state for people, which shows a job as simply done only if its claim holds. */
     public String outcome() {
-        if (state.equals("running") && problem != null) {
+        if (state == WorkState.RUNNING && problem != null) {
             return "waiting";
         }
-        return state.equals("done") && failures > 0 ? "done with errors" : state;
+        return state == WorkState.DONE && !verdict().holds() ? "done with errors" : state.label();
     }
 
     /** {@code 12 of 40 objects}; empty if it counts nothing. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * {@code failedCheck} says why the restore check failed.
  */
 @Serdeable
-public record BackupAnswer(String backup, String target, String state, @Nullable String problem, long sent,
+public record BackupAnswer(String backup, String target, WorkState state, @Nullable String problem, long sent,
         long unchanged, long bytes, List<Failure> failures, boolean complete, @Nullable String failedCheck) {
 
     /** A bucket that could not be copied; by its reference where its name is not known. */

@@ -5,6 +5,8 @@ import java.util.List;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)
-public record BillAnswer(@Nullable String simulation, String state, @Nullable String problem, long looked, long objects,
+public record BillAnswer(@Nullable String simulation, WorkState state, @Nullable String problem, long looked,
+        long objects,
         long bytes,
         Instant from, String currency, List<String> prices, Line total, List<Line> rules, List<Week> weeks,
         List<Standing> targets, @Nullable Room room, List<String> warnings, @Nullable Unread unread,
@@ -114,4 +117,10 @@ public record BillAnswer(@Nullable String simulation, String state, @Nullable St
     /** The bytes already in a target and their monthly cost, which is null without prices. */
     @Serdeable
     public record Standing(String target, @Nullable String place, long bytes, @Nullable Double month) {}
+
+    /** Assesses whether the estimate covers every row of its inventory. */
+    public Assessment verdict() {
+        return CommandClaims.report(state == WorkState.DONE && unread == null,
+                "the estimate leaves out rows that could not be read");
+    }
 }

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Objects;
 
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param targets of the request's namespace that clients have read from, since each node started
  */
 @Serdeable
-public record CacheAnswer(long bytes, long capacityBytes, int silentNodes, List<TargetReads> targets) {
+public record CacheAnswer(long bytes, long capacityBytes, int silentNodes, List<TargetReads> targets,
+        @Nullable AssessmentAnswer assessment) {
+    /** Assesses whether all nodes have answered. */
+    public CacheAnswer(long bytes, long capacityBytes, int silentNodes, List<TargetReads> targets) {
+        this(bytes, capacityBytes, silentNodes, targets, AssessmentAnswer
+                .of(CommandClaims.change(silentNodes == 0, Plural.count(silentNodes, "node") + " did not answer")));
+    }
+
     public CacheAnswer {
         // The default mapper omits an empty list.
         targets = List.copyOf(Objects.requireNonNullElse(targets, List.of()));

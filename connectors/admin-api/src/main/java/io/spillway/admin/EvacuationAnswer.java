@@ -19,23 +19,18 @@ import org.jspecify.annotations.Nullable;
  * @param policies the active policies that move objects to the target
  * @param waits why objects are not moving; empty unless running
  * @param time the transfer time after any restores; null without a destination
- * @param stranded the part of {@code objects} that is in the histories of deleted buckets, and does not move
+ * @param stranded the part of {@code objects} that does not move: the histories of deleted buckets, and the
+ *     objects of shredded accounts
  */
 @Serdeable
-public record EvacuationAnswer(String target, String state, @Nullable String to, long objects, long requests,
+public record EvacuationAnswer(String target, WorkState state, @Nullable String to, long objects, long requests,
         long bytes, @Nullable Archive archive, @Nullable String cost, boolean decrypts, List<String> policies,
-        List<String> waits, LineAnswer.@Nullable TimeEstimate time, @Nullable Long stranded) {
+        List<String> waits, LineAnswer.@Nullable TimeEstimate time, @Nullable Long stranded,
+        @Nullable AssessmentAnswer assessment) {
 
-    /** The constructor of format 25. */
-    public EvacuationAnswer(String target, String state, @Nullable String to, long objects, long requests, long bytes,
-            @Nullable Archive archive, @Nullable String cost, boolean decrypts, List<String> policies,
-            List<String> waits, LineAnswer.@Nullable TimeEstimate time) {
-        this(target, state, to, objects, requests, bytes, archive, cost, decrypts, policies, waits, time, null);
-    }
-
-    /** Whether all that is left waits for an operator. */
-    public boolean needsOperator() {
-        return stranded != null && stranded > 0 && stranded == objects;
+    /** Whether waiting would not move anything. */
+    public boolean isAtRest() {
+        return state != WorkState.RUNNING || (stranded != null && stranded > 0 && stranded == objects);
     }
 
     /**

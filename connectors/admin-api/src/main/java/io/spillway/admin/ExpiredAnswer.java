@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.util.List;
 
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.verdict.CommandClaims;
+import io.spillway.cluster.api.verdict.JobClaims;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,16 @@ public record ExpiredAnswer(List<Expired> objects, List<Held> held, @Nullable St
      * versions.
      */
     @Serdeable
-    public record Dropped(long objects, long bytes, long marked, @Nullable String next) {}
+    public record Dropped(long objects, long bytes, long marked, @Nullable String next,
+            @Nullable AssessmentAnswer assessment) {
+        /** Assesses a page, or the sum of all pages. */
+        public Dropped(long objects, long bytes, long marked, @Nullable String next) {
+            this(objects, bytes, marked, next, AssessmentAnswer.of(CommandClaims.SELECTION_CHANGED.assess(Instant.now())
+                    .require(JobClaims.SCOPE, objects + marked > 0,
+                            "the selection matches no expired object; see: spillway object expired list")
+                    .require(JobClaims.COMPLETE, marked == 0, "versions behind delete markers are still there")));
+        }
+    }
 
     /** A policy version whose expiry in the bucket is suspended until an operator allows it. */
     @Serdeable
@@ -50,5 +61,15 @@ public record ExpiredAnswer(List<Expired> objects, List<Held> held, @Nullable St
      */
     @Serdeable
     public record BroughtBack(long objects, long bytes, List<String> taken, List<String> lost,
-            @Nullable String next) {}
+            @Nullable String next, @Nullable AssessmentAnswer assessment) {
+        /** Assesses a page, or the sum of all pages. */
+        public BroughtBack(long objects, long bytes, List<String> taken, List<String> lost, @Nullable String next) {
+            this(objects, bytes, taken, lost, next,
+                    AssessmentAnswer.of(CommandClaims.SELECTION_CHANGED.assess(Instant.now())
+                            .require(JobClaims.SCOPE, objects + taken.size() + lost.size() > 0,
+                                    "the selection matches no expired object; see: spillway object expired list")
+                            .require(JobClaims.COMPLETE, taken.isEmpty() && lost.isEmpty(),
+                                    "the listed objects were not restored")));
+        }
+    }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * {@code done} or {@code cancelled}. The {@code failed} objects are dead letters.
  */
 @Serdeable
-public record FunctionBatchAnswer(String batch, Instant created, String state, String bucket, String prefix,
+public record FunctionBatchAnswer(String batch, Instant created, WorkState state, String bucket, String prefix,
         String filter, long objects, long bytes,
         long succeeded, long failed, List<TieredReads> targets) {
     /**

@@ -5,6 +5,7 @@ import java.util.List;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import org.jspecify.annotations.Nullable;
 /**
  * The distribution of current objects. {@code state} is running, done or failed. While a scan is running, the charts
@@ -13,8 +14,14 @@ import org.jspecify.annotations.Nullable;
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)
-public record InsightsAnswer(String state, long scanned, @Nullable Instant asOf, long objects, long bytes,
-        List<InsightChart> charts, List<String> problems) {
+public record InsightsAnswer(WorkState state, long scanned, @Nullable Instant asOf, long objects, long bytes,
+        List<InsightChart> charts, List<String> problems, @Nullable AssessmentAnswer assessment) {
+    /** Assesses whether the scan has read every bucket. */
+    public InsightsAnswer(WorkState state, long scanned, @Nullable Instant asOf, long objects, long bytes,
+            List<InsightChart> charts, List<String> problems) {
+        this(state, scanned, asOf, objects, bytes, charts, problems, AssessmentAnswer.of(CommandClaims
+                .report(state == WorkState.DONE && problems.isEmpty(), "the scan has not read every bucket")));
+    }
 
     /** The {@code dimension} is age, idle, size, type or prefix. Each object is in exactly one bar. */
     @Serdeable

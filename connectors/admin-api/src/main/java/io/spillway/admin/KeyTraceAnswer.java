@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.verdict.CommandClaims;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What an access key has created or granted, directly or through credentials that come from it.
@@ -14,7 +16,16 @@ import io.micronaut.serde.annotation.Serdeable;
  * @param notTraced what no finding covers
  */
 @Serdeable
-public record KeyTraceAnswer(String accessKeyId, List<KeyFinding> findings, String notTraced) {
+public record KeyTraceAnswer(String accessKeyId, List<KeyFinding> findings, String notTraced,
+        @Nullable AssessmentAnswer assessment) {
+    /** Assesses whether all that comes from the key is revoked. */
+    public KeyTraceAnswer(String accessKeyId, List<KeyFinding> findings, String notTraced) {
+        this(accessKeyId, findings, notTraced,
+                AssessmentAnswer
+                        .of(CommandClaims.change(findings.stream().allMatch(finding -> finding.state.equals("revoked")),
+                                "something that comes from the key is not revoked; review it")));
+    }
+
     /**
      * @param state revocable, revoked, review (it cannot be undone safely) or unknown (its author is not recorded)
      * @param subject the ARN of an IAM entity or a bucket

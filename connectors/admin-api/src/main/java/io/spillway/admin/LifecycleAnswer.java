@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,5 +27,11 @@ public record LifecycleAnswer(String bucket, String account, Instant next, @Null
      * @param still resumed scopes that another pause still covers, each with the command that ends it
      */
     @Serdeable
-    public record Paused(List<String> paused, List<String> still) {}
+    public record Paused(List<String> paused, List<String> still, @Nullable AssessmentAnswer assessment) {
+        /** Assesses whether everything that was asked for is resumed. */
+        public Paused(List<String> paused, List<String> still) {
+            this(paused, still,
+                    AssessmentAnswer.of(CommandClaims.change(still.isEmpty(), "a wider pause is still in force")));
+        }
+    }
 }

@@ -4,11 +4,18 @@ import java.time.Instant;
 import java.util.List;
 
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import org.jspecify.annotations.Nullable;
 
 /** A page of unreadable objects. Even an empty page may have a successor: pass {@code next} unchanged to get it. */
 @Serdeable
-public record LostAnswer(List<Lost> objects, @Nullable String next) {
+public record LostAnswer(List<Lost> objects, @Nullable String next, @Nullable AssessmentAnswer assessment) {
+    /** Assesses this page. */
+    public LostAnswer(List<Lost> objects, @Nullable String next) {
+        this(objects, next, AssessmentAnswer.of(CommandClaims.NOTHING_LOST.assess(Instant.now())
+                .require(CommandClaims.NO_KNOWN_LOSS, objects.isEmpty(), "the listed objects may be unreadable")));
+    }
+
     /**
      * A version that is still kept.
      *

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * @param run an opaque id
  */
 @Serdeable
-public record OneOffRunAnswer(String run, String policy, long version, Instant at, boolean dryRun, String state,
+public record OneOffRunAnswer(String run, String policy, long version, Instant at, boolean dryRun, WorkState state,
         @Nullable String problem, long containers, long objects, long staying, List<RunAnswer.Rule> rules,
         List<String> problems, @Nullable Boolean settled) {
 
     public static OneOffRunAnswer of(RunAnswer run) {
         return new OneOffRunAnswer(run.policy() + "." + run.run(), run.policy(), run.version(), run.at(), false,
-                run.isOpen() ? "running" : run.state(), run.problem(), run.containers(), run.objects(),
+                run.isOpen() ? WorkState.RUNNING : run.state(), run.problem(), run.containers(), run.objects(),
                 run.staying() + run.passed(), run.rules(), run.problems(), run.settled());
     }
 

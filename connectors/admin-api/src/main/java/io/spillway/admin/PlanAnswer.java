@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Serdeable
 public record PlanAnswer(String plan, String policy, @Nullable Long version, @Nullable Long next,
-        @Nullable String runs, String state, @Nullable String problem, long looked, List<String> gained,
+        @Nullable String runs, WorkState state, @Nullable String problem, long looked, List<String> gained,
         List<String> lost, List<String> kept, List<RulePlan> rules, Volume holdsEnding, Volume movesEnding,
         List<ObjectEffect> examples, List<String> problems, List<String> warnings, @Nullable Instant finishes,
         List<Caveat> caveats) {
@@ -59,4 +61,10 @@ public record PlanAnswer(String plan, String policy, @Nullable Long version, @Nu
     /** The next page is behind {@code after} in {@code bucket}; both are null when there are no more. */
     @Serdeable
     public record ObjectsAnswer(List<ObjectEffect> objects, @Nullable String bucket, @Nullable String after) {}
+
+    /** Assesses whether the plan covers every bucket. */
+    public Assessment verdict() {
+        return CommandClaims.report(state == WorkState.DONE && problems.isEmpty(),
+                "the plan could not read every bucket");
+    }
 }

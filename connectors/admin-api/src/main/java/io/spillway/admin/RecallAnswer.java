@@ -1,6 +1,9 @@
 package io.spillway.admin;
 
+import java.time.Instant;
+
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.verdict.JobClaims;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,4 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 @Serdeable
 public record RecallAnswer(long local, long planned, long busy, long lost, @Nullable String next,
-        @Nullable String lastFailure) {}
+        @Nullable String lastFailure, @Nullable AssessmentAnswer assessment) {
+    /** Assesses whether the objects are local. */
+    public RecallAnswer(long local, long planned, long busy, long lost, @Nullable String next,
+            @Nullable String lastFailure) {
+        this(local, planned, busy, lost, next, lastFailure, AssessmentAnswer.of(JobClaims.DONE.assess(Instant.now())
+                .require(JobClaims.ENDED, planned + busy == 0, "it is not here yet; the recall continues. "
+                        + "Objects in an archive class take hours. spillway status shows whether a target is unreachable, and"
+                        + " spillway object lost names objects whose data is lost")
+                .require(JobClaims.COMPLETE, lost == 0, "its data is lost")));
+    }
+}

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * are not here yet. Besides them, {@code staying} are here already, and only get the new stay.
  */
 @Serdeable
-public record RecallJobAnswer(String recall, String state, @Nullable String bucket, String prefix,
+public record RecallJobAnswer(String recall, WorkState state, @Nullable String bucket, String prefix,
         @Nullable String policy, @Nullable String rule, @Nullable String since, @Nullable String before,
         List<String> tags, String stays, String speed, String begun, long objects, long bytes, long staying, long left,
         @Nullable String problem,
@@ -48,6 +48,6 @@ public record RecallJobAnswer(String recall, String state, @Nullable String buck
     public record Download(long leastRequests, long mostRequests, long seconds, String pace) {}
 
     public boolean isOver() {
-        return state.equals("done") || state.equals("cancelled");
+        return state.isOver();
     }
 }

@@ -3,6 +3,7 @@ package io.spillway.admin;
 import java.util.List;
 
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,14 @@ public record RecoveryAnswer(@Nullable String recoveryKey, boolean confirmed, Li
      * @param vaultKey the Vault key that wraps it; null if it is stored as plaintext
      */
     @Serdeable
-    public record MasterKeyAnswer(String file, List<String> left, @Nullable String vaultKey) {}
+    public record MasterKeyAnswer(String file, List<String> left, @Nullable String vaultKey,
+            @Nullable AssessmentAnswer assessment) {
+        /** Assesses whether a backup to every target has begun. */
+        public MasterKeyAnswer(String file, List<String> left, @Nullable String vaultKey) {
+            this(file, left, vaultKey, AssessmentAnswer
+                    .of(CommandClaims.change(left.isEmpty(), "not every target gets a backup under the new key")));
+        }
+    }
 
     /**
      * An account whose encryption key was destroyed.

@@ -18,19 +18,13 @@ import org.jspecify.annotations.Nullable;
  *     target
  * @param reasons the first causes for which keys count as gone
  * @param warning present if a wrong clock makes {@code to} ambiguous
+ * @param assessment whether the plan selects any key, and can return all of them; the job has the verdict on the rollback
  */
 @Serdeable
 public record RollbackAnswer(String id, String bucket, Instant to, String prefix, boolean exact, boolean deletedBucket,
-        boolean byVersions, String state, @Nullable String problem, @Nullable Instant undo, Keys planned, Keys done,
-        @Nullable String copyCost, @Nullable List<String> reasons, @Nullable String warning) {
-
-    /** The constructor of format 25. */
-    public RollbackAnswer(String id, String bucket, Instant to, String prefix, boolean exact, boolean deletedBucket,
-            boolean byVersions, String state, @Nullable String problem, @Nullable Instant undo, Keys planned, Keys done,
-            @Nullable String copyCost) {
-        this(id, bucket, to, prefix, exact, deletedBucket, byVersions, state, problem, undo, planned, done, copyCost,
-                null, null);
-    }
+        boolean byVersions, WorkState state, @Nullable String problem, @Nullable Instant undo, Keys planned, Keys done,
+        @Nullable String copyCost, @Nullable List<String> reasons, @Nullable String warning,
+        @Nullable AssessmentAnswer assessment) {
 
     /**
      * Counts of keys.

@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.JobClaims;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +23,33 @@ import org.jspecify.annotations.Nullable;
  */
 @Serdeable
 public record RunAnswer(String policy, long run, long version, String by, Instant asked, Instant at,
-        @Nullable Instant ended, String state, @Nullable String problem, long containers, long objects, long passed,
-        long staying, List<Rule> rules, List<String> problems, @Nullable Boolean settled, List<String> waitsFor) {
+        @Nullable Instant ended, WorkState state, @Nullable String problem, long containers, long objects, long passed,
+        long staying, List<Rule> rules, List<String> problems, @Nullable Boolean settled, List<String> waitsFor,
+        @Nullable AssessmentAnswer assessment) {
+    /** Assesses the run: its scan, and also its moves if {@code settled} is known. */
+    public RunAnswer(String policy, long run, long version, String by, Instant asked, Instant at,
+            @Nullable Instant ended, WorkState state, @Nullable String problem, long containers, long objects,
+            long passed, long staying, List<Rule> rules, List<String> problems, @Nullable Boolean settled,
+            List<String> waitsFor) {
+        this(policy, run, version, by, asked, at, ended, state, problem, containers, objects, passed, staying, rules,
+                problems, settled, waitsFor,
+                AssessmentAnswer.of(assess(policy, state, problem, rules, problems, settled, waitsFor)));
+    }
+
+    private static Assessment assess(String policy, WorkState state, @Nullable String problem, List<Rule> rules,
+            List<String> problems, @Nullable Boolean settled, List<String> waitsFor) {
+        long abandoned = rules.stream().mapToLong(Rule::givenUp).sum();
+        return JobClaims.DONE.assess(Instant.now())
+                .require(JobClaims.ENDED, problem == null, "the run ended early: " + problem)
+                .require(JobClaims.ENDED, state == WorkState.DONE && !Boolean.FALSE.equals(settled),
+                        "the run did not finish in time and is still running"
+                                + (waitsFor.isEmpty() ? "" : "; it waits for " + String.join(", and for ", waitsFor))
+                                + "; check it with: spillway policy history " + policy)
+                .require(JobClaims.COMPLETE, problems.isEmpty(),
+                        "the run met " + Plural.count(problems.size(), "problem"))
+                .require(JobClaims.COMPLETE, abandoned == 0, Plural.count(abandoned, "move", "was", "were")
+                        + " abandoned; spillway object explain shows why");
+    }
 
     /**
      * What one rule decided. {@code givenUp} counts the moves of this run that were abandoned, as explain tells.
@@ -40,10 +68,11 @@ public record RunAnswer(String policy, long run, long version, String by, Instan
 
     /** Returns whether the run is queued or running. */
     public boolean isOpen() {
-        return state.equals("waiting") || state.equals("running");
+        return state == WorkState.WAITING || state == WorkState.RUNNING;
     }
 
     /** The run that was asked for. */
     @Serdeable
     public record AskedAnswer(RunAnswer run, @Nullable String note) {}
+
 }

@@ -13,6 +13,6 @@ import org.jspecify.annotations.Nullable;
  * {@code report} names, and {@code unknown} says what no salvage can know.
  */
 @Serdeable
-public record SalvageAnswer(String bucket, @Nullable String into, String state, @Nullable String problem,
+public record SalvageAnswer(String bucket, @Nullable String into, WorkState state, @Nullable String problem,
         @Nullable Instant backup,
         Map<String, Long> counts, List<String> findings, List<String> unknown, String report) {}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)
-public record SuggestionAnswer(String state, long scanned, String bucket, String target, List<String> reasons,
+public record SuggestionAnswer(WorkState state, long scanned, String bucket, String target, List<String> reasons,
         double readRate, List<Alternative> alternatives) {
     /**
      * @param idleBytes that have been idle for as long as its condition asks

@@ -49,7 +49,7 @@ public record SurveyAnswer(String folder, Instant asOf, long files, long bytes, 
     @Serdeable
     @JsonInclude(JsonInclude.Include.ALWAYS)
     public record SurveyJobAnswer(String id, String folder, @Nullable String bucket, List<String> exclude,
-            Instant begun, String state, @Nullable String problem,
+            Instant begun, WorkState state, @Nullable String problem,
             long files, @Nullable SurveyAnswer result) {}
 
     public Scenario suggestedScenario() {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param refused deleted objects that the target does not remove
  */
 @Serdeable
-public record TargetAuditAnswer(String target, String state, @Nullable String problem, @Nullable Instant began,
+public record TargetAuditAnswer(String target, WorkState state, @Nullable String problem, @Nullable Instant began,
         @Nullable Instant ended, long objects, long bytes, long digests, long samples, long whole, long movedAnew,
         long repaired, Stray unowned, Stray foreign, Stray locked, Stray refused, long requests, long bytesRead,
         List<Trouble> troubles) {

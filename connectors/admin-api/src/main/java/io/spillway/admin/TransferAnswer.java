@@ -3,8 +3,11 @@ package io.spillway.admin;
 import java.util.List;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.JobClaims;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,23 +15,23 @@ import org.jspecify.annotations.Nullable;
  * {@code ready} (it starts when it is resumed), {@code running}, {@code paused}, {@code done}, {@code failed} or
  * {@code cancelled}; its {@code phase} is {@code plan}, {@code copy} or {@code compare}. {@code rate} is its limit in
  * bytes a second, or 0. {@code problem} says why it failed or what it waits for. {@code report} is null until the
- * comparison begins. A job that is done with 0 {@code problems} has copied everything. From an S3 source, each version
+ * comparison begins. The {@code assessment} says whether the copy is complete. From an S3 source, each version
  * and delete marker counts as an object.
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)
 public record TransferAnswer(String transfer, String kind, String source, @Nullable String endpoint, String destination,
-        String account, String state, String phase, String created, @Nullable String ended, long rate,
+        String account, WorkState state, Phase phase, String created, @Nullable String ended, long rate,
         @Nullable String problem, Plan plan, Progress progress, @Nullable Report report, List<FindingCount> findings,
-        long problems, @Nullable Selection selection) {
-    /** The constructor of format 25. */
-    public TransferAnswer(String transfer, String kind, String source, @Nullable String endpoint, String destination,
-            String account, String state, String phase, String created, @Nullable String ended, long rate,
-            @Nullable String problem, Plan plan, Progress progress, @Nullable Report report,
-            List<FindingCount> findings,
-            long problems) {
-        this(transfer, kind, source, endpoint, destination, account, state, phase, created, ended, rate, problem, plan,
-                progress, report, findings, problems, null);
+        long problems, @Nullable Selection selection, @Nullable AssessmentAnswer assessment) {
+    @Serdeable
+    public enum Phase {
+        @JsonProperty("plan")
+        PLAN,
+        @JsonProperty("copy")
+        COPY,
+        @JsonProperty("compare")
+        COMPARE
     }
 
     /**
@@ -89,19 +92,16 @@ public record TransferAnswer(String transfer, String kind, String source, @Nulla
     @Serdeable
     public record FindingAnswer(String kind, boolean problem, String name, String detail) {}
 
-    /** The result of a job that is done. */
-    public String verdict() {
-        return problems > 0
-                ? "the copy is incomplete"
-                : (selection == null
-                        ? "the copy matches the source"
-                        : selection.due().objects() == 0
-                                ? "no file is due"
-                                : "the due files are verified in the target and named by a backup")
-                        + (findings.stream().anyMatch(FindingCount::caveat) ? ", except as noted below" : "");
+    public Assessment verdict() {
+        return AssessmentAnswer.read(JobClaims.of(kind), assessment);
+    }
+
+    /** The state for people, which shows a job as simply done only if its claim holds. */
+    public String outcome() {
+        return state == WorkState.DONE && !verdict().holds() ? "done with errors" : state.label();
     }
 
     public boolean isOver() {
-        return state.equals("done") || state.equals("failed") || state.equals("cancelled");
+        return state.isOver();
     }
 }

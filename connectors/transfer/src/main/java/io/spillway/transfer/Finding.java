@@ -48,7 +48,8 @@ public record Finding(Kind kind, String name, String detail) {
 
         HARD_LINK(false, "hard links: not linked to all of their other names"),
 
-        SOURCE_ENCRYPTION(false, "encrypted at the source: the copy has only the encryption of its own bucket"),
+        SOURCE_ENCRYPTION(false,
+                "encrypted at the source, but copied earlier as plaintext; --overwrite encrypts current versions"),
 
         WITHHELD(false, "copied without what the source does not let this import read"),
 
@@ -84,7 +85,8 @@ public record Finding(Kind kind, String name, String detail) {
 
         /** Whether "the copy matches the source" holds only with this exception. */
         public boolean isCaveat() {
-            return this == UNVERIFIED || (needsLevel25() && this != UNLISTED && this != SNAPSHOT_FOLDER && !problem);
+            return this == UNVERIFIED || this == OWNER_NOT_SET
+                    || (needsLevel25() && this != UNLISTED && this != SNAPSHOT_FOLDER && !problem);
         }
 
         /** Whether format 24 cannot read this name. */

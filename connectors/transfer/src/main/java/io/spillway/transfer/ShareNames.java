@@ -20,6 +20,11 @@ public final class ShareNames {
         return SNAPSHOT_FOLDERS.contains(segment);
     }
 
+    /** Whether a file system or a NAS makes an entry of this name by itself, so that it also exists without a share. */
+    public static boolean isMadeByTheSystem(String segment) {
+        return segment.equals("lost+found") || isSnapshotFolder(segment);
+    }
+
     public static boolean isWrittenBySpillway(String segment) {
         return segment.equals(QUARANTINE) || segment.equals(NOTE) || segment.startsWith(LINK_INDEX_PREFIX);
     }

@@ -44,7 +44,20 @@ public final class Tally {
         /** Files and links that an offload leaves on the share, because no rule would tier them. */
         NOT_DUE,
         /** Files that an offload leaves on the share, because a rule would delete their objects. */
-        EXPIRING
+        EXPIRING,
+        /** The bytes of {@link #UNCHANGED} objects that were read back and are intact. */
+        READ_BACK,
+        /** {@link #UNCHANGED} objects that cannot be read back without a restore from an archive class. */
+        IN_ARCHIVE,
+        /** Objects whose reading back failed for a reason other than damage. */
+        NOT_READ_BACK,
+        /** Objects that were read back and are damaged. */
+        DAMAGED;
+
+        /** These counts have a record of their own in a stored job, which format 26 ignores. */
+        public boolean isReadBack() {
+            return compareTo(READ_BACK) >= 0;
+        }
     }
 
     public record Amount(long objects, long bytes) {

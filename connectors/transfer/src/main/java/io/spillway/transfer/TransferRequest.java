@@ -18,18 +18,21 @@ import io.spillway.line.meter.Wait;
  * @param excludes patterns of names to leave out, see {@link Excludes}
  * @param offload present if an import of a folder copies only the files that are due
  * @param putBackPath present if an export replaces nothing: the file or folder to put back, or the empty text for all
+ * @param acceptedLosses the names of the losses that an operator has accepted
  */
 public record TransferRequest(Route route, AccountName account, ContainerName bucket, String prefix,
-        List<String> excludes, Set<Option> options, Optional<Offload> offload, Optional<String> putBackPath) {
+        List<String> excludes, Set<Option> options, Optional<Offload> offload, Optional<String> putBackPath,
+        Set<String> acceptedLosses) {
     public TransferRequest(Route route, AccountName account, ContainerName bucket, String prefix, List<String> excludes,
             Set<Option> options) {
-        this(route, account, bucket, prefix, excludes, options, Optional.empty(), Optional.empty());
+        this(route, account, bucket, prefix, excludes, options, Optional.empty(), Optional.empty(), Set.of());
     }
 
     public TransferRequest {
         prefix = asFolder(prefix);
         excludes = List.copyOf(excludes);
         options = Set.copyOf(options);
+        acceptedLosses = Set.copyOf(acceptedLosses);
     }
 
     /** A prefix names a folder, as in {@code aws s3 sync}: {@code 2019} does not match {@code 2019-old/}. */
@@ -41,7 +44,7 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
         /** Replaces what is newer at the destination, too. */
         OVERWRITE,
         /**
-         * Reads files to compare their contents; without it, equal size and time count as equal contents. From S3,
+         * Reads files to compare their contents, and unchanged objects to verify them; without it, equal size and time count as equal contents. From S3,
          * downloads twice what cannot be verified.
          */
         CHECKSUM,
@@ -71,7 +74,12 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
     }
 
     public TransferRequest with(Offload terms) {
-        return new TransferRequest(route, account, bucket, prefix, excludes, options, Optional.of(terms), putBackPath);
+        return new TransferRequest(route, account, bucket, prefix, excludes, options, Optional.of(terms), putBackPath,
+                acceptedLosses);
+    }
+
+    public TransferRequest withAcceptedLosses(Set<String> losses) {
+        return new TransferRequest(route, account, bucket, prefix, excludes, options, offload, putBackPath, losses);
     }
 
     /** Returns the kind of job: import, export or offload. */

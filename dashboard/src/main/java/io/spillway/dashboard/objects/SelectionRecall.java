@@ -13,6 +13,7 @@ import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.HistoryAnswer;
 import io.spillway.admin.ListingAnswer;
 import io.spillway.admin.RecallJobAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.ObjectCalls;
 import io.spillway.admin.call.RecallCalls;
 import io.spillway.dashboard.Visit;
@@ -127,7 +128,7 @@ public record SelectionRecall(Visit visit, List<ObjectLink> objects, List<Object
     private static RecallJobAnswer planAndAwaitCount(Visit visit, Map<String, ?> selection)
             throws UnreachableException, RefusedException {
         RecallJobAnswer job = visit.call(RecallCalls.plan(selection));
-        for (int polls = 0; job.state().equals("counting"); polls++) {
+        for (int polls = 0; job.state() == WorkState.COUNTING; polls++) {
             if (polls == MAX_POLLS) {
                 visit.execute(RecallCalls.cancel(job.recall()));
                 throw new RefusedException(

@@ -9,6 +9,7 @@ import io.spillway.admin.AllowedFoldersAnswer;
 import io.spillway.admin.OffloadedShareAnswer;
 import io.spillway.admin.SurveyAnswer;
 import io.spillway.admin.SurveyAnswer.SurveyJobAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.free.FreeJobAnswer;
 import io.spillway.admin.free.SavingAnswer;
 import io.spillway.dashboard.Words;
@@ -76,7 +77,7 @@ public record OffloadView(Step step, SavingAnswer saving, AllowedFoldersAnswer a
     }
 
     public static boolean isInGracePeriod(FreeJobAnswer job) {
-        return job.state().equals("running") && job.phase().equals("grace");
+        return job.state() == WorkState.RUNNING && job.phase() == FreeJobAnswer.Phase.GRACE;
     }
 
     /** Returns the length of a bar, as a percentage of the largest group. */

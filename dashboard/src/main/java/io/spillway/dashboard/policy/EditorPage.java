@@ -43,6 +43,7 @@ import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.SuggestionAnswer;
 import io.spillway.admin.TargetAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -209,7 +210,7 @@ public class EditorPage {
 
     /** Returns the formatted one-off cost of the moves, or an empty string if it is unknown. */
     private static String formatOneOffCost(BillAnswer bill) {
-        return bill.state().equals("done") && bill.total().complete() && bill.moved().objects() > 0
+        return bill.state() == WorkState.DONE && bill.total().complete() && bill.moved().objects() > 0
                 ? Words.money(bill.total().oneOff(), bill.currency(), true)
                 : "";
     }

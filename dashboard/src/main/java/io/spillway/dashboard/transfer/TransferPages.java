@@ -30,6 +30,7 @@ import io.spillway.admin.ConfigurationAnswer;
 import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.TransferAnswer.FindingAnswer;
 import io.spillway.admin.TransferAnswer.FindingCount;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.cluster.api.text.DataSize;
@@ -106,6 +107,13 @@ public class TransferPages {
         return Visit.reloadPage();
     }
 
+    @Post("/{id}/accept/{loss}")
+    HttpResponse<String> acceptLoss(HttpRequest<?> request, @PathVariable String id, @PathVariable String loss)
+            throws UnreachableException, RefusedException {
+        PageAccess.currentVisit(request).execute(TransferCalls.accept(id, List.of(loss)));
+        return Visit.reloadPage();
+    }
+
     @Post("/{id}/pause")
     HttpResponse<String> pause(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
@@ -150,7 +158,7 @@ public class TransferPages {
     public record Shown(TransferAnswer job, Optional<ActivityAnswer> activity, List<FindingAnswer> findings) {
         /** Returns whether the transfer is planning or running, so that its page must refresh. */
         public static boolean isBusy(TransferAnswer job) {
-            return job.state().equals("planning") || job.state().equals("running");
+            return job.state() == WorkState.PLANNING || job.state() == WorkState.RUNNING;
         }
 
         public List<FindingAnswer> of(FindingCount count) {

@@ -95,7 +95,9 @@ class SpillwaySourceIT extends S3ImportContract {
             var hidden = source.add("d", "its history is unknown");
             hidden.omittedBy = "versions";
             hidden.listedByName = false;
-            assertThat(operator.findings(operator.ask(source.command("shorter", "--wait")))).contains("withheld d");
+            assertThat(operator.findings(operator.exits(4, source.command("shorter", "--wait", "--yes"))))
+                    .contains("withheld d");
+            operator.ask(source.command("shorter", "--wait", "--accept", "withheld"));
         }
     }
 
@@ -119,7 +121,11 @@ class SpillwaySourceIT extends S3ImportContract {
             source.versions.getFirst().status = 200;
             assertThat(operator.findings(operator.exits(4, source.command("verified", "--wait", "--opaque-etags"))))
                     .containsExactly("unverified a-damaged", "unverified aws", "unreadable flaky", "unverified opaque",
-                            "source-encryption aws", "missing flaky");
+                            "missing flaky");
+            assertThat(copy.headObject(request -> request.bucket("verified").key("aws")).serverSideEncryptionAsString())
+                    .isEqualTo("AES256");
+            assertThat(copy.headObject(request -> request.bucket("verified").key("opaque")).serverSideEncryption())
+                    .isNull();
 
             Path out = home.resolve("verified");
             assertThat(objects(operator.ask("export", "verified", out, "--checksum", "--wait"), "/report/identical"))

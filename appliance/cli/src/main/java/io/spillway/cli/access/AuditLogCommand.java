@@ -9,7 +9,7 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.AuditAnswer;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.cli.common.ClientCommand;
-import io.spillway.cli.common.ExitCode;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -41,7 +41,7 @@ public final class AuditLogCommand extends ClientCommand {
                     () -> log.changes().isEmpty()
                             ? "no entries\n"
                             : log.changes().stream().map(AuditLogCommand::formatEntry).collect(Collectors.joining()));
-            return unread.isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
+            return answer.concludeQuietly(CommandClaims.REPORT_COMPLETE, log.assessment());
         }
     }
 

@@ -14,9 +14,9 @@ import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.MomentConverter;
 import io.spillway.cli.text.TextTable;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -158,9 +158,7 @@ public final class KeyCommand extends ConsoleCommand {
             String json = client.json(AccessCalls.revokeKey(leak.id, leak.since));
             KeyTraceAnswer result = AdminClient.read(json, KeyTraceAnswer.class);
             answer.print(json, () -> result.revocationNotice() + "\n" + formatFindings(result, leak.since));
-            return result.findings().stream().allMatch(finding -> finding.state().equals("revoked"))
-                    ? ExitCode.DONE
-                    : ExitCode.PARTLY;
+            return answer.concludeQuietly(CommandClaims.CHANGE_COMPLETE, result.assessment());
         }
     }
 

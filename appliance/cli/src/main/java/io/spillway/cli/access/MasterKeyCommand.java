@@ -6,8 +6,8 @@ import io.spillway.admin.call.AccessCalls;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.ConsoleCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.text.Paragraph;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -32,7 +32,7 @@ public final class MasterKeyCommand extends ConsoleCommand {
                             "If you keep a copy of it, copy " + renewed.file()
                                     + " again. Earlier backups still need the old key; new backups have started.")
                     + renewed.left().stream().map(Paragraph::of).reduce("", String::concat));
-            return renewed.left().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
+            return answer.concludeQuietly(CommandClaims.CHANGE_COMPLETE, renewed.assessment());
         }
     }
 }

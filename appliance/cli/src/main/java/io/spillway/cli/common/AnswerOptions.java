@@ -9,6 +9,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.Call;
+import io.spillway.admin.call.JobCalls;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.Claim;
@@ -65,6 +66,20 @@ public final class AnswerOptions {
     /** Ends a command with its verdict, and returns the exit code. */
     public int conclude(Assessment assessment) {
         return Verdict.conclude(assessment, spec.commandLine(), json);
+    }
+
+    /** Ends a command whose output speaks for itself: only a claim that does not hold is printed, to standard error. */
+    public int concludeQuietly(Assessment assessment) {
+        return Verdict.conclude(assessment, spec.commandLine(), true);
+    }
+
+    public int concludeQuietly(Claim claim, @Nullable AssessmentAnswer sent) {
+        return concludeQuietly(AssessmentAnswer.read(claim, sent));
+    }
+
+    /** Ends a command that has waited for a job, with the verdict that {@code spillway job wait} gives. */
+    public int concludeJob(AdminClient client, String job) throws UnreachableException, RefusedException {
+        return conclude(client.call(JobCalls.show(job)).verdict());
     }
 
     /** Connects, sends one request, prints the response and returns the exit code. */

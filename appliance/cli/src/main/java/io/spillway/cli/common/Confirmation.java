@@ -5,20 +5,35 @@ import java.util.Optional;
 
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.cli.text.Paragraph;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Asks for confirmation before an irreversible action. */
 public final class Confirmation {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec = CommandSpec.create();
+
     /**
-     * Returns once the user has confirmed.
+     * Returns once the user has confirmed. With {@code --yes} it prints the consequences to standard error instead of
+     * asking, so that no warning is hidden.
      *
      * @param consequences what will happen and what can be done instead, in whole sentences
      * @throws RefusedException if the user declines or there is no terminal
      */
     public void require(String consequences) throws RefusedException {
+        if (yes) {
+            spec.commandLine().getErr().println(Paragraph.wrapLongLines(consequences).stripTrailing());
+            spec.commandLine().getErr().flush();
+        }
+        requireAfterShowing(consequences);
+    }
+
+    /** Works like {@link #require}, for consequences that the command prints in any case. */
+    public void requireAfterShowing(String consequences) throws RefusedException {
         if (yes) {
             return;
         }

@@ -12,12 +12,18 @@ import picocli.CommandLine;
 public final class Verdict {
     private Verdict() {}
 
+    /** Ends a command that has no {@code --json}, and prints only a claim that does not hold. */
+    public static int concludeQuietly(Assessment assessment, CommandLine command) {
+        return conclude(assessment, command, true);
+    }
+
     /**
      * Prints the headline with the reason of each check that has not passed, and returns the exit code.
      *
-     * @param json whether standard output holds a document, so that only a bad verdict is printed, to standard error
+     * @param quiet whether only a claim that does not hold is printed, and to standard error
      */
-    static int conclude(Assessment assessment, CommandLine command, boolean json) {
+    static int conclude(Assessment assessment, CommandLine command, boolean quiet) {
+        command.getOut().flush();
         for (Check check : assessment.unmet()) {
             if (check.kind() == Check.Kind.ESSENTIAL) {
                 command.getErr().println("spillway: " + reason(check, assessment.result(check)));
@@ -25,7 +31,7 @@ public final class Verdict {
                 return ExitCode.FAILED;
             }
         }
-        if (!json) {
+        if (!quiet) {
             command.getOut().append(text(assessment)).flush();
         } else if (!assessment.holds()) {
             command.getErr().append(text(assessment)).flush();

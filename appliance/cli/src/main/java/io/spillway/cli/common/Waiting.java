@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import io.spillway.admin.ActivityAnswer;
 import io.spillway.admin.AdminClient.RefusedException;
@@ -22,6 +23,11 @@ public final class Waiting {
     /** More requests would take CPU time from the work itself. */
     private static final long USUAL_POLL_MILLIS = 100;
     private static final long MAX_POLL_MILLIS = 1_000;
+    /** A restart of the appliance or a change of its leader is over within this time. */
+    private static final Duration MAX_OUTAGE = Duration.ofSeconds(30);
+    private static final int UNAVAILABLE = 503;
+    /** A longer time would overflow the {@link System#nanoTime} clock. */
+    private static final Duration NO_LIMIT = Duration.ofDays(36_500);
 
     @Option(names = "--wait", description = "Wait for completion and show the progress.")
     private boolean wanted;
@@ -44,7 +50,12 @@ public final class Waiting {
 
     /** Returns the deadline on the {@link System#nanoTime} clock. */
     public long deadlineNanos() {
-        return System.nanoTime() + oldSpelling.orElse(limit).toNanos();
+        return deadlineNanos(Optional.of(oldSpelling.orElse(limit)));
+    }
+
+    /** Returns the deadline for a timeout that may be absent. */
+    public static long deadlineNanos(Optional<Duration> timeout) {
+        return System.nanoTime() + timeout.filter(time -> time.compareTo(NO_LIMIT) < 0).orElse(NO_LIMIT).toNanos();
     }
 
     /** Fetches the current state of background work. */
@@ -52,7 +63,10 @@ public final class Waiting {
         T fetch() throws UnreachableException, RefusedException;
     }
 
-    /** Polls and shows progress until the work finishes or the deadline passes. Returns the last state. */
+    /**
+     * Polls and shows progress until the work finishes or the deadline passes, also through a short outage of the
+     * appliance. Returns the last state, which is no verdict.
+     */
     public static <T> T until(Predicate<T> isDone, long deadlineNanos, T first, Poll<T> next,
             Function<T, String> progressText,
             PrintWriter err) throws UnreachableException, RefusedException, InterruptedException {
@@ -64,17 +78,33 @@ public final class Waiting {
     public static <T> T until(Predicate<T> isDone, long deadlineNanos, T first, Poll<T> next,
             Function<T, String> progressText,
             ActivityWatch watch, PrintWriter err) throws UnreachableException, RefusedException, InterruptedException {
+        return until(isDone, deadlineNanos, first, next, now -> progressText.apply(now) + watch.progress(),
+                watch::remainingTime, err);
+    }
+
+    /** @param remaining the expected time to the end; the longer it is, the rarer are the polls */
+    public static <T> T until(Predicate<T> isDone, long deadlineNanos, T first, Poll<T> next,
+            Function<T, String> progressText, Supplier<Duration> remaining, PrintWriter err)
+            throws UnreachableException, RefusedException, InterruptedException {
         T latest = first;
         long begun = System.nanoTime();
         long asked = begun;
+        long answered = begun;
         try (Progress progress = new Progress(err)) {
             while (!isDone.test(latest) && System.nanoTime() - deadlineNanos < 0) {
-                progress.update(progressText.apply(latest) + watch.progress());
-                TimeUnit.NANOSECONDS.sleep(
-                        asked + pollInterval(Duration.ofNanos(asked - begun), watch.remainingTime())
-                                .toNanos() - System.nanoTime());
+                progress.update(progressText.apply(latest));
+                TimeUnit.NANOSECONDS.sleep(asked
+                        + pollInterval(Duration.ofNanos(asked - begun), remaining.get()).toNanos() - System.nanoTime());
                 asked = System.nanoTime();
-                latest = next.fetch();
+                try {
+                    latest = next.fetch();
+                    answered = System.nanoTime();
+                } catch (UnreachableException | RefusedException e) {
+                    if ((e instanceof RefusedException refused && refused.status() != UNAVAILABLE)
+                            || System.nanoTime() - answered > MAX_OUTAGE.toNanos()) {
+                        throw e;
+                    }
+                }
             }
         }
         return latest;

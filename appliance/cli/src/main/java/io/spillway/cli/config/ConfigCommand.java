@@ -3,6 +3,7 @@ package io.spillway.cli.config;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
@@ -16,6 +17,7 @@ import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,7 +70,9 @@ public final class ConfigCommand extends ConsoleCommand {
                     err()).differences();
             out().print(answer.json() ? AdminClient.write(found) + "\n" : ConfigText.format(found));
             out().flush();
-            return found.matches() ? ExitCode.DONE : ExitCode.PARTLY;
+            return answer.concludeQuietly(
+                    CommandClaims.FOLDER_MATCHES.assess(Instant.now()).require(CommandClaims.NO_DIFFERENCE,
+                            found.matches(), "see the differences above; spillway config apply makes the changes"));
         }
     }
 

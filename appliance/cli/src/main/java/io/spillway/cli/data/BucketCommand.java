@@ -6,6 +6,7 @@ import java.util.Map;
 
 import io.spillway.admin.AccountAnswer.Share;
 import io.spillway.admin.AdminClient;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.BucketAnswer;
 import io.spillway.admin.BucketsAnswer;
 import io.spillway.admin.call.AccountCalls;
@@ -16,6 +17,8 @@ import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.QuotaText;
 import io.spillway.cli.text.TextTable;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,16 +32,19 @@ public final class BucketCommand extends ConsoleCommand {
             "%nExample:", "  spillway bucket list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         List<BucketsAnswer.Bucket> buckets = new ArrayList<>();
+        Assessment all;
         try (AdminClient client = appliance.connect()) {
             BucketsAnswer page = client.call(ObjectCalls.buckets());
             buckets.addAll(page.buckets());
+            all = AssessmentAnswer.read(CommandClaims.REPORT_COMPLETE, page.assessment());
             while (page.next() != null) {
                 page = client.call(ObjectCalls.buckets(Map.of("after", page.next())));
                 buckets.addAll(page.buckets());
+                all = all.and(AssessmentAnswer.read(CommandClaims.REPORT_COMPLETE, page.assessment()));
             }
         }
         answer.print(AdminClient.write(buckets), () -> formatBuckets(buckets));
-        return buckets.stream().allMatch(bucket -> bucket.problem() == null) ? ExitCode.DONE : ExitCode.PARTLY;
+        return answer.concludeQuietly(all);
     }
 
     private static String formatBuckets(List<BucketsAnswer.Bucket> buckets) {

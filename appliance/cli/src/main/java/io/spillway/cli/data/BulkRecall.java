@@ -10,6 +10,7 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.RecallJobAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.RecallCalls;
 import io.spillway.cli.common.Waiting;
 import io.spillway.cli.text.Paragraph;
@@ -31,7 +32,8 @@ public final class BulkRecall {
     public static RecallJobAnswer countObjects(AdminClient client, Map<String, ?> selection, PrintWriter err)
             throws UnreachableException, RefusedException, InterruptedException {
         RecallJobAnswer begun = client.call(RecallCalls.plan(selection));
-        return Waiting.until(now -> !now.state().equals("counting"), System.nanoTime() + COUNT_TIMEOUT.toNanos(), begun,
+        return Waiting.until(now -> now.state() != WorkState.COUNTING, System.nanoTime() + COUNT_TIMEOUT.toNanos(),
+                begun,
                 () -> client.call(RecallCalls.show(begun.recall())),
                 now -> "%,d objects so far".formatted(now.objects()), err);
     }

@@ -28,6 +28,7 @@ import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.PrintableWriter;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -133,7 +134,7 @@ public final class ExpiredCommand extends ConsoleCommand {
         }
         BroughtBack whole = new BroughtBack(objects, bytes, taken, lost, null);
         answer.print(AdminClient.write(whole), () -> format(bucket, whole));
-        return taken.isEmpty() && lost.isEmpty() && objects > 0 ? ExitCode.DONE : ExitCode.PARTLY;
+        return answer.concludeQuietly(CommandClaims.SELECTION_CHANGED, whole.assessment());
     }
 
     /** Builds the query from an explicit selection, so that a forgotten argument never selects everything. */
@@ -201,7 +202,7 @@ public final class ExpiredCommand extends ConsoleCommand {
                                 : Paragraph
                                         .of("still there: %,d behind delete markers; delete these versions by their ids"
                                                 .formatted(whole.marked()))));
-        return whole.objects() > 0 ? ExitCode.DONE : ExitCode.PARTLY;
+        return answer.concludeQuietly(CommandClaims.SELECTION_CHANGED, whole.assessment());
     }
 
     private static String format(String bucket, BroughtBack back) {

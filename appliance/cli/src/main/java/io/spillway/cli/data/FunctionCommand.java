@@ -18,6 +18,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.Call;
 import io.spillway.admin.FunctionAnswer.FunctionDryRun;
 import io.spillway.admin.FunctionBatchAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.FunctionCalls;
 import io.spillway.admin.call.FunctionTriggerCalls;
 import io.spillway.cli.common.AnswerOptions;
@@ -28,6 +29,7 @@ import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.Waiting;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -194,7 +196,7 @@ public final class FunctionCommand extends ConsoleCommand {
             if (succeeded && output != null) {
                 saveOutput(run, output);
             }
-            return succeeded ? ExitCode.DONE : ExitCode.FAILED;
+            return request.answer.concludeQuietly(CommandClaims.test(succeeded, "the function has not succeeded"));
         }
     }
 
@@ -304,11 +306,12 @@ public final class FunctionCommand extends ConsoleCommand {
             FunctionBatchAnswer planned = client.call(FunctionTriggerCalls.plan(name, request.fields));
             Waiting.Poll<FunctionBatchAnswer> status = () -> client
                     .call(FunctionTriggerCalls.batch(name, planned.batch(), owner));
-            FunctionBatchAnswer counted = Waiting.until(now -> !now.state().equals("counting"), waiting.deadlineNanos(),
+            FunctionBatchAnswer counted = Waiting.until(now -> now.state() != WorkState.COUNTING,
+                    waiting.deadlineNanos(),
                     planned,
                     status, _ -> "counting objects", err);
             try {
-                if (!counted.state().equals("ready")) {
+                if (counted.state() != WorkState.READY) {
                     throw new RefusedException(
                             "counting was cancelled or timed out; try again with a longer --timeout");
                 }
@@ -318,15 +321,13 @@ public final class FunctionCommand extends ConsoleCommand {
                 client.execute(FunctionTriggerCalls.cancel(name, planned.batch(), owner));
                 throw e;
             }
-            FunctionBatchAnswer batch = Waiting.until(now -> !waiting.isRequested() || !now.state().equals("running"),
+            FunctionBatchAnswer batch = Waiting.until(now -> !waiting.isRequested() || now.state() != WorkState.RUNNING,
                     waiting.deadlineNanos(),
                     client.call(FunctionTriggerCalls.start(name, planned.batch(), owner)), status,
                     now -> "%,d of %,d objects".formatted(now.succeeded() + now.failed(), now.objects()), err);
             request.answer.print(client, FunctionTriggerCalls.batch(name, planned.batch(), owner),
                     FunctionTriggerText::batches);
-            return !waiting.isRequested() || (batch.state().equals("done") && batch.failed() == 0)
-                    ? ExitCode.DONE
-                    : ExitCode.FAILED;
+            return waiting.isRequested() ? request.answer.concludeJob(client, batch.batch()) : ExitCode.DONE;
         }
     }
 

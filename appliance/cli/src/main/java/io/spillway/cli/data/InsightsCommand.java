@@ -11,14 +11,15 @@ import io.spillway.admin.InsightsAnswer;
 import io.spillway.admin.InsightsAnswer.InsightBar;
 import io.spillway.admin.InsightsAnswer.InsightChart;
 import io.spillway.admin.InsightsAnswer.InsightShare;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.cli.common.ClientCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.Waiting;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,16 +37,16 @@ public final class InsightsCommand extends ClientCommand {
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
             Waiting.Poll<InsightsAnswer> request = () -> client.call(PolicyCalls.insights(bucket));
-            InsightsAnswer insights = Waiting.until(now -> !now.state().equals("running"),
+            InsightsAnswer insights = Waiting.until(now -> now.state() != WorkState.RUNNING,
                     System.nanoTime() + TIMEOUT.toNanos(), request.fetch(), request,
                     now -> "scanned %,d objects".formatted(now.scanned()), err());
-            if (!insights.state().equals("done")) {
-                throw new RefusedException(insights.state().equals("running")
+            if (insights.state() != WorkState.DONE) {
+                throw new RefusedException(insights.state() == WorkState.RUNNING
                         ? "the scan is still running after an hour; try again later"
                         : "the scan failed: " + String.join("; ", insights.problems()));
             }
             answer.print(AdminClient.write(insights), () -> text(insights));
-            return insights.problems().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
+            return answer.concludeQuietly(CommandClaims.REPORT_COMPLETE, insights.assessment());
         }
     }
 

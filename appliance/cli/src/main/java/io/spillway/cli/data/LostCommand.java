@@ -3,16 +3,20 @@ package io.spillway.cli.data;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.spillway.admin.AdminClient;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.LostAnswer;
 import io.spillway.admin.LostAnswer.Lost;
 import io.spillway.admin.call.ObjectCalls;
 import io.spillway.cli.common.ClientCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.ObjectList;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.PrintableWriter;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import picocli.CommandLine.Command;
 
 @Command(name = "lost", description = {
@@ -32,11 +36,14 @@ public final class LostCommand extends ClientCommand {
     @Override
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
-            long lost = OBJECTS.print(out(), answer, Map.of(), from -> {
+            var all = new AtomicReference<Optional<Assessment>>(Optional.empty());
+            long _ = OBJECTS.print(out(), answer, Map.of(), from -> {
                 LostAnswer page = client.call(ObjectCalls.lost(from));
+                Assessment part = AssessmentAnswer.read(CommandClaims.NOTHING_LOST, page.assessment());
+                all.set(Optional.of(all.get().map(part::and).orElse(part)));
                 return new ObjectList.Page<>(page.objects(), page.next());
             });
-            return lost == 0 ? ExitCode.DONE : ExitCode.PARTLY;
+            return answer.concludeQuietly(all.get().orElseThrow());
         }
     }
 

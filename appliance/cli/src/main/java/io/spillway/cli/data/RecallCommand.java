@@ -23,7 +23,8 @@ import io.spillway.cli.common.Waiting;
 import io.spillway.cli.data.ExplainCommand.ObjectPath;
 import io.spillway.cli.job.RecallsCommand;
 import io.spillway.cluster.api.name.Shell;
-import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.CommandClaims;
+import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.policy.DurationText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -155,13 +156,13 @@ public final class RecallCommand extends ClientCommand {
                         new ActivityWatch(client, RecallCommand::isSingle),
                         err())
                 : asked;
-        if (waiting.isRequested() && result.planned() + result.busy() > 0) {
-            throw timeoutError("It is");
-        }
         answer.print(AdminClient.write(result), () -> formatResult(result) + (asked.planned() > 0 && result.local() > 0
                 ? new ActivityWatch(client, one -> isSingle(one) && one.running() && one.objects() == 1).summary()
                 : ""));
-        return result.busy() + result.lost() > 0 ? ExitCode.PARTLY : ExitCode.DONE;
+        if (waiting.isRequested() || result.planned() + result.busy() == 0) {
+            return answer.concludeQuietly(JobClaims.DONE, result.assessment());
+        }
+        return answer.concludeQuietly(CommandClaims.change(result.planned() > 0, "the recall has not started"));
     }
 
     private RecallAnswer requireNotFailed(RecallAnswer result) throws RefusedException {
@@ -194,12 +195,6 @@ public final class RecallCommand extends ClientCommand {
         }
     }
 
-    private RefusedException timeoutError(String what) {
-        return new RefusedException(what + " not here after " + waiting.timeoutText()
-                + "; the recall continues. Objects in an archive class take hours. spillway status shows whether a"
-                + " target is unreachable, and spillway object lost names objects whose data is lost");
-    }
-
     private static String formatResult(RecallAnswer result) {
         if (result.local() > 0) {
             return "the object is local%n".formatted();
@@ -223,7 +218,7 @@ public final class RecallCommand extends ClientCommand {
                 client.execute(RecallCalls.cancel(counted.recall()));
             }
             answer.print(RecallCounts.addTo(counted), () -> BulkRecall.formatPlan(counted));
-            return ExitCode.DONE;
+            return plan ? ExitCode.DONE : answer.concludeJob(client, counted.recall());
         }
         answer.printNotice(BulkRecall.formatPlan(counted).stripTrailing());
         try {
@@ -242,12 +237,9 @@ public final class RecallCommand extends ClientCommand {
                         () -> client.call(RecallCalls.show(counted.recall())),
                         now -> "%,d of %,d objects are not here yet".formatted(now.left(), now.objects()), watch, err())
                 : running;
-        if (waiting.isRequested() && !last.isOver()) {
-            throw timeoutError(Plural.count(last.left(), "object", "is", "are"));
-        }
         answer.print(RecallCounts.addTo(last),
                 () -> RecallsCommand.formatRecalls(List.of(last)) + (last.isOver() ? watch.summary() : ""));
-        return last.isOver() && last.left() > 0 ? ExitCode.PARTLY : ExitCode.DONE;
+        return waiting.isRequested() ? answer.concludeJob(client, last.recall()) : ExitCode.DONE;
     }
 
     private Map<String, Object> addSelection(Map<String, Object> request) {

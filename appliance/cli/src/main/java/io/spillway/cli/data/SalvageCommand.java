@@ -6,14 +6,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
-import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.SalvageAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.SalvageCalls;
 import io.spillway.cli.common.ClientCommand;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.Waiting;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -67,17 +68,14 @@ public final class SalvageCommand extends ClientCommand {
                 confirmation.requireWord("This deletes all chunks, packs and backups of bucket " + bucket + ".",
                         bucket);
             }
-            SalvageAnswer result = Waiting.until(now -> !now.state().equals("running"),
+            SalvageAnswer result = Waiting.until(now -> now.state() != WorkState.RUNNING,
                     System.nanoTime() + TIMEOUT.toNanos(),
                     client.call(
                             discard ? SalvageCalls.discard(bucket, force) : SalvageCalls.start(bucket, into, force)),
                     () -> client.call(SalvageCalls.show(bucket)), SalvageCommand::progress,
                     err());
             answer.print(AdminClient.write(result), () -> formatSalvage(result));
-            if (result.problem() != null) {
-                throw new RefusedException("the salvage ended early: " + result.problem());
-            }
-            return result.findings().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
+            return answer.concludeJob(client, "salvage:" + NamespaceName.local(result.bucket()));
         }
     }
 
@@ -89,7 +87,7 @@ public final class SalvageCommand extends ClientCommand {
     private static String formatSalvage(SalvageAnswer salvage) {
         String head = "bucket " + salvage.bucket() + (salvage.into() == null ? "" : " into " + salvage.into()) + ": "
                 + progress(salvage);
-        List<String> next = salvage.state().equals("done") && salvage.into() != null
+        List<String> next = salvage.state() == WorkState.DONE && salvage.into() != null
                 ? List.of(
                         nextStep(new ContainerName(salvage.bucket()), salvage.into()))
                 : List.of();

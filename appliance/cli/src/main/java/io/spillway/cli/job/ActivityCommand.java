@@ -1,5 +1,6 @@
 package io.spillway.cli.job;
 
+import java.time.Instant;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -7,8 +8,8 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.cli.common.ActivityWatch;
 import io.spillway.cli.common.ClientCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.Waiting;
+import io.spillway.cluster.api.verdict.JobClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -28,13 +29,15 @@ public final class ActivityCommand extends ClientCommand {
                     .filter(one -> one.running() || one.waiting())
                     .map(one -> one.title() + "\n" + one.progress() + "\n")
                     .collect(Collectors.joining());
-            boolean late = waiting.isRequested() && !Waiting.until(String::isEmpty, waiting.deadlineNanos(),
-                    running.fetch(), running,
-                    String::strip, err()).isEmpty();
+            String left = waiting.isRequested()
+                    ? Waiting.until(String::isEmpty, waiting.deadlineNanos(), running.fetch(), running, String::strip,
+                            err())
+                    : "";
             answer.print(client, TransferCalls.activity(), all -> all.length == 0
                     ? "no transfer has run since the appliance started\n"
                     : Stream.of(all).map(ActivityWatch::formatActivity).collect(Collectors.joining()));
-            return late ? ExitCode.PARTLY : ExitCode.DONE;
+            return answer.concludeQuietly(JobClaims.QUIET.assess(Instant.now()).require(JobClaims.NO_TRANSFER,
+                    left.isEmpty(), "they did not end within " + waiting.timeoutText()));
         }
     }
 }

@@ -43,9 +43,9 @@ public final class FreeText {
     public static String progress(FreeJobAnswer job) {
         long checked = job.outcomes().stream().mapToLong(outcome -> outcome.count().files()).sum();
         return job.problem() != null ? "waiting: " + job.problem() : switch (job.phase()) {
-            case "plan", "verify" -> Plural.count(checked, "file") + " checked";
-            case "grace" -> "waiting for the end of the grace period";
-            default -> count(job.deleted()) + " deleted";
+            case PLAN, VERIFY -> Plural.count(checked, "file") + " checked";
+            case GRACE -> "waiting for the end of the grace period";
+            case DELETE, RETURN -> count(job.deleted()) + " deleted";
         };
     }
 

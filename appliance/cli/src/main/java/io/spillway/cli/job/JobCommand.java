@@ -10,13 +10,18 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.BackgroundJobAnswer;
 import io.spillway.admin.Call;
 import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.JobCalls;
+import io.spillway.admin.call.TransferCalls;
+import io.spillway.cli.common.AcceptedLosses;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.RateConverter;
+import io.spillway.cli.common.Verdict;
 import io.spillway.cli.common.Waiting;
+import io.spillway.cluster.api.verdict.JobClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -55,7 +60,11 @@ public final class JobCommand extends ConsoleCommand {
     int show(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (TransferWatch watch = new TransferWatch(appliance, err())) {
-            report(watch.call(JobCalls.show(id)), watch, answer);
+            BackgroundJobAnswer job = watch.call(JobCalls.show(id));
+            report(job, watch, answer);
+            if (job.state() == WorkState.DONE && !answer.json()) {
+                out().append(Verdict.text(job.verdict())).flush();
+            }
         }
         return ExitCode.DONE;
     }
@@ -68,22 +77,22 @@ public final class JobCommand extends ConsoleCommand {
             @Option(names = "--timeout", paramLabel = "DURATION", converter = Waiting.DurationConverter.class,
                     description = "The timeout for waiting, such as 30m"
                             + " (default: no limit).") Optional<Duration> timeout,
-            @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+            @Mixin AcceptedLosses accepted, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
+            throws Exception {
         try (TransferWatch watch = new TransferWatch(appliance, err())) {
             Call<BackgroundJobAnswer> call = JobCalls.show(id);
-            BackgroundJobAnswer job = watch.poll(watch.call(call), call,
-                    now -> now.ended() || now.state().equals("ready"), JobReport::progress,
+            BackgroundJobAnswer first = watch.call(call);
+            List<String> losses = accepted.of(JobClaims.of(first.kind()));
+            if (!losses.isEmpty()) {
+                watch.call(TransferCalls.accept(id, losses));
+                first = watch.call(call);
+            }
+            BackgroundJobAnswer job = watch.poll(first, call,
+                    now -> now.ended() || now.state() == WorkState.READY, JobReport::progress,
                     () -> ASSUMED_REMAINING_TIME,
                     timeout);
             report(job, watch, answer);
-            return switch (job.state()) {
-                case "done", "idle" -> job.failures() == 0 ? ExitCode.DONE : ExitCode.PARTLY;
-                case "ready" ->
-                    throw new RefusedException("the job has not started; start it with: spillway job resume " + id);
-                case "failed" -> throw new RefusedException("the job has failed: " + job.problem());
-                case "cancelled" -> throw new RefusedException("the job was cancelled");
-                default -> throw new RefusedException("the timeout has passed, and the job is still " + job.state());
-            };
+            return answer.conclude(job.verdict());
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.admin.BackgroundJobAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
@@ -44,7 +45,7 @@ final class JobReport {
 
     private static String transfers(BackgroundJobAnswer job) {
         return joined(job.transfers().stream()
-                .map(one -> job.state().equals("running") && (one.running() || one.waiting())
+                .map(one -> job.state() == WorkState.RUNNING && (one.running() || one.waiting())
                         ? one.progress()
                         : one.summary()));
     }

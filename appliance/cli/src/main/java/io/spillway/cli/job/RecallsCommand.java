@@ -5,6 +5,7 @@ import java.util.List;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.Call;
 import io.spillway.admin.RecallJobAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.RecallCalls;
 import io.spillway.cli.common.ActivityWatch;
 import io.spillway.cli.common.AnswerOptions;
@@ -75,7 +76,7 @@ public final class RecallsCommand extends ConsoleCommand {
     }
 
     private static String formatState(RecallJobAnswer recall) {
-        return recall.state().equals("done") && recall.left() > 0 ? "done with errors" : recall.state();
+        return recall.state() == WorkState.DONE && recall.left() > 0 ? "done with errors" : recall.state().label();
     }
 
     private static String formatSelection(RecallJobAnswer recall) {

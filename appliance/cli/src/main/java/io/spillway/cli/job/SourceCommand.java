@@ -53,7 +53,7 @@ public final class SourceCommand {
             table.add(share.share(), Shell.quote(share.folder()), Shell.quote(last.destination()),
                     Objects.requireNonNullElse(share.every(), "-"),
                     Instant.parse(last.created()).truncatedTo(ChronoUnit.SECONDS),
-                    last.state() + (last.problems() > 0 ? " with errors" : ""));
+                    last.outcome());
             if (last.problem() != null) {
                 problems.append(Paragraph.of(share.share() + ": " + last.problem()));
             }

@@ -10,11 +10,13 @@ import io.spillway.admin.TransferAnswer.FindingCount;
 import io.spillway.admin.TransferAnswer.Plan;
 import io.spillway.admin.TransferAnswer.Report;
 import io.spillway.admin.TransferAnswer.Volume;
+import io.spillway.admin.WorkState;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.JobClaims;
 
 /** Imports and exports as the command line prints them. */
 public final class TransferText {
@@ -63,9 +65,13 @@ public final class TransferText {
     }
 
     /** Summarizes what the transfer will not preserve, as counts without names. */
-    public static String caveats(TransferAnswer job) {
+    public static String caveats(TransferAnswer job, List<String> accepted) {
         return job.findings().stream().filter(FindingCount::caveat)
-                .map(count -> "Note: %s (%,d)%n".formatted(count.outcome(), count.count()))
+                .map(count -> "Note: %s (%,d)%n".formatted(count.outcome(), count.count())
+                        + (JobClaims.of(job.kind()).acceptableLosses().contains(count.kind())
+                                && !accepted.contains(count.kind())
+                                        ? "  To accept this loss, add: --accept " + count.kind() + "\n"
+                                        : ""))
                 .collect(Collectors.joining());
     }
 
@@ -73,7 +79,7 @@ public final class TransferText {
     static String progress(TransferAnswer job) {
         Plan plan = job.plan();
         Report report = job.report();
-        String done = job.phase().equals("plan")
+        String done = job.phase() == TransferAnswer.Phase.PLAN
                 ? "planning: " + new Volume(plan.objects(), plan.bytes())
                 : report != null
                         ? "comparing: %,d of %,d objects".formatted(report.source().objects(), plan.objects())
@@ -82,35 +88,29 @@ public final class TransferText {
                                 job.problem() == null
                                         ? ", about " + ActivityAnswer.time(job.progress().secondsLeft()) + " left"
                                         : "");
-        return (job.state().equals("paused") ? "paused: " : "") + done
+        return (job.state() == WorkState.PAUSED ? "paused: " : "") + done
                 + (job.problem() == null || job.isOver() ? "" : "; waiting: " + job.problem());
     }
 
     /** The progress of an open job, or the report of a finished one. */
     public static String result(TransferAnswer job) {
         StringBuilder text = new StringBuilder("The %s %s %s%s.%n".formatted(job.kind(),
-                job.state().equals("failed") ? "has" : "is",
-                job.state().replace("ready", "ready to start"),
-                !job.state().equals("done")
-                        ? ""
-                        : (job.problems() > 0 ? ", but " : ", and ") + job.verdict()));
-        if (!job.isOver() && !job.state().equals("ready")) {
+                job.state() == WorkState.FAILED ? "has" : "is",
+                job.state() == WorkState.READY ? "ready to start" : job.outcome(),
+                job.selection() != null && job.selection().due().objects() == 0 ? "; no file is due" : ""));
+        if (!job.isOver() && job.state() != WorkState.READY) {
             appendRow(text, "progress", progress(job));
         }
         appendRow(text, "copied", job.progress().copied());
         appendRowIfNonzero(text, "unchanged", job.progress().unchanged());
         Report report = job.report();
-        if (report != null && job.state().equals("done")) {
+        if (report != null && job.state() == WorkState.DONE) {
             appendRow(text, "compared", report.source());
             appendRow(text, "identical", report.identical());
             appendRow(text, "different", report.different());
             appendRowIfNonzero(text, "expired", report.expired());
             if (report.extra().objects() > 0) {
                 appendRow(text, "extra", report.extra() + ", only in the bucket");
-            }
-            if (List.of("import", "offload").contains(job.kind()) && job.progress().unchanged().objects() > 0) {
-                text.append(Paragraph.of("Unchanged objects were compared by their metadata; their stored data was not"
-                        + " read. If they are tiered, run spillway target audit before you delete the source."));
             }
         }
         return text.toString();
@@ -120,7 +120,7 @@ public final class TransferText {
     public static String failure(TransferAnswer job) {
         String problem = job.problem() == null ? "" : ": " + job.problem();
         if (job.isOver()) {
-            return "the " + job.kind() + (job.state().equals("failed") ? " failed" : " was cancelled") + problem;
+            return "the " + job.kind() + (job.state() == WorkState.FAILED ? " failed" : " was cancelled") + problem;
         }
         return "the " + job.kind() + " is not done yet" + problem + "; follow it with: spillway job wait "
                 + job.transfer();
@@ -134,7 +134,7 @@ public final class TransferText {
             names.stream().filter(finding -> finding.kind().equals(count.kind())).limit(MAX_EXAMPLES)
                     .forEach(finding -> text.append("  ").append(formatFinding(finding)).append('\n'));
         }
-        if (job.findings().stream().anyMatch(count -> count.count() > MAX_EXAMPLES) && !job.state().equals("ready")) {
+        if (job.findings().stream().anyMatch(count -> count.count() > MAX_EXAMPLES) && job.state() != WorkState.READY) {
             text.append("All names: spillway job findings ").append(job.transfer()).append('\n');
         }
         return text.toString();
@@ -157,7 +157,7 @@ public final class TransferText {
         }
         TextTable table = new TextTable("TRANSFER", "STATE", "OBJECTS", "DONE", "PROBLEMS", "FROM", "TO");
         jobs.forEach(
-                job -> table.add(job.transfer(), job.state(), job.plan().objects(), job.progress().done().objects(),
+                job -> table.add(job.transfer(), job.outcome(), job.plan().objects(), job.progress().done().objects(),
                         job.problems(), Shell.quote(job.source()), Shell.quote(job.destination())));
         return table + jobs.stream().filter(job -> job.problem() != null)
                 .map(job -> Paragraph.of(job.transfer() + ": " + job.problem())).collect(Collectors.joining());

@@ -13,19 +13,17 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.Call;
 import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.cli.common.ActivityWatch;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.Waiting;
-import io.spillway.cli.text.Progress;
+import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 
 /** Follows a job, also through a restart of the appliance or a change of its leader. */
 public final class TransferWatch implements AutoCloseable {
-    private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(30);
-    private static final int UNAVAILABLE = 503;
-
     private final ApplianceOptions appliance;
     private final PrintWriter err;
     private AdminClient client;
@@ -48,7 +46,7 @@ public final class TransferWatch implements AutoCloseable {
             throws Exception {
         ActivityWatch watch = activity(first);
         return poll(first, TransferCalls.show(first.transfer()), isDone, job -> {
-            String measured = job.phase().equals("copy") && job.problem() == null ? watch.progress() : "";
+            String measured = job.phase() == TransferAnswer.Phase.COPY && job.problem() == null ? watch.progress() : "";
             return measured.isEmpty()
                     ? TransferText.progress(job)
                     : "%,d of %,d objects%s".formatted(job.progress().done().objects(), job.plan().objects(), measured);
@@ -59,26 +57,14 @@ public final class TransferWatch implements AutoCloseable {
     public <T> T poll(T first, Call<T> next, Predicate<T> isDone, Function<T, String> progressText,
             Supplier<Duration> left,
             Optional<Duration> limit) throws Exception {
-        long begun = System.nanoTime();
-        long answered = begun;
-        T job = first;
-        try (Progress progress = new Progress(err)) {
-            while (!isDone.test(job) && limit.filter(most -> System.nanoTime() - begun > most.toNanos()).isEmpty()) {
-                progress.update(progressText.apply(job));
-                Thread.sleep(Waiting.pollInterval(Duration.ofNanos(System.nanoTime() - begun), left.get()));
-                try {
-                    job = call(next);
-                    answered = System.nanoTime();
-                } catch (UnreachableException | RefusedException e) {
-                    if (e instanceof RefusedException refused && refused.status() != UNAVAILABLE
-                            || System.nanoTime() - answered > RECONNECT_TIMEOUT.toNanos()) {
-                        throw e;
-                    }
-                    reconnect();
-                }
+        return Waiting.until(isDone, Waiting.deadlineNanos(limit), first, () -> {
+            try {
+                return call(next);
+            } catch (UnreachableException e) {
+                reconnect();
+                throw e;
             }
-        }
-        return job;
+        }, progressText, left, err);
     }
 
     ActivityWatch activity(TransferAnswer job) {
@@ -86,12 +72,12 @@ public final class TransferWatch implements AutoCloseable {
     }
 
     /** A restarted appliance may listen on another port. */
-    private void reconnect() throws Exception {
+    private void reconnect() {
         try {
             AdminClient next = appliance.connect();
             client.close();
             client = next;
-        } catch (UnreachableException _) {
+        } catch (UnreachableException | CredentialsException | DataDirectoryException _) {
             // The appliance is still down; the next poll retries.
         }
     }
@@ -99,13 +85,10 @@ public final class TransferWatch implements AutoCloseable {
     /** Waits for the end of a job, prints its report, and returns the exit code. */
     public int report(TransferAnswer started, Optional<Duration> limit, AnswerOptions answer)
             throws Exception {
-        TransferAnswer job = until(started, now -> now.isOver() || now.state().equals("ready"), limit);
+        TransferAnswer job = until(started, now -> now.isOver() || now.state() == WorkState.READY, limit);
         String findings = answer.json() ? "" : findings(job);
         answer.print(AdminClient.write(job), () -> TransferText.result(job) + activity(job).summary() + findings);
-        if (!job.state().equals("done")) {
-            throw new RefusedException(TransferText.failure(job));
-        }
-        return job.problems() > 0 ? ExitCode.PARTLY : ExitCode.DONE;
+        return answer.conclude(job.verdict());
     }
 
     /** The counts of the findings, with the first names of each kind if the caller may see them. */

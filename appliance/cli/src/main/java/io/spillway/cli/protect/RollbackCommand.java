@@ -11,6 +11,8 @@ import java.util.concurrent.Callable;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.RollbackAnswer;
+import io.spillway.admin.WorkState;
+import io.spillway.admin.call.JobCalls;
 import io.spillway.admin.call.ProtectionCalls;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
@@ -20,6 +22,7 @@ import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.MomentConverter;
 import io.spillway.cli.common.Waiting;
 import io.spillway.cli.job.TransferWatch;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,16 +63,16 @@ public final class RollbackCommand extends ConsoleCommand implements Callable<In
         prefix.ifPresent(text -> wanted.put("prefix", text));
         key.ifPresent(text -> wanted.put("key", text));
         try (TransferWatch watch = new TransferWatch(appliance, err())) {
-            RollbackAnswer plan = waitWhileInState(watch, watch.call(ProtectionCalls.plan(wanted)), "planning",
+            RollbackAnswer plan = waitWhileInState(watch, watch.call(ProtectionCalls.plan(wanted)), WorkState.PLANNING,
                     Optional.empty());
-            if (!plan.state().equals("ready")) {
+            if (plan.state() != WorkState.READY) {
                 throw new RefusedException("the rollback could not be planned: "
-                        + Objects.requireNonNullElse(plan.problem(), plan.state()));
+                        + Objects.requireNonNullElse(plan.problem(), plan.state().label()));
             }
             if (planOnly || (plan.planned().changes() == 0 && !plan.deletedBucket())) {
                 var _ = watch.call(ProtectionCalls.cancel(plan.id()));
                 answer.print(AdminClient.write(plan), () -> RollbackText.plan(plan) + "Nothing was changed.\n");
-                return plan.planned().gone() == 0 ? ExitCode.DONE : ExitCode.PARTLY;
+                return answer.concludeQuietly(CommandClaims.SELECTION_CHANGED, plan.assessment());
             }
             answer.printNotice(RollbackText.plan(plan));
             try {
@@ -89,21 +92,16 @@ public final class RollbackCommand extends ConsoleCommand implements Callable<In
                     () -> "The rollback has started. Follow it with: spillway job wait " + started.id() + "\n");
             return ExitCode.DONE;
         }
-        RollbackAnswer job = waitWhileInState(watch, started, "running",
+        RollbackAnswer job = waitWhileInState(watch, started, WorkState.RUNNING,
                 Optional.of(Duration.ofNanos(waiting.deadlineNanos() - System.nanoTime())));
         answer.print(AdminClient.write(job), () -> RollbackText.result(job));
-        if (!job.state().equals("done")) {
-            throw new RefusedException(
-                    "the rollback is " + job.state() + (job.problem() == null ? "" : ": " + job.problem())
-                            + "; see: spillway job show " + job.id());
-        }
-        return job.done().gone() + job.done().skipped() == 0 ? ExitCode.DONE : ExitCode.PARTLY;
+        return answer.conclude(watch.call(JobCalls.show(job.id())).verdict());
     }
 
-    private static RollbackAnswer waitWhileInState(TransferWatch watch, RollbackAnswer first, String past,
+    private static RollbackAnswer waitWhileInState(TransferWatch watch, RollbackAnswer first, WorkState past,
             Optional<Duration> limit)
             throws Exception {
-        return watch.poll(first, ProtectionCalls.rollback(first.id()), now -> !now.state().equals(past),
+        return watch.poll(first, ProtectionCalls.rollback(first.id()), now -> now.state() != past,
                 now -> now.problem() != null
                         ? "waiting: " + now.problem()
                         : now.undo() == null

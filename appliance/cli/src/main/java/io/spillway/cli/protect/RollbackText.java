@@ -6,6 +6,7 @@ import java.util.stream.Collectors;
 
 import io.spillway.admin.RollbackAnswer;
 import io.spillway.admin.RollbackAnswer.Keys;
+import io.spillway.admin.WorkState;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.text.DataSize;
@@ -56,7 +57,7 @@ final class RollbackText {
     }
 
     static String result(RollbackAnswer job) {
-        return (job.state().equals("done") ? "Rolled back " : "So far rolled back ")
+        return (job.state() == WorkState.DONE ? "Rolled back " : "So far rolled back ")
                 + Plural.count(job.done().changes(), "key") + ".\n"
                 + line(job.done(), job.done().gone(), "gone", "not changed: the earlier content no longer exists")
                 + reasons(job)

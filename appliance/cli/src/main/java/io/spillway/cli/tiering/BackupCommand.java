@@ -3,12 +3,11 @@ package io.spillway.cli.tiering;
 import java.time.Duration;
 
 import io.spillway.admin.AdminClient;
-import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.BackupAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.cli.common.ActivityWatch;
 import io.spillway.cli.common.ClientCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.Waiting;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cluster.api.text.DataSize;
@@ -35,17 +34,14 @@ public final class BackupCommand extends ClientCommand {
         try (AdminClient client = appliance.connect()) {
             BackupAnswer begun = client.call(TargetCalls.startBackup(target));
             ActivityWatch watch = new ActivityWatch(client, one -> one.run().equals(begun.backup()));
-            BackupAnswer result = Waiting.until(now -> !now.state().equals("running"),
+            BackupAnswer result = Waiting.until(now -> now.state() != WorkState.RUNNING,
                     System.nanoTime() + TIMEOUT.toNanos(), begun,
                     () -> client.call(TargetCalls.backup(begun.backup())),
                     now -> "%s sent, %,d unchanged, %s so far".formatted(count(now.sent(), "bucket"), now.unchanged(),
                             new DataSize(now.bytes())),
                     watch, err());
             answer.print(AdminClient.write(result), () -> formatResult(result) + watch.summary());
-            if (result.problem() != null) {
-                throw new RefusedException("the backup ended early: " + result.problem());
-            }
-            return result.complete() ? ExitCode.DONE : ExitCode.PARTLY;
+            return answer.concludeJob(client, result.backup());
         }
     }
 

@@ -1,14 +1,16 @@
 package io.spillway.cli.tiering;
 
 import io.spillway.admin.AdminClient;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.CacheAnswer;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.ClientCommand;
-import io.spillway.cli.common.ExitCode;
+import io.spillway.cli.common.Verdict;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.policy.price.Money;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,7 +62,8 @@ public final class CacheCommand extends ClientCommand {
                     ? "The read cache is empty.\n"
                     : unreachableNodesNotice(cache) + "The caches of the others are empty.\n");
             out().flush();
-            return cache.silentNodes() == 0 ? ExitCode.DONE : ExitCode.PARTLY;
+            return Verdict.concludeQuietly(AssessmentAnswer.read(CommandClaims.CHANGE_COMPLETE, cache.assessment()),
+                    spec.commandLine());
         }
     }
 }

@@ -10,6 +10,7 @@ import java.util.Locale;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.BillAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.cli.common.ClientCommand;
 import io.spillway.cli.common.ExitCode;
@@ -34,11 +35,11 @@ public final class OutlookCommand extends ClientCommand {
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
             Waiting.Poll<BillAnswer> question = () -> client.call(PolicyCalls.outlook());
-            BillAnswer bill = Waiting.until(now -> !now.state().equals("running"),
+            BillAnswer bill = Waiting.until(now -> now.state() != WorkState.RUNNING,
                     System.nanoTime() + TIMEOUT.toNanos(),
                     question.fetch(), question, now -> "scanned %,d objects".formatted(now.looked()),
                     err());
-            if (!bill.state().equals("done")) {
+            if (bill.state() != WorkState.DONE) {
                 throw new RefusedException("the forecast is unavailable: " + (bill.problem() == null
                         ? "it did not finish within " + TIMEOUT.toHours() + " hour"
                         : bill.problem()));

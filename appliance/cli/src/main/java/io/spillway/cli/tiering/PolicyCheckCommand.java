@@ -11,8 +11,8 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.CheckAnswer;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.cli.common.ClientCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.tiering.PolicyCommand.PolicyFile;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Rule;
 import io.spillway.policy.check.CheckResult;
@@ -43,7 +43,7 @@ public final class PolicyCheckCommand extends ClientCommand {
                 : checkOnAppliance(policy);
         CheckAnswer found = AdminClient.read(answered, CheckAnswer.class);
         answer.print(answered, () -> formatResult(policy, found));
-        return found.accepted() ? ExitCode.DONE : ExitCode.FAILED;
+        return answer.concludeQuietly(CommandClaims.test(found.accepted(), "the policy is not valid"));
     }
 
     private static Set<String> parseNames(String commaSeparated) {

@@ -31,6 +31,7 @@ import io.spillway.cli.text.TextTable;
 import io.spillway.cli.tiering.PolicyCommand.PolicyFile;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.text.TextFile;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -225,7 +226,7 @@ public final class PolicyCommand extends ConsoleCommand {
                 String answered = client.json(ofLifecycles.apply(whose));
                 LifecycleAnswer.Paused now = AdminClient.read(answered, LifecycleAnswer.Paused.class);
                 answer.print(answered, () -> format(now));
-                return now.still().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
+                return answer.concludeQuietly(CommandClaims.CHANGE_COMPLETE, now.assessment());
             }
             answer.print(client, ofPolicy.apply(validName(name)),
                     policy -> "policy " + policy.policy() + " is " + policy.state() + "; " + formatNextRun(policy)

@@ -17,9 +17,9 @@ import io.spillway.admin.BillAnswer;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.PlanAnswer.ObjectEffect;
 import io.spillway.admin.PlanAnswer.ObjectsAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.cli.common.ClientCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.InstantConverter;
 import io.spillway.cli.common.Waiting;
 import io.spillway.cli.text.Paragraph;
@@ -69,7 +69,7 @@ public final class PolicyPlanCommand extends ClientCommand {
             if (objects) {
                 printAffectedObjects(client, plan);
             }
-            return plan.problems().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
+            return answer.concludeQuietly(plan.verdict());
         }
     }
 
@@ -77,11 +77,11 @@ public final class PolicyPlanCommand extends ClientCommand {
     public static PlanAnswer planAndWait(AdminClient client, Map<String, Object> change, PrintWriter err)
             throws UnreachableException, RefusedException, InterruptedException {
         PlanAnswer begun = client.call(PolicyCalls.startPlan(change));
-        PlanAnswer plan = Waiting.until(now -> !now.state().equals("running"), System.nanoTime() + TIMEOUT.toNanos(),
+        PlanAnswer plan = Waiting.until(now -> now.state() != WorkState.RUNNING, System.nanoTime() + TIMEOUT.toNanos(),
                 begun,
                 () -> client.call(PolicyCalls.plan(begun.plan())),
                 now -> "scanned %,d objects".formatted(now.looked()), err);
-        if (plan.state().equals("running")) {
+        if (plan.state() == WorkState.RUNNING) {
             throw new RefusedException("the plan did not end within " + TIMEOUT.toHours() + " hours; is a disk slow?");
         }
         if (plan.problem() != null) {
@@ -177,11 +177,11 @@ public final class PolicyPlanCommand extends ClientCommand {
     public static BillAnswer simulate(AdminClient client, Map<String, Object> question, PrintWriter err)
             throws UnreachableException, RefusedException, InterruptedException {
         BillAnswer begun = client.call(PolicyCalls.startSimulation(question));
-        BillAnswer bill = Waiting.until(now -> !now.state().equals("running"), System.nanoTime() + TIMEOUT
+        BillAnswer bill = Waiting.until(now -> now.state() != WorkState.RUNNING, System.nanoTime() + TIMEOUT
                 .toNanos(), begun,
                 () -> client.call(PolicyCalls.simulation(Objects.requireNonNull(begun.simulation()))),
                 now -> "scanned %,d objects".formatted(now.looked()), err);
-        if (!bill.state().equals("done")) {
+        if (bill.state() != WorkState.DONE) {
             throw new RefusedException(bill.problem() == null
                     ? "the cost estimate did not finish within " + TIMEOUT.toHours() + " hours; is a disk slow?"
                     : "the cost estimate ended early: " + bill.problem());

@@ -61,7 +61,7 @@ public final class PolicyRollbackCommand extends ClientCommand {
             if (planOnly) {
                 answer.print(AdminClient.write(new PolicyAnswer.RolledBack(earlier.version(), false, plan, back, null)),
                         () -> shown);
-                return plan.problems().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
+                return answer.concludeQuietly(plan.verdict());
             }
             answer.printNotice(shown);
             confirmation.require("Policy " + name + " gets the text of version " + earlier.version()

@@ -16,16 +16,17 @@ import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.OneOffRunAnswer;
 import io.spillway.admin.RunAnswer;
 import io.spillway.admin.RunAnswer.AskedAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.cli.common.ActivityWatch;
 import io.spillway.cli.common.ClientCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.InstantConverter;
 import io.spillway.cli.common.Waiting;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.JobClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -66,14 +67,7 @@ public final class PolicyRunCommand extends ClientCommand {
             answer.print(file ? oneOff : AdminClient.write(result),
                     () -> (dryRun ? "Dry run: nothing is registered, and nothing moves.\n" : "") + formatRun(result)
                             + (waiting.isRequested() && !dryRun ? watch(client, result).summary() : ""));
-            if (result.problem() != null) {
-                throw new RefusedException("the run ended early: " + result.problem());
-            }
-            if (result.isOpen() || Boolean.FALSE.equals(result.settled())) {
-                throw new RefusedException("it did not finish within " + waiting.timeoutText() + waitsFor(result)
-                        + " and is still running; check it with: spillway policy history " + result.policy());
-            }
-            return result.problems().isEmpty() && countAbandoned(result) == 0 ? ExitCode.DONE : ExitCode.PARTLY;
+            return answer.conclude(JobClaims.DONE, result.assessment());
         }
     }
 
@@ -85,10 +79,10 @@ public final class PolicyRunCommand extends ClientCommand {
                 Map.of("text", PolicyCommand.PolicyFile.read(Path.of(name)).format(), "dryRun", dryRun));
         at.ifPresent(instant -> request.put("at", instant.toString()));
         RunResponse begun = RunResponse.of(client.json(PolicyCalls.startOneOffRun(request)));
-        RunResponse over = Waiting.until(now -> !now.run().state().equals("running"), end, begun,
+        RunResponse over = Waiting.until(now -> now.run().state() != WorkState.RUNNING, end, begun,
                 () -> RunResponse.of(client.json(PolicyCalls.oneOffRun(begun.run().run()))),
                 now -> "scanned " + Plural.count(now.run().objects(), "object"), err);
-        return waiting.isRequested() && !dryRun && over.run().state().equals("done")
+        return waiting.isRequested() && !dryRun && over.run().state() == WorkState.DONE
                 ? Waiting.until(now -> Boolean.TRUE.equals(now.run().settled()), end, over,
                         () -> RunResponse.of(client.json(PolicyCalls.settleOneOffRun(begun.run().run(),
                                 LONG_POLL_SECONDS))),
@@ -114,12 +108,12 @@ public final class PolicyRunCommand extends ClientCommand {
         }
         RunAnswer run = Waiting.until(now -> !now.isOpen(), end, asked.run(),
                 () -> client.call(PolicyCalls.run(PolicyCommand.validName(name), asked.run().run())),
-                now -> now.state().equals("waiting")
+                now -> now.state() == WorkState.WAITING
                         ? "waiting for other runs to finish"
                         : "scanned %s in %s".formatted(Plural.count(now.looked(), "object"),
                                 Plural.count(now.containers(), "bucket")),
                 err);
-        return waiting.isRequested() && run.state().equals("done")
+        return waiting.isRequested() && run.state() == WorkState.DONE
                 ? Waiting.until(now -> Boolean.TRUE.equals(now.settled()), end, run,
                         () -> client.call(
                                 PolicyCalls.settle(PolicyCommand.validName(name), asked.run().run(),

@@ -17,6 +17,7 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.BillAnswer;
 import io.spillway.admin.SuggestionAnswer;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.cli.common.ClientCommand;
 import io.spillway.cli.common.ExitCode;
@@ -57,10 +58,10 @@ public final class PolicySuggestCommand extends ClientCommand {
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
             Waiting.Poll<SuggestionAnswer> request = () -> client.call(PolicyCalls.suggestions(bucket, target));
-            SuggestionAnswer found = Waiting.until(now -> now.state().equals("done"),
+            SuggestionAnswer found = Waiting.until(now -> now.state() == WorkState.DONE,
                     System.nanoTime() + TIMEOUT.toNanos(), request.fetch(), request,
                     now -> "scanned %,d objects".formatted(now.scanned()), err());
-            if (!found.state().equals("done")) {
+            if (found.state() != WorkState.DONE) {
                 throw new RefusedException("the scan is still running after an hour; try again later");
             }
             String policy = found.alternatives().stream().filter(one -> one.name().equals(choice)).findFirst()

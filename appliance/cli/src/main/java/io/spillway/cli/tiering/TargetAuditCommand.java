@@ -9,6 +9,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.TargetAuditAnswer;
 import io.spillway.admin.TargetAuditAnswer.Stray;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.cli.common.ClientCommand;
 import io.spillway.cli.common.ExitCode;
@@ -39,13 +40,13 @@ public final class TargetAuditCommand extends ClientCommand {
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
             TargetAuditAnswer begun = client.call(TargetCalls.startAudit(target));
-            TargetAuditAnswer audit = Waiting.until(now -> !now.state().equals("running"),
+            TargetAuditAnswer audit = Waiting.until(now -> now.state() != WorkState.RUNNING,
                     System.nanoTime() + TIMEOUT.toNanos(), begun, () -> find(client),
                     now -> "%,d objects checked, %s read so far".formatted(now.objects(),
                             new DataSize(now.bytesRead())),
                     err());
             answer.print(AdminClient.write(audit), () -> formatAudit(audit));
-            return audit.state().equals("done") && audit.troubles().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
+            return audit.state() == WorkState.DONE && audit.troubles().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
         }
     }
 

@@ -1,7 +1,5 @@
 package io.spillway.cli.tiering;
 
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +12,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.EvacuationAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetGarbage;
+import io.spillway.admin.WorkState;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.cli.common.ActivityWatch;
 import io.spillway.cli.common.AnswerOptions;
@@ -26,6 +25,7 @@ import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.JobClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -236,11 +236,11 @@ public final class TargetCommand extends ConsoleCommand {
             if (stop) {
                 client.execute(TargetCalls.cancelEvacuation(name));
             } else if (to.isPresent()) {
-                confirmation.require(formatEvacuationPlan(now));
+                confirmation.requireAfterShowing(formatEvacuationPlan(now));
                 if (confirmation.isGiven()) {
                     answer.printNotice(formatEvacuationPlan(now));
                 }
-            } else if (pause && now.state().equals("none")) {
+            } else if (pause && now.state() == WorkState.NONE) {
                 throw new RefusedException("target " + name + " is not being evacuated; begin with --to TARGET");
             }
             if (to.isPresent() || pause) {
@@ -252,17 +252,17 @@ public final class TargetCommand extends ConsoleCommand {
             ActivityWatch watch = new ActivityWatch(client,
                     one -> one.kind().equals("evacuation") && one.name().equals(emptied));
             EvacuationAnswer end = waiting.isRequested()
-                    ? Waiting.until(then -> !then.state().equals("running") || then.needsOperator(),
+                    ? Waiting.until(EvacuationAnswer::isAtRest,
                             waiting.deadlineNanos(), now,
                             () -> client.call(TargetCalls.evacuation(name)),
                             then -> "%,d objects are left, %s%s".formatted(then.objects(), new DataSize(then.bytes()),
                                     then.waits().isEmpty() ? "" : "; waiting: " + then.waits().getFirst()),
                             watch,
-                            new PrintWriter(System.err, true, StandardCharsets.UTF_8))
+                            err())
                     : now;
             answer.print(AdminClient.write(end),
-                    () -> format(end) + (end.state().equals("done") ? watch.summary() : watch.formatRunning()));
-            return waiting.isRequested() && end.state().equals("running") ? ExitCode.PARTLY : ExitCode.DONE;
+                    () -> format(end) + (end.state() == WorkState.DONE ? watch.summary() : watch.formatRunning()));
+            return waiting.isRequested() ? answer.conclude(JobClaims.TARGET_EMPTY, end.assessment()) : ExitCode.DONE;
         }
     }
 
@@ -291,7 +291,7 @@ public final class TargetCommand extends ConsoleCommand {
     }
 
     private static String affectedPoliciesNotice(EvacuationAnswer now) {
-        return now.policies().isEmpty() || now.state().equals("none")
+        return now.policies().isEmpty() || now.state() == WorkState.NONE
                 ? ""
                 : " Nothing new comes to target " + now.target()
                         + ", so change the rules and protection that name it: policy "
@@ -302,12 +302,12 @@ public final class TargetCommand extends ConsoleCommand {
         String left = "target %s holds %s, %s".formatted(now.target(), Plural.count(now.objects(), "object"),
                 new DataSize(now.bytes()));
         return Paragraph.of(switch (now.state()) {
-            case "none" -> left + ", and is not being evacuated";
-            case "done" ->
+            case NONE -> left + ", and is not being evacuated";
+            case DONE ->
                 "nothing is read from target " + now.target()
                         + " any more. Its copies are deleted after the final verification and tier.garbage-grace; then"
                         + " remove it with: spillway target remove " + now.target();
-            case "paused" -> left + "; the move to target " + now.to() + " is paused";
+            case PAUSED -> left + "; the move to target " + now.to() + " is paused";
             default -> left + ", and is being evacuated to target " + now.to();
         } + "." + affectedPoliciesNotice(now))
                 + now.waits().stream().map(why -> Paragraph.of("waiting: ", why)).collect(Collectors.joining());

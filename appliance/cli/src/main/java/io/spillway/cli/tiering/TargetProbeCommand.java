@@ -1,6 +1,8 @@
 package io.spillway.cli.tiering;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -8,7 +10,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
@@ -18,10 +19,11 @@ import io.spillway.admin.ProbeAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.cli.common.ClientCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.Release;
+import io.spillway.cli.common.Waiting;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -34,9 +36,6 @@ import picocli.CommandLine.Parameters;
                 "  spillway target probe archive --line",
                 "  spillway target probe archive --full --report archive-report.txt"})
 public final class TargetProbeCommand extends ClientCommand {
-    /** Most probe steps finish within one poll interval. */
-    private static final long POLL_MILLIS = 100;
-
     @Parameters(paramLabel = "NAME", description = "The target.")
     private String name = "";
 
@@ -55,6 +54,8 @@ public final class TargetProbeCommand extends ClientCommand {
             description = "Where the report goes (default with --full: spillway-probe-NAME.txt). It holds no secrets.")
     private Optional<Path> report = Optional.empty();
 
+    private int shownSteps;
+
     @Override
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -69,28 +70,26 @@ public final class TargetProbeCommand extends ClientCommand {
             if (line && !answer.json()) {
                 out().println(Paragraph.of("The last step measures the line. " + LineAnswer.COST));
             }
-            ProbeAnswer probe = AdminClient.read(answered, ProbeAnswer.class);
-            int shown = 0;
-            while (true) {
-                if (!answer.json()) {
-                    probe.steps().stream().skip(shown).map(TargetProbeCommand::format).forEach(out()::print);
-                    out().flush();
-                    shown = probe.steps().size();
-                }
-                if (probe.over()) {
-                    break;
-                }
-                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-                answered = client.json(TargetCalls.probe(probe.id()));
-                probe = AdminClient.read(answered, ProbeAnswer.class);
-            }
-            ProbeAnswer ended = probe;
-            answer.print(answered, () -> format(ended));
+            ProbeAnswer begun = AdminClient.read(answered, ProbeAnswer.class);
+            ProbeAnswer ended = Waiting.until(ProbeAnswer::over, Waiting.deadlineNanos(Optional.empty()),
+                    printNewSteps(begun),
+                    () -> printNewSteps(client.call(TargetCalls.probe(begun.id()))), _ -> "",
+                    new PrintWriter(Writer.nullWriter()));
+            answer.print(AdminClient.write(ended), () -> format(ended));
             if (full || report.isPresent()) {
                 writeReport(ended, client.call(TargetCalls.list()));
             }
-            return ended.usable() ? ExitCode.DONE : ExitCode.FAILED;
+            return answer.concludeQuietly(CommandClaims.test(ended.usable(), "target " + name + " is not usable"));
         }
+    }
+
+    private ProbeAnswer printNewSteps(ProbeAnswer probe) {
+        if (!answer.json()) {
+            probe.steps().stream().skip(shownSteps).map(TargetProbeCommand::format).forEach(out()::print);
+            out().flush();
+            shownSteps = probe.steps().size();
+        }
+        return probe;
     }
 
     private void writeReport(ProbeAnswer probe, TargetAnswer[] targets) throws RefusedException {

@@ -26,7 +26,8 @@ record RouteRules(String method, String path) {
             "simulations",
             "site/buckets/check", "site/drills", "site/proofs", "sso/*/tests", "target-audits", "target-probes",
             "targets/paces",
-            "targets/probes", "transfers/*/cancel", "transfers/*/pause", "transfers/*/rate", "usage/recounts",
+            "targets/probes", "transfers/*/accept", "transfers/*/cancel", "transfers/*/pause", "transfers/*/rate",
+            "usage/recounts",
             "webhooks/*/tests");
 
     /** Fields of strict routes in which the empty text has a meaning of its own. */

@@ -1,5 +1,6 @@
 package io.spillway.admin.call;
 
+import java.util.List;
 import java.util.Map;
 
 import io.spillway.admin.ActivityAnswer;
@@ -63,6 +64,10 @@ public final class TransferCalls {
 
     public static Call<TransferAnswer> cancel(String id) {
         return Call.post(TransferAnswer.class, "/v1/transfers/%s/cancel", id);
+    }
+
+    public static Call<TransferAnswer> accept(String id, List<String> losses) {
+        return Call.post(TransferAnswer.class, "/v1/transfers/%s/accept", id).with(Map.of("accept", losses));
     }
 
     public static Call<TransferAnswer> setRate(String id, Map<String, ?> fields) {

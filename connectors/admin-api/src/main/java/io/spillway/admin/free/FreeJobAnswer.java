@@ -4,7 +4,10 @@ import java.time.Instant;
 import java.util.List;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.AssessmentAnswer;
+import io.spillway.admin.WorkState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,15 +21,30 @@ import org.jspecify.annotations.Nullable;
  * @param outcomes those of the plan until the job starts
  * @param problems the number of files that stay for a reason on which an operator has to act
  * @param missingGrant why a ready job cannot start; null if it can
+ * @param assessment whether the files have left their folders; it holds during the grace period too
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)
-public record FreeJobAnswer(String id, String state, String phase, @Nullable String problem, String folder,
+public record FreeJobAnswer(String id, WorkState state, Phase phase, @Nullable String problem, String folder,
         String bucket,
         String prefix, Instant begun, String grace, @Nullable Instant graceEnd, boolean listOnly, FileCount planned,
         FileCount quarantined, FileCount deleted, FileCount returned, FileCount leftOver, List<FileOutcome> outcomes,
         long problems,
-        List<String> notices, @Nullable String missingGrant) {
+        List<String> notices, @Nullable String missingGrant, @Nullable AssessmentAnswer assessment) {
+    @Serdeable
+    public enum Phase {
+        @JsonProperty("plan")
+        PLAN,
+        @JsonProperty("verify")
+        VERIFY,
+        @JsonProperty("grace")
+        GRACE,
+        @JsonProperty("delete")
+        DELETE,
+        @JsonProperty("return")
+        RETURN
+    }
+
     /** A number of files, and the sum of their sizes. */
     @Serdeable
     public record FileCount(long files, long bytes) {}
@@ -43,6 +61,6 @@ public record FreeJobAnswer(String id, String state, String phase, @Nullable Str
     public record ExampleFile(String name, String detail) {}
 
     public boolean ended() {
-        return List.of("done", "failed", "cancelled").contains(state);
+        return state.isOver();
     }
 }

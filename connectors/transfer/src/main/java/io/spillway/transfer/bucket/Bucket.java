@@ -48,13 +48,20 @@ public final class Bucket {
     private final TransferRequest request;
     private final ContainerName name;
     private final Tiering.Losses losses;
+    private final ReadBack readBack;
 
-    public Bucket(ObjectStore store, BatchReads reads, TransferRequest request, Tiering.Losses losses) {
+    public Bucket(ObjectStore store, BatchReads reads, TransferRequest request, Tiering.Losses losses,
+            ReadBack readBack) {
+        this.readBack = readBack;
         this.reads = reads;
         this.losses = losses;
         this.store = store;
         this.request = request;
         this.name = request.bucket();
+    }
+
+    public ReadBack readBack() {
+        return readBack;
     }
 
     public boolean exists() throws ObjectStoreException {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 
+import io.spillway.cluster.api.encryption.BucketEncryption;
 import io.spillway.cluster.api.imports.DirectObject;
 import io.spillway.cluster.api.imports.DirectPack;
 import io.spillway.cluster.api.imports.ObjectImports;
@@ -15,6 +16,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectRef;
@@ -183,6 +185,7 @@ public final class BucketWriter {
         private final long size;
         private final long localBytes;
         private boolean admitted;
+        private RequestContext putContext = context;
 
         private Write(long size, long localBytes) {
             this.localBytes = localBytes;
@@ -194,11 +197,20 @@ public final class BucketWriter {
             }
         }
 
+        /** Has {@link #put} encrypt the object: by the bucket's default, or else with SSE-S3. */
+        public void encrypt() throws ObjectStoreException {
+            if (store.setting(context, name, BucketEncryption.KIND).map(BucketEncryption::parse)
+                    .flatMap(BucketEncryption::byDefault).isEmpty()) {
+                putContext = context
+                        .with(new Encryption.Request(Optional.of(Encryption.S3), Optional.empty(), Optional.empty()));
+            }
+        }
+
         public ObjectStat put(PutRequest request, SourceHistory history, ObjectSource source)
                 throws ObjectStoreException, IOException {
             acquirePermit(buffers);
             try (var _ = Work.waitFor(Wait.DISK)) {
-                return imports.importObject(context, request, history, throttled(source));
+                return imports.importObject(putContext, request, history, throttled(source));
             } finally {
                 buffers.release();
             }

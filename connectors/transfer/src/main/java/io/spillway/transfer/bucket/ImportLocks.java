@@ -137,8 +137,9 @@ public final class ImportLocks {
         }
         List<Notice> notices = new ArrayList<>();
         if (!sentences.isEmpty()) {
-            // A warning stops a script that lacks --yes. Scripts for format 24 know neither the option nor such rules.
-            notices.add(new Notice(String.join(" ", sentences), fromMtime || !byRules.isEmpty(), true));
+            // A warning stops a script that lacks --yes.
+            notices.add(new Notice(String.join(" ", sentences),
+                    fromMtime || !byRules.isEmpty() || ends.containsKey(Mode.COMPLIANCE), true));
         }
         if (expiredRetentions > 0) {
             notices.add(new Notice("The retention of " + objects(expiredRetentions) + " has ended already.", false));

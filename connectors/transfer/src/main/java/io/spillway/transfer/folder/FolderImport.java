@@ -23,6 +23,7 @@ import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.ItemBatch;
+import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Transfer;
 import io.spillway.transfer.TransferException;
@@ -49,6 +50,8 @@ public final class FolderImport implements Transfer {
     private static final int BATCH_FILES = 128;
     /** Clashes are held in memory. The next import reports further ones. */
     private static final int MAX_CLASHES = 1000;
+    /** A file system makes fewer entries than this by itself. */
+    private static final int ENTRIES_SEEN = 16;
 
     final TransferRequest request;
     final Bucket bucket;
@@ -78,8 +81,12 @@ public final class FolderImport implements Transfer {
     public List<Notice> check() throws TransferException {
         List<Notice> notices = new ArrayList<>();
         try (Stream<Path> entries = Files.list(allowed.open(folder))) {
-            if (entries.findAny().isEmpty()) {
+            List<String> first = entries.limit(ENTRIES_SEEN).map(entry -> entry.getFileName().toString()).toList();
+            if (first.isEmpty()) {
                 notices.add(new Notice(folder.path() + " is empty. Is the share mounted?", true));
+            } else if (first.stream().allMatch(ShareNames::isMadeByTheSystem)) {
+                throw new TransferException.Refused(folder.path() + " holds only " + String.join(" and ", first)
+                        + "; mount the share, or name the folder in it that you want to import");
             } else if (!request.has(Option.ALL_FOLDERS)) {
                 notices.add(
                         new Notice("To keep the owners, modes and times of all folders, add --all-folders.", false));
@@ -302,6 +309,11 @@ public final class FolderImport implements Transfer {
 
         @Override
         protected void copyTogether() throws ObjectStoreException {
+            if (request.has(Option.CHECKSUM)) {
+                Set<VersionId> intact = bucket.readBack()
+                        .findIntactInPacks(files.stream().flatMap(file -> file.unchangedObject().stream()).toList());
+                files.forEach(file -> file.markIntact(intact));
+            }
             try (ObjectImports.Batch batch = writer.beginBatch()) {
                 try {
                     for (ImportedFile file : files) {

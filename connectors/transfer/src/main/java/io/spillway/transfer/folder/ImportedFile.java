@@ -15,6 +15,7 @@ import java.util.Set;
 import io.spillway.cluster.api.imports.DirectObject;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.ImportedAttributes;
 import io.spillway.cluster.api.object.ObjectLock;
@@ -51,6 +52,10 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     /** The current object. It has its tags only after {@link #reloadObject}. */
     private Optional<ObjectStat> object = Optional.empty();
     private boolean lost;
+    /** The version whose bytes were found damaged when they were read back. */
+    private Optional<VersionId> damaged = Optional.empty();
+    /** Whether the batch has read the object back. */
+    private boolean intact;
     /** The attributes that were last read from the file. */
     private @Nullable FileAttributes attributes;
     private Instant knownRead = Instant.EPOCH;
@@ -101,7 +106,30 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
 
     private void reloadObject() throws ObjectStoreException {
         object = job.bucket.current(key);
-        lost = object.isPresent() && job.bucket.isLost(object.get());
+        lost = object.isPresent()
+                && (damaged.equals(object.map(ObjectStat::version)) || job.bucket.isLost(object.get()));
+    }
+
+    /** Returns the object if the file seems to be unchanged. */
+    Optional<ObjectStat> unchangedObject() {
+        return object.filter(_ -> isUpToDate(entry.status()));
+    }
+
+    void markIntact(Set<VersionId> versions) {
+        intact = object.filter(stat -> versions.contains(stat.version())).isPresent();
+    }
+
+    private boolean isReadable(ObjectStat stat, FileStatus file, Tally tally) {
+        if (job.writer.isWrittenByThisJob(stat)) {
+            return true;
+        }
+        if (intact) {
+            tally.add(Count.READ_BACK, file.length());
+        } else if (job.bucket.readBack().isDamaged(stat, file.length(), tally)) {
+            damaged = Optional.of(stat.version());
+            return false;
+        }
+        return true;
     }
 
     private FileAttributes readAttributes() throws IOException {
@@ -266,7 +294,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     }
 
     private void copy(FileStatus file, Tally tally) throws IOException, TransferException, ObjectStoreException {
-        if (isUpToDate(file) && contentsMatch(object.get(), file)) {
+        if (isUpToDate(file) && contentsMatch(object.get(), file) && isReadable(object.get(), file, tally)) {
             Optional<Instant> read = lastRead(file).filter(knownRead.plus(ObjectImports.READ_STEP)::isBefore);
             if (read.isPresent() && !isOwnRead(file, object.get())) {
                 job.writer.noteRead(object.get(), read.get());

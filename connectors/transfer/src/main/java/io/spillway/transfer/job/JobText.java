@@ -79,6 +79,7 @@ final class JobText {
         });
         request.excludes().forEach(pattern -> lines.add(line("exclude", pattern)));
         request.options().stream().sorted().forEach(option -> lines.add(line("option", option)));
+        request.acceptedLosses().stream().sorted().forEach(loss -> lines.add(line("accept", loss)));
         request.putBackPath().ifPresent(path -> lines.add(line("put-back", path)));
         request.offload().ifPresent(terms -> {
             lines.add(line("offload", terms.policy(), terms.version(), terms.every().map(Duration::toString).orElse(""),
@@ -94,7 +95,8 @@ final class JobText {
             Tally tally = progress.of(phase);
             Arrays.stream(Count.values()).filter(count -> tally.get(count).objects() > 0).forEach(
                     count -> lines
-                            .add(line("count", phase, count, tally.get(count).objects(), tally.get(count).bytes())));
+                            .add(line(count.isReadBack() ? "read-back" : "count", phase, count,
+                                    tally.get(count).objects(), tally.get(count).bytes())));
             tally.effects().forEach((effect, amount) -> lines.add(line("effect", phase, effect.policy(), effect.rule(),
                     effect.target().orElse(""), amount.objects(), amount.bytes())));
             tally.found().forEach((kind, number) -> lines.add(line("found", phase, kind, number)));
@@ -112,9 +114,11 @@ final class JobText {
                 all(lines, "offload").findFirst().map(it -> new TransferRequest.Offload(it.text(1), it.number(2),
                         all(lines, "mount").map(mount -> mount.text(1)).toList(), it.optional(3).map(Duration::parse),
                         Boolean.parseBoolean(it.text(4)))),
-                all(lines, "put-back").findFirst().map(it -> it.text(1)));
+                all(lines, "put-back").findFirst().map(it -> it.text(1)),
+                all(lines, "accept").map(it -> it.text(1)).collect(Collectors.toSet()));
         Map<Phase, Tally> tallies = new EnumMap<>(Phase.class);
-        all(lines, "count").forEach(it -> tally(tallies, it).add(Count.valueOf(it.text(2)), it.amount(3)));
+        Stream.concat(all(lines, "count"), all(lines, "read-back"))
+                .forEach(it -> tally(tallies, it).add(Count.valueOf(it.text(2)), it.amount(3)));
         all(lines, "effect")
                 .forEach(
                         it -> tally(tallies, it).add(new Effect(it.text(2), it.text(3), it.optional(4)), it.amount(5)));

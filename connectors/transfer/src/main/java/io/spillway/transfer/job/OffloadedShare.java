@@ -11,6 +11,8 @@ import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.Result;
 import io.spillway.transfer.TransferRequest;
 
 /**
@@ -42,9 +44,12 @@ public record OffloadedShare(TransferJob last, Optional<Duration> every) {
 
     /** Returns why the last offload left files behind, if it did. */
     public Optional<String> failure() {
+        Assessment copy = CopyAssessment.of(last, last.begun());
         return last.state() == JobState.FAILED
                 ? last.problem()
-                : Optional.of("the copy is incomplete; see: spillway job findings " + last.id())
-                        .filter(_ -> last.state() == JobState.DONE && last.problems() > 0);
+                : Optional.of(copy.headline() + "; see: spillway job show " + last.id())
+                        .filter(_ -> last.state() == JobState.DONE
+                                && copy.unmet().stream()
+                                        .anyMatch(check -> copy.result(check) instanceof Result.Failed));
     }
 }

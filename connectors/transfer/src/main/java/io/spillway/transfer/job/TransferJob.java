@@ -168,6 +168,10 @@ public record TransferJob(String id, TransferRequest request, Instant begun, Job
         return new TransferJob(id, request, begun, state, bytesPerSecond, progress, problem, ended);
     }
 
+    TransferJob with(TransferRequest changed) {
+        return new TransferJob(id, changed, begun, state, rate, progress, problem, ended);
+    }
+
     TransferJob with(Progress further) {
         return new TransferJob(id, request, begun, state, rate, further, problem, ended);
     }

@@ -2,6 +2,7 @@ package io.spillway.transfer.job;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.TransferException;
@@ -92,7 +94,8 @@ public final class TransferJobs extends JobRunner<TransferJob> {
             throws JobRefusedException, ObjectStoreException {
         shares.requireNoConflict(request);
         Optional<TransferJob> same = list().stream().filter(job -> job.state() == JobState.RUNNING
-                && job.request().equals(request) && store.credentials(job.id()).equals(credentials)).findAny();
+                && job.request().withAcceptedLosses(request.acceptedLosses()).equals(request)
+                && store.credentials(job.id()).equals(credentials)).findAny();
         if (same.isPresent()) {
             return rate == 0 ? same.get() : setRateLimit(same.get().id(), rate);
         }
@@ -160,9 +163,23 @@ public final class TransferJobs extends JobRunner<TransferJob> {
         return update(id, job -> job.withRateLimit(rate));
     }
 
+    /** Accepts losses by name, before or after the job's end. Later runs of a scheduled offload accept them too. */
+    public synchronized TransferJob accept(String id, List<String> losses)
+            throws JobRefusedException, ObjectStoreException {
+        TransferRequest request = loadJob(id).request();
+        List<String> known = JobClaims.of(request.kind()).acceptableLosses();
+        if (losses.isEmpty() || !known.containsAll(losses)) {
+            throw new JobRefusedException("name the losses to accept; the names are " + String.join(", ", known));
+        }
+        Set<String> all = new HashSet<>(request.acceptedLosses());
+        all.addAll(losses);
+        return update(id, job -> job.with(request.withAcceptedLosses(all)));
+    }
+
     @Override
     protected String store(TransferJob job) throws ObjectStoreException {
-        String row = super.store(job.state().isOver() ? job.endedAt(transfers.clock().instant()) : job);
+        String row = super.store(
+                job.state().isOver() && job.ended().isEmpty() ? job.endedAt(transfers.clock().instant()) : job);
         if (job.state().isOver()) {
             store.removeCredentials(job.id());
             if (job.request().offload().isPresent()) {

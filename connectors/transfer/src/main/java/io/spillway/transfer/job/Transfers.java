@@ -15,6 +15,7 @@ import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Hardware;
 import io.spillway.line.pace.Throttle;
+import io.spillway.transfer.Tally;
 import io.spillway.transfer.Transfer;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest;
@@ -26,6 +27,7 @@ import io.spillway.transfer.bucket.Forecast;
 import io.spillway.transfer.bucket.FreeSpace;
 import io.spillway.transfer.bucket.ImportLocks;
 import io.spillway.transfer.bucket.PacksAhead;
+import io.spillway.transfer.bucket.ReadBack;
 import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.export.FolderExport;
 import io.spillway.transfer.folder.AllowedFolders;
@@ -51,7 +53,9 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
             Selection selection)
             throws TransferException, ObjectStoreException {
         TransferRequest request = job.request();
-        Bucket bucket = new Bucket(store, reads, request, tiering.losses());
+        Bucket bucket = new Bucket(store, reads, request, tiering.losses(),
+                new ReadBack(store, reads, request, job.id(),
+                        job.progress().of(TransferJob.Phase.PLAN).get(Tally.Count.UNCHANGED).objects(), throttle));
         if (!request.isExport() && bucket.exists() && bucket.versioning() == Versioning.SUSPENDED
                 && freeJobs.dependsOn(request.bucket())) {
             throw new TransferException.Refused(

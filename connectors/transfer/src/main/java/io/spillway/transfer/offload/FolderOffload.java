@@ -23,6 +23,7 @@ import io.spillway.policy.Rule;
 import io.spillway.policy.fact.FolderTotals;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding;
+import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Count;
 import io.spillway.transfer.Tally.Effect;
@@ -106,7 +107,7 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
     private void requireMounted() throws TransferException {
         copier.requireMounted();
         try (Stream<Path> entries = Files.list(FileNames.path(request.source()))) {
-            if (entries.findAny().isEmpty()) {
+            if (entries.allMatch(entry -> ShareNames.isMadeByTheSystem(entry.getFileName().toString()))) {
                 throw new TransferException.Unreachable(request.source() + " is empty; mount the share");
             }
         } catch (IOException e) {

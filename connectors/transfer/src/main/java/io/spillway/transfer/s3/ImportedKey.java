@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectLock;
@@ -54,8 +55,35 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
     }
 
     private VersionMatch match() throws ObjectStoreException {
+        return match(Set.of());
+    }
+
+    /** Pairs the versions for the copy, in which a copy that reads back damaged counts as absent. */
+    private VersionMatch matchReadable(Tally tally) throws ObjectStoreException {
+        VersionMatch match = match();
+        Set<Entry> damaged = new HashSet<>();
+        for (int i = 0; i < versions().size(); i++) {
+            if (match.copy(i).orElse(null) instanceof Version copy && !writer.isWrittenByThisJob(copy.stat())
+                    && bucket.readBack().isDamaged(copy.stat(), versions().get(i).size(), tally)) {
+                damaged.add(copy);
+            }
+        }
+        if (damaged.isEmpty()) {
+            return match;
+        }
+        VersionMatch readable = match(damaged);
+        for (int i = 0; i < readable.next(); i++) {
+            if (match.copy(i).filter(damaged::contains).isPresent() && readable.copy(i).isEmpty()) {
+                tally.report(Kind.DIFFERENT, name,
+                        versions().get(i) + ": its copy is damaged, and later versions keep it from being replaced");
+            }
+        }
+        return readable;
+    }
+
+    private VersionMatch match(Set<Entry> damaged) throws ObjectStoreException {
         List<Entry> entries = bucket.versions(key, 2 * S3Import.MAX_VERSIONS);
-        Set<Entry> lost = new HashSet<>();
+        Set<Entry> lost = new HashSet<>(damaged);
         for (Entry entry : entries) {
             if (entry instanceof Version version && bucket.isLost(version.stat())) {
                 lost.add(entry);
@@ -84,12 +112,19 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
     private boolean hasOtherHeaders(VersionMatch match) throws TransferException, ObjectStoreException {
         Optional<ObjectStat> copy = copyOf(versions().size() - 1, match);
         try {
-            return copy.isPresent()
-                    && !source.head(versions().getLast()).differences(copy.get().attributes()).isEmpty();
+            if (copy.isEmpty()) {
+                return false;
+            }
+            SourceHeaders headers = source.head(versions().getLast());
+            return !headers.differences(copy.get().attributes()).isEmpty() || lacksEncryption(headers, copy.get());
         } catch (ObjectFailure _) {
             // The comparison reports it.
             return false;
         }
+    }
+
+    private static boolean lacksEncryption(SourceHeaders source, ObjectStat copy) {
+        return source.encryption().isPresent() && !Envelope.isIn(copy.attributes());
     }
 
     private Optional<ObjectStat> copyOf(int index, VersionMatch match) throws ObjectStoreException {
@@ -215,7 +250,7 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
     @Override
     public void copy(Tally tally) throws TransferException, ObjectStoreException {
         count(tally);
-        VersionMatch match = match();
+        VersionMatch match = matchReadable(tally);
         reportFindings(match, tally);
         int first = firstVersionToCopy(match);
         WriteCondition condition = match.latest().orElse(null) instanceof Version latest
@@ -267,6 +302,9 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
                 PutRequest put = new PutRequest(writer.name(), key, headers.attributes(), tags,
                         body.algorithms(), Optional.empty(), condition,
                         forecast.locks().of(headers.lock(), version.modified()));
+                if (headers.encryption().isPresent()) {
+                    write.encrypt();
+                }
                 ObjectStat written = write.put(put, history.withLastRead(lastRead(version, headers)), body);
                 if (!body.isVerified()) {
                     tally.report(Kind.UNVERIFIED, name, version + ": " + body.evidence());
@@ -393,6 +431,9 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
             boolean untagged = headers.showsNoTags() && !source.refusesTags() && copy.get().tags().equals(Tags.NONE);
             Optional<Tags> tags = untagged ? Optional.of(Tags.NONE) : source.tags(version);
             omissions.report(name, version, headers, tags.isEmpty(), tally);
+            if (lacksEncryption(headers, copy.get())) {
+                tally.report(Kind.SOURCE_ENCRYPTION, name, version + ": " + headers.encryption().orElseThrow());
+            }
             if (!tagsFor(tags, copy.get()).equals(copy.get().tags())) {
                 differences.add("tags");
             }

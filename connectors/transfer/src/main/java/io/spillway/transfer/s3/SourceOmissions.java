@@ -45,7 +45,7 @@ final class SourceOmissions {
     List<Notice> notices() {
         return skipped
                 ? List.of(new Notice(
-                        "The plan has looked for ACLs and encryption in a sample of the objects. The report"
+                        "The plan has looked for ACLs in a sample of the objects. The report"
                                 + " counts all.",
                         false))
                 : List.of();
@@ -58,7 +58,6 @@ final class SourceOmissions {
         if (tagsWithheld) {
             withheld.add(Withheld.TAGS);
         }
-        headers.encryption().ifPresent(method -> report(tally, Kind.SOURCE_ENCRYPTION, name, method));
         try {
             List<String> grants = acls ? source.limiter().sendMetadataRequest(() -> grants(version)) : List.of();
             if (!grants.isEmpty()) {

@@ -47,6 +47,15 @@ public final class Assessment {
         return new Assessment(claim, at, results);
     }
 
+    /** Joins the assessments of two parts of the scope, such as pages. The worse result of each check counts. */
+    public Assessment and(Assessment other) {
+        Assessment both = this;
+        for (Check check : claim.checks()) {
+            both = both.with(check, result(check)).with(check, other.result(check));
+        }
+        return both;
+    }
+
     private static int severity(Result result) {
         return switch (result) {
             case Passed passed -> passed.checked() < passed.total() ? 1 : 0;
