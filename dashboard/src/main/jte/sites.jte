@@ -137,7 +137,7 @@
 <thead><tr><th scope="col">Compared</th><th scope="col">Site</th><th scope="col">Result</th><th scope="col" class="n">Versions</th><th scope="col" class="n">Size</th><th scope="col" class="n">Sent again</th></tr></thead>
 <tbody>
 @for(var proof : sites.history().proofs())
-<tr><td>@template.part.time(at = proof.at())</td><td data-name="Site">${proof.site()}</td><td data-name="Result">${proof.equal() ? "in sync" : "out of sync"}</td><td class="n" data-name="Versions">${Words.count(SitePages.totalVerifiedSlots(proof))}</td><td class="n" data-name="Size">${Words.size(SitePages.totalVerifiedBytes(proof))}</td><td class="n" data-name="Sent again">${SitePages.describeRepairs(proof)}</td></tr>
+<tr><td>@template.part.time(at = proof.at())</td><td data-name="Site">${proof.site()}</td><td data-name="Result">${SitePages.describeVerification(proof)}</td><td class="n" data-name="Versions">${Words.count(SitePages.totalVerifiedSlots(proof))}</td><td class="n" data-name="Size">${Words.size(SitePages.totalVerifiedBytes(proof))}</td><td class="n" data-name="Sent again">${SitePages.describeRepairs(proof)}</td></tr>
 @endfor
 </tbody>
 </table>

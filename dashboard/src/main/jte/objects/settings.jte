@@ -38,7 +38,7 @@
 @template.objects.card(id = "replication", title = "Replication", help = "Copies the bucket to the secondary site.", state = replicated ? "Enabled" : "Off", content = @`
 @if(site.name() == null)
 <p>There is no second site. <a href="/sites">Add one</a></p>
-@elseif(!site.role().equals("WRITES"))
+@elseif(site.role() != io.spillway.admin.SiteAnswer.Role.WRITES)
 <p>This site is not primary. Change replication at site ${site.name()}.</p>
 @elseif(replicated)
 <form hx-post="${home}/replication/stop" hx-confirm="Site ${site.name()} keeps its copy, but gets no more changes. Only the command line can resume. Stop?">@template.part.deed(visit = visit, needs = "operator", label = "Stop replicating to " + site.name())</form>

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 import gg.jte.generated.precompiled.JtesitesGenerated;
@@ -23,6 +22,7 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.BucketAnswer;
 import io.spillway.admin.SiteAnswer.DrillAnswer;
@@ -30,10 +30,12 @@ import io.spillway.admin.SiteAnswer.DrilledAnswer;
 import io.spillway.admin.SiteAnswer.LateAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.SiteAnswer.ProvenAnswer;
+import io.spillway.admin.SiteAnswer.Role;
 import io.spillway.admin.SiteAnswer.SiteSettingsAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.SiteCalls;
+import io.spillway.cluster.api.verdict.SiteClaims;
 
 /** Serves the page for site replication and failover. */
 @Controller("/sites")
@@ -48,7 +50,7 @@ public class SitePages {
         SiteAnswer site = visit.call(SiteCalls.status());
         Sites sites = new Sites(site,
                 site.name() == null
-                        ? new SiteSettingsAnswer(false, List.of(), List.of())
+                        ? new SiteSettingsAnswer(false, List.of(), List.of(), null)
                         : visit.call(SiteCalls.settings(false)),
                 visit.call(SiteCalls.history()),
                 TimeChart.replicationLagChart(visit.call(ClusterCalls.statistics("hour"))),
@@ -102,14 +104,14 @@ public class SitePages {
     /** Compares the two sites, and reloads the page when done. */
     @Post("/compare")
     HttpResponse<String> verifyReplication(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        PageAccess.currentVisit(request).execute(SiteCalls.verify());
+        PageAccess.currentVisit(request).execute(SiteCalls.verify(List.of()));
         return Visit.reloadPage();
     }
 
     /** Tests whether the secondary is ready for failover. */
     @Post("/drill")
     HttpResponse<String> runFailoverDrill(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        PageAccess.currentVisit(request).execute(SiteCalls.drill());
+        PageAccess.currentVisit(request).execute(SiteCalls.drill(List.of()));
         return Visit.reloadPage();
     }
 
@@ -125,7 +127,9 @@ public class SitePages {
     @Post("/promote")
     HttpResponse<String> promote(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PageAccess.currentVisit(request).execute(SiteCalls.promote("yes".equals(form.get("lost"))));
+        List<String> accepted = SiteClaims.PROMOTED.acceptableLosses().stream()
+                .filter(loss -> form.containsKey("accept-" + loss)).toList();
+        PageAccess.currentVisit(request).execute(SiteCalls.promote("yes".equals(form.get("lost")), accepted));
         return Visit.reloadPage();
     }
 
@@ -139,43 +143,43 @@ public class SitePages {
         }
 
         public boolean isWriting() {
-            return site.role().equals("WRITES");
+            return site.role() == Role.WRITES;
         }
 
         public boolean isFollowing() {
-            return site.role().equals("FOLLOWS");
+            return site.role() == Role.FOLLOWS;
         }
 
         /** Returns whether this site was restored from a backup, so that an operator must choose the primary. */
         public boolean isRestored() {
-            return site.role().equals("RESTORED");
+            return site.role() == Role.RESTORED;
         }
 
         public String headline() {
             return switch (site.role()) {
-                case "WRITES" -> "This site is the primary; site " + site.name() + " is the secondary.";
-                case "HANDS_OVER" -> "Failover to site " + site.name() + " is in progress.";
-                case "RESTORED" -> "This site was restored from a backup, and site " + site.name()
+                case WRITES -> "This site is the primary; site " + site.name() + " is the secondary.";
+                case HANDS_OVER -> "Failover to site " + site.name() + " is in progress.";
+                case RESTORED -> "This site was restored from a backup, and site " + site.name()
                         + " may have newer data.";
-                default -> "This site is the secondary of site " + site.name() + ".";
+                case ALONE, FOLLOWS -> "This site is the secondary of site " + site.name() + ".";
             };
         }
 
         /** Returns the label for this site's role. */
         public String here() {
             return switch (site.role()) {
-                case "WRITES" -> "primary";
-                case "HANDS_OVER" -> "writes paused for failover";
-                case "RESTORED" -> "read-only until you choose a primary";
-                default -> "secondary, read-only";
+                case WRITES -> "primary";
+                case HANDS_OVER -> "writes paused for failover";
+                case RESTORED -> "read-only until you choose a primary";
+                case ALONE, FOLLOWS -> "secondary, read-only";
             };
         }
 
         public String there() {
             return switch (site.role()) {
-                case "FOLLOWS" -> "primary";
-                case "RESTORED" -> "may have newer data";
-                default -> "secondary, read-only";
+                case FOLLOWS -> "primary";
+                case RESTORED -> "may have newer data";
+                case ALONE, WRITES, HANDS_OVER -> "secondary, read-only";
             };
         }
 
@@ -216,12 +220,23 @@ public class SitePages {
         return stretches == 0 ? "nothing" : "up to " + Words.count(1000 * stretches, "version");
     }
 
-    /** Returns a failover drill's first finding, or says that the site is ready. */
+    /** Returns the verdict of a failover drill, with its reasons. */
     public static String describeDrillResult(DrillAnswer drill) {
-        return drill.ready()
-                ? "ready for failover"
-                : drill.findings().stream().findFirst()
-                        .orElse("not ready for failover");
+        String headline = drill.assessment() != null
+                ? drill.assessment().headline()
+                : drill.ready() ? SiteClaims.FAILOVER_READY.affirmed() : SiteClaims.FAILOVER_READY.denied();
+        return drill.findings().isEmpty() ? headline : headline + ": " + String.join("; ", drill.findings());
+    }
+
+    /** Returns the verdict of a verification, with its reasons. */
+    public static String describeVerification(ProofAnswer proof) {
+        AssessmentAnswer assessment = proof.assessment();
+        if (assessment == null || !assessment.claim().equals(SiteClaims.IN_SYNC.id())) {
+            return proof.equal() ? SiteClaims.IN_SYNC.affirmed() : SiteClaims.IN_SYNC.denied();
+        }
+        List<String> reasons = assessment.checks().stream().flatMap(check -> Stream.ofNullable(check.reason()))
+                .toList();
+        return assessment.headline() + (reasons.isEmpty() ? "" : ": " + String.join("; ", reasons));
     }
 
     public static long read(DrillAnswer drill) {
@@ -242,27 +257,15 @@ public class SitePages {
             return site.heard() == null || site.heard().plus(PEER_TIMEOUT).isBefore(now);
         }
 
-        /** Describes the data that this site would lack if the other site were lost. */
-        public List<String> missing() {
-            long late = site.buckets().stream().mapToLong(BucketAnswer::late).sum();
-            // On the primary, an incomplete bucket is incomplete only at the other site.
-            List<String> unfinished = site.buckets().stream()
-                    .filter(bucket -> !bucket.whole() && "FOLLOWS".equals(site.role())).map(BucketAnswer::name)
-                    .toList();
-            return Stream
-                    .of("Writes that site " + site.name() + " accepted after "
-                            + Words.formatTimeWithSeconds(site.complete())
-                            + " are missing here.",
-                            late == 0
-                                    ? null
-                                    : Words.count(late, "object") + (late == 1 ? " has" : " have")
-                                            + " not been fully replicated, and cannot be read.",
-                            unfinished.isEmpty()
-                                    ? null
-                                    : "These buckets were not fully replicated, and are read-only until the other"
-                                            + " site is back: "
-                                            + Words.list(unfinished) + ".")
-                    .filter(Objects::nonNull).toList();
+        /** Describes the writes that a forced failover loses in any case. */
+        public String missing() {
+            return "Writes that site " + site.name() + " accepted after " + Words.formatTimeWithSeconds(site.complete())
+                    + " are missing here.";
+        }
+
+        /** Returns whether a planned failover may be refused unless the operator accepts a loss. */
+        public boolean hasLosses() {
+            return site.losses() != null && !site.losses().isEmpty();
         }
     }
 }

@@ -98,16 +98,19 @@ class HostileNamesTest {
         String check = page(out -> JtecheckGenerated.render(out, null, VISIT,
                 new CheckAnswer(false, name, List.of(name), List.of(new CheckAnswer.Finding(1, 1, name, name)))));
 
-        SiteAnswer site = new SiteAnswer("FOLLOWS", name, name, 1, List.of(name), now, now, List.of(
+        SiteAnswer site = new SiteAnswer(SiteAnswer.Role.FOLLOWS, name, name, 1, List.of(name), now, now, List.of(
                 new SiteAnswer.BucketAnswer(name, true, 0, 1,
                         List.of(new SiteAnswer.LateAnswer(name, name, name, now)))),
-                List.of(name), List.of(name), name, 0, List.of(name));
+                List.of(name), List.of(name), name, 0, List.of(name), List.of(name), List.of(name), List.of(name),
+                null);
         String sites = page(out -> JtesitesGenerated.render(out, null, VISIT, new SitePages.Sites(site,
                 new SiteAnswer.SiteSettingsAnswer(true, List.of(new SiteAnswer.DifferenceAnswer(name, name, true)),
-                        List.of(name)),
-                new SiteHistoryAnswer(List.of(), List.of(new SiteAnswer.ProofAnswer(now, name, true, name, List.of())),
+                        List.of(name), null),
+                new SiteHistoryAnswer(List.of(),
+                        List.of(new SiteAnswer.ProofAnswer(now, name, true, name, List.of(), null)),
                         List.of(new SiteAnswer.DrillAnswer(now, false, now, 1, 1, List
-                                .of(new SiteAnswer.DrilledAnswer(name, true, 1, 1, List.of(name))), List.of(name)))),
+                                .of(new SiteAnswer.DrilledAnswer(name, true, 1, 1, List.of(name))), List.of(name),
+                                null))),
                 TimeChart.replicationLagChart(new StatisticsAnswer("hour", 10, List.of(), null, true, null, 300)),
                 now)));
         String promotion = page(out -> JtepromotionGenerated.render(out, null, VISIT, new SitePages.Promotion(site,

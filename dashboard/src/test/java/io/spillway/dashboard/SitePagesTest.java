@@ -6,7 +6,6 @@ import java.util.List;
 import gg.jte.generated.precompiled.JtesitesGenerated;
 import gg.jte.generated.precompiled.part.JtepromotionGenerated;
 import io.spillway.admin.SiteAnswer;
-import io.spillway.admin.SiteAnswer.BucketAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.StatisticsAnswer;
 import io.spillway.dashboard.SitePages.Promotion;
@@ -21,23 +20,21 @@ class SitePagesTest {
 
     @Test
     void whoeverTakesTheWritesOfALostSiteIsToldWhatIsMissing() {
-        Promotion silent = new Promotion(site(NOW.minusSeconds(60), new BucketAnswer("raw", false, 0, 3, List.of()),
-                new BucketAnswer("photos", true, 0, 0, List.of())), NOW);
+        String late = "the data of 3 objects of bucket raw has not arrived";
 
-        assertThat(silent.isLost()).isTrue();
-        assertThat(silent.missing()).hasSize(3).first().asString().contains("Writes that site paris accepted after");
-        assertThat(silent.missing().get(1)).isEqualTo("3 objects have not been fully replicated, and cannot be read.");
-        assertThat(silent.missing().get(2)).endsWith("until the other site is back: raw.");
-        assertThat(new Promotion(site(NOW.minusSeconds(1)), NOW).isLost()).isFalse();
+        assertThat(promotionForm(site(NOW.minusSeconds(60), List.of(), late))).contains("force failover",
+                "Writes that site paris accepted after", "The data of 3 objects of bucket raw has not arrived.");
+        assertThat(new Promotion(site(NOW.minusSeconds(1), List.of()), NOW).isLost()).isFalse();
     }
 
     @Test
     void whatALostSiteHadAloneNeedsSomebody() {
         for (long left : new long[]{0, 3}) {
-            SiteAnswer site = new SiteAnswer("WRITES", "paris", null, 2, List.of("*"), NOW, NOW, List.of(), List.of(),
-                    List.of(), null, left, List.of());
+            SiteAnswer site = new SiteAnswer(SiteAnswer.Role.WRITES, "paris", null, 2, List.of("*"), NOW, NOW,
+                    List.of(), List.of(),
+                    List.of(), null, left, List.of(), null, null, null, null);
             String page = HostileNamesTest.page(out -> JtesitesGenerated.render(out, null, HostileNamesTest.VISIT,
-                    new Sites(site, new SiteAnswer.SiteSettingsAnswer(false, List.of(), List.of()),
+                    new Sites(site, new SiteAnswer.SiteSettingsAnswer(false, List.of(), List.of(), null),
                             new SiteHistoryAnswer(List.of(), List.of(), List.of()),
                             TimeChart.replicationLagChart(
                                     new StatisticsAnswer("hour", 10, List.of(), null, true, null, 300)),
@@ -49,12 +46,10 @@ class SitePagesTest {
 
     @Test
     void aSwitchoverPromisesNoLossOnlyWithoutAProblem() {
-        SiteAnswer refusing = new SiteAnswer("FOLLOWS", "paris", null, 1, List.of("*"), NOW, NOW, List.of(), List.of(),
-                List.of(), "the secondary does not accept bucket taken", 0, List.of("taken"));
-
-        assertThat(promotionForm(site(NOW))).contains("No data is lost");
-        assertThat(promotionForm(refusing)).contains("Bucket taken of site paris was refused")
-                .doesNotContain("No data is lost");
+        assertThat(promotionForm(site(NOW, List.of()))).contains("No data is lost");
+        assertThat(promotionForm(site(NOW, List.of(), "this site does not accept bucket taken")))
+                .contains("bucket taken", "accept-unreplicated-buckets").doesNotContain("No data is lost");
+        assertThat(promotionForm(site(NOW, List.of("scratch")))).contains("scratch").doesNotContain("No data is lost");
     }
 
     private static String promotionForm(SiteAnswer site) {
@@ -62,8 +57,8 @@ class SitePagesTest {
                 .page(out -> JtepromotionGenerated.render(out, null, HostileNamesTest.VISIT, new Promotion(site, NOW)));
     }
 
-    private static SiteAnswer site(Instant heard, BucketAnswer... buckets) {
-        return new SiteAnswer("FOLLOWS", "paris", null, 1, List.of("*"), heard, NOW.minusSeconds(61),
-                List.of(buckets), List.of(), List.of(), null, 0, null);
+    private static SiteAnswer site(Instant heard, List<String> excluded, String... losses) {
+        return new SiteAnswer(SiteAnswer.Role.FOLLOWS, "paris", null, 1, List.of("*"), heard, NOW.minusSeconds(61),
+                List.of(), List.of(), List.of(), null, 0, null, excluded, List.of(losses), null, null);
     }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -20,6 +21,8 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
@@ -40,8 +43,11 @@ import io.spillway.replication.settings.SettingsReplica;
 import io.spillway.replication.settings.SettingsSync;
 import io.spillway.replication.settings.TargetClaims;
 import io.spillway.replication.site.Intervals;
+import io.spillway.replication.site.PeerRootKeys;
 import io.spillway.replication.site.SiteContext;
+import io.spillway.replication.status.Assessed;
 import io.spillway.replication.status.BucketProgress;
+import io.spillway.replication.status.Coverage;
 import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.status.ReplicationLag;
@@ -95,10 +101,13 @@ final class ReplicationSession implements AutoCloseable {
     private final SwitchoverCheck switchoverCheck;
     private final FailoverDrill drill;
     private final RetainedReplicas copies;
+    private final SiteAssessor assessor;
+    private final PeerRootKeys rootKeys;
     private final Link link;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicLong polledRequests = new AtomicLong();
     private volatile @Nullable String problem;
+    private volatile Optional<Boolean> lastDrillPassed = Optional.empty();
     private Instant lastBeat = Instant.EPOCH;
     private Message.AccountsVersion accountsAsOf = new Message.AccountsVersion(0, 0);
     private Predicate<AccountName> replicatedAccounts = _ -> false;
@@ -135,7 +144,9 @@ final class ReplicationSession implements AutoCloseable {
         this.outageAlarm = new PeerOutageAlarm(roles, siteContext.clock(), timeouts.silence(),
                 () -> Optional.ofNullable(problem));
         this.alarms = new SiteAlarms(siteContext, roles, replicator, leftBehind, settings, outageAlarm);
-        this.switchoverCheck = new SwitchoverCheck(this::verify, replicator::missingBuckets, threads);
+        this.switchoverCheck = new SwitchoverCheck(this::verify, threads);
+        this.assessor = new SiteAssessor(siteContext, roles, replicator, receiver.coverage());
+        this.rootKeys = new PeerRootKeys(siteContext);
         threads.execute(() -> runUntilClosed(link));
         threads.execute(alarms::watch);
         threads.execute(claims::run);
@@ -229,7 +240,7 @@ final class ReplicationSession implements AutoCloseable {
             lastBeat = now;
             if (switchoverCheck.allows(other.wish(), finding)
                     && replicator.isReadyForSwitchover(roles.recoveryPoint())) {
-                roles.beginSwitchover();
+                decideSwitchover(other.wish().orElseThrow());
             }
         }
         Site site = roles.site();
@@ -240,6 +251,13 @@ final class ReplicationSession implements AutoCloseable {
             }
         }
         return replicator.isIdle();
+    }
+
+    /** The secondary has checked the request too, but may not know of the latest buckets. */
+    private void decideSwitchover(Message.SwitchoverRequest request) throws IOException, ObjectStoreException {
+        replicator.announce(roles.site());
+        assessor.findRefusal(request).ifPresentOrElse(reason -> switchoverCheck.refuse(request, reason),
+                () -> roles.beginSwitchover(request));
     }
 
     DivergentWrites leftBehind() {
@@ -318,12 +336,17 @@ final class ReplicationSession implements AutoCloseable {
                 case Message.ApplySection(ContainerRef container, var section, var targets) -> {
                     Response stands = receiver.receive(container, section, targets);
                     leftBehind.recount(container);
+                    if (section.settings().isPresent()) {
+                        leftBehind.changes().settleEqual(container, section.settings().get());
+                    }
                     yield stands;
                 }
                 case Message.RemoteLocations places -> receiver.receive(places);
-                case Message.TargetKeys(String keys) -> {
+                case Message.TargetKeys(String keys, Optional<AccountName> shredded) -> {
                     siteContext.targets().importKeys(keys, receiver.followingAccounts(List.of()));
-                    yield new Message.Ack(0);
+                    yield shredded.isEmpty()
+                            ? new Message.Ack(0)
+                            : new Message.KeyReport(siteContext.targets().shred(shredded.get()));
                 }
                 case Message.Compare(ContainerRef container, var check) -> receiver.compare(container, check);
                 case Message.RollBack(ContainerRef container, long position) -> {
@@ -377,7 +400,8 @@ final class ReplicationSession implements AutoCloseable {
         sites.update(same -> same.buckets().equals(accounts.patterns()) && same.strict().equals(accounts.strict())
                 ? same
                 : same.withBuckets(accounts.patterns()).withStrictOrder(accounts.strict()));
-        Response adopted = receiver.receive(accounts);
+        rootKeys.remember(accounts.rootKey());
+        Response adopted = receiver.receive(accounts).withRootKey(rootKeys.own());
         if (accounts.identities().isPresent()) {
             replicatedAccounts = receiver.followingAccounts(accounts.containers());
             siteContext.identities().replaceDocuments(accounts.identities().get(), replicatedAccounts);
@@ -429,7 +453,7 @@ final class ReplicationSession implements AutoCloseable {
                 .orElse(0L);
         return new ReplicationLag(behind.isNegative() ? Duration.ZERO : behind, replicator.lateObjectCount(),
                 leftBehind.localCount() + there + leftBehind.changes().total().all(),
-                settings.differences().stream().filter(SettingDifference::blocking).count());
+                settings.differences().stream().filter(SettingDifference::blocking).count(), lastDrillPassed);
     }
 
     RetainedReplicas retainedReplicas() {
@@ -451,6 +475,39 @@ final class ReplicationSession implements AutoCloseable {
 
     void stopReplicating(List<String> buckets) throws IOException {
         replicator.replicatedBuckets().stopReplicating(roles.site(), buckets);
+    }
+
+    Assessment promote(boolean lost, List<String> accepted) throws IOException {
+        if (!lost) {
+            return switchOver(Message.SwitchoverMode.NOW, accepted);
+        }
+        Site before = roles.site();
+        List<SettingDifference> differences = settings.differences();
+        roles.promoteByForce();
+        return assessPromotion(before, differences, accepted);
+    }
+
+    Assessment switchOver(Message.SwitchoverMode terms, List<String> accepted) throws IOException {
+        roles.requireSecondary();
+        Site before = roles.site();
+        List<SettingDifference> differences = settings.differences();
+        // Without the primary, the switchover fails with advice on --lost, which needs no acceptance.
+        if (roles.isPeerReachable()) {
+            assessor.requireNoLoss(before, differences, accepted);
+        }
+        roles.switchOver(terms, accepted);
+        return assessPromotion(before, differences, accepted);
+    }
+
+    private Assessment assessPromotion(Site before, List<SettingDifference> differences, List<String> accepted)
+            throws IOException {
+        return assessor.assessPromotion(before, differences).require(SiteClaims.PRIMARY,
+                roles.site().role() == Role.WRITES, "site " + before.name() + " has been promoted again")
+                .accepting(accepted);
+    }
+
+    Assessment assess(VerificationReport report) throws IOException {
+        return assessor.assessVerification(report);
     }
 
     VerificationReport verify() throws IOException {
@@ -500,10 +557,21 @@ final class ReplicationSession implements AutoCloseable {
         return roles.site().role() == Role.FOLLOWS && receiver.followingAccounts(List.of()).test(account);
     }
 
-    void sendKeys() throws IOException {
-        if (roles.site().role() != Role.FOLLOWS) {
-            changeSettings((_, _) -> replicator.sendKeys());
+    Message.KeyReport sendShred(AccountName account) throws IOException {
+        Site site = roles.site();
+        if (site.role() != Role.WRITES) {
+            throw new IOException("only the primary can confirm that; shred the account there too");
         }
+        return switch (outageAlarm.runWithPeer(site, () -> {
+            exchangeHeartbeat();
+            return replicator.sendShred(account);
+        })) {
+            case Message.KeyReport report -> report;
+            // A secondary that has never been the primary has no keys but those that it was sent.
+            case Message.Ack _ when site.epoch() == 1 -> new Message.KeyReport(Set.of());
+            case Message.Failed(String reason) -> throw new IOException(reason);
+            case Response _ -> throw new IOException("its release does not report its keys; upgrade it");
+        };
     }
 
     interface SettingsChange {
@@ -527,17 +595,16 @@ final class ReplicationSession implements AutoCloseable {
     }
 
     /** Runs a failover drill at the secondary, whichever site that is. */
-    DrillReport drill() throws IOException {
-        if (roles.site().role() == Role.FOLLOWS) {
-            return settings.addDifferencesTo(drill.run(roles.recoveryPoint())).withProblems(receiver.missingBuckets()
-                    .problems())
-                    .withProblems(roles.divergence().stream());
-        }
+    Assessed<DrillReport> drill(List<String> accepted) throws IOException {
         if (roles.site().role() == Role.WRITES) {
             changeSettings((_, site) -> replicator.announce(site));
         }
-        return settings.addDifferencesTo(outageAlarm.runWithPeer(roles.site(), this::askForDrill))
-                .withProblems(replicator.missingBuckets().problems());
+        DrillReport report = assessor.complete(roles.site().role() == Role.FOLLOWS
+                ? drill.run(roles.recoveryPoint())
+                : outageAlarm.runWithPeer(roles.site(), this::askForDrill), settings.differences());
+        Assessment assessment = assessor.assessDrill(report).accepting(accepted);
+        lastDrillPassed = Optional.of(assessment.holds());
+        return new Assessed<>(report, assessment);
     }
 
     private DrillReport askForDrill() throws IOException {
@@ -571,7 +638,7 @@ final class ReplicationSession implements AutoCloseable {
             String name = container.name().value();
             try {
                 if (replicator.replicatedBuckets().isReplicaRetained(container)) {
-                    kept.add(name);
+                    (replicator.replicatedBuckets().isExcludedWithCopy(container) ? kept : alone).add(name);
                     continue;
                 }
                 Optional<BucketProgress> progress = replicator.progress(container.ref());
@@ -600,8 +667,10 @@ final class ReplicationSession implements AutoCloseable {
                         .ifPresent(trouble -> troubles.add("bucket " + name + ": " + trouble));
             }
         }
+        Coverage coverage = assessor.coverage(site).orElseGet(() -> Coverage.EMPTY
+                .withRefused(site.role() == Role.FOLLOWS ? receiver.coverage().refused() : List.of()));
         if (site.role() == Role.FOLLOWS) {
-            receiver.missingBuckets().problems().forEach(troubles::add);
+            coverage.problems().forEach(troubles::add);
         } else {
             kept.addAll(replicator.replicatedBuckets().deletedButRetained());
             replicator.functionProblem().ifPresent(problem -> troubles.add("functions are not replicated: " + problem));
@@ -614,11 +683,14 @@ final class ReplicationSession implements AutoCloseable {
         replicator.pendingDeletions().forEach((bucket, trouble) -> troubles.add("bucket " + bucket + ": " + trouble));
         return new PairStatus(site, roles.lastContact(), roles.recoveryPoint(), buckets, alone, kept,
                 troubles.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", troubles)),
-                (site.role() == Role.FOLLOWS ? receiver.missingBuckets() : replicator.missingBuckets()).refused());
+                coverage.refused(), coverage.excluded(),
+                site.role() == Role.FOLLOWS ? assessor.describeLosses(site, settings.differences()) : List.of(),
+                rootKeys.list());
     }
 
     /** Unpairs the sites. Call it after closing this session. */
     void unpair(Site site) {
+        rootKeys.delete();
         replica.unpair();
         replicator.unpair();
         alarms.clear(site);

@@ -82,7 +82,7 @@ final class SiteAlarms {
     private void checkAll(Site site) {
         Instant rpoCutoff = siteContext.clock().instant().minus(siteContext.rpo());
         if (site.role() == Role.RESTORED) {
-            alarms.raise(subject(site), SiteRoles.restoredMessage(site));
+            alarms.raise(restoredSubject(site), SiteRoles.restoredMessage(site));
             return;
         }
         roles.divergence().ifPresentOrElse(problem -> alarms.raise(timelineSubject(site), problem),
@@ -188,6 +188,7 @@ final class SiteAlarms {
     /** Clears all alarms of a site that is no longer monitored, which would otherwise stay forever. */
     void clear(Site site) {
         alarms.clear(subject(site));
+        alarms.clear(restoredSubject(site));
         alarms.clear(lateObjectsSubject(site));
         alarms.clear(bucketsSubject(site));
         alarms.clear(leftBehindSubject(site));
@@ -199,6 +200,10 @@ final class SiteAlarms {
 
     private static AlarmSubject subject(Site site) {
         return AlarmKind.SITE.of(site.name());
+    }
+
+    private static AlarmSubject restoredSubject(Site site) {
+        return AlarmKind.SITE_RESTORED.of(site.name());
     }
 
     private static AlarmSubject lateObjectsSubject(Site site) {

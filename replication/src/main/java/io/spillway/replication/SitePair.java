@@ -20,6 +20,7 @@ import io.spillway.cluster.api.registry.FunctionRows;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.transition.SiteReplicaVerifier;
+import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.command.Cbor;
@@ -29,10 +30,13 @@ import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.replication.failover.DivergentWrites;
 import io.spillway.replication.failover.FollowerRoleView;
+import io.spillway.replication.protocol.Message;
 import io.spillway.replication.settings.SettingsSync;
 import io.spillway.replication.site.BucketSelector;
 import io.spillway.replication.site.Intervals;
+import io.spillway.replication.site.PeerRootKeys;
 import io.spillway.replication.site.SiteContext;
+import io.spillway.replication.status.Assessed;
 import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.status.ReplicationLag;
@@ -288,10 +292,10 @@ public final class SitePair implements AutoCloseable {
     }
 
     /**
-     * Stops replicating buckets. The peer keeps its replicas, and no pattern or policy selects them until
+     * Excludes buckets. The peer keeps its replicas, and no pattern or policy selects them until
      * {@link #replicate} resumes them by name.
      *
-     * @throws IOException if one of them is not replicated; nothing changes then
+     * @throws IOException if one of them cannot be excluded; nothing changes then
      */
     public void stopReplicating(List<String> buckets) throws IOException {
         requireSession().stopReplicating(buckets);
@@ -339,7 +343,7 @@ public final class SitePair implements AutoCloseable {
         return sites.find().orElseThrow();
     }
 
-    /** Unpairs the sites. Each keeps its data and accepts writes. */
+    /** Unpairs the sites. Each keeps its data and accepts writes. The peer's root keys end here. */
     public synchronized void unpair() {
         ReplicationSession former = session;
         if (former == null) {
@@ -358,10 +362,11 @@ public final class SitePair implements AutoCloseable {
      * Fails over: promotes this site to primary.
      *
      * @param lost whether the peer is gone, so that its consent is not needed
-     * @throws IOException if the peer does not step down in time
+     * @param accepted the names of the losses that the operator accepts
+     * @throws IOException if the peer does not step down in time, or a planned failover would cause another loss
      */
-    public Site promote(boolean lost) throws IOException {
-        return requireSession().roles().promote(lost);
+    public Assessment promote(boolean lost, List<String> accepted) throws IOException {
+        return requireSession().promote(lost, accepted);
     }
 
     /**
@@ -370,8 +375,10 @@ public final class SitePair implements AutoCloseable {
      * @return the verification report
      * @throws IOException if something is missing here, or the peer does not step down
      */
-    public VerificationReport failBack() throws IOException {
-        return requireSession().roles().failBack();
+    public Assessed<VerificationReport> failBack(List<String> accepted) throws IOException {
+        ReplicationSession current = requireSession();
+        Assessment assessment = current.switchOver(Message.SwitchoverMode.AFTER_COMPARISON, accepted);
+        return new Assessed<>(current.roles().switchoverReport(), assessment);
     }
 
     /**
@@ -383,13 +390,18 @@ public final class SitePair implements AutoCloseable {
         return requireSession().verify();
     }
 
+    /** Returns the verdict on a report that {@link #verify} has just returned. */
+    public Assessment assess(VerificationReport report) throws IOException {
+        return requireSession().assess(report);
+    }
+
     /**
      * Verifies that the secondary could become primary. Replication continues, and no role changes.
      *
      * @throws IOException if the secondary is unreachable
      */
-    public DrillReport drill() throws IOException {
-        return requireSession().drill();
+    public Assessed<DrillReport> drill(List<String> accepted) throws IOException {
+        return requireSession().drill(accepted);
     }
 
     /**
@@ -411,9 +423,9 @@ public final class SitePair implements AutoCloseable {
         return requireSession().follows(account);
     }
 
-    /** Returns once the secondary has this site's encryption keys, and has destroyed the shredded ones. */
-    public void sendKeys() throws IOException {
-        requireSession().sendKeys();
+    /** Has the secondary destroy all its keys of an account, and returns its confirmation. */
+    public Message.KeyReport sendShred(AccountName account) throws IOException {
+        return requireSession().sendShred(account);
     }
 
     /** Ends a difference between the sites' settings. */
@@ -444,7 +456,8 @@ public final class SitePair implements AutoCloseable {
     public Optional<PairStatus> status() {
         return Optional.ofNullable(session).map(ReplicationSession::status)
                 .or(() -> sites.find().map(site -> new PairStatus(site, Optional.empty(), site.complete(), Map.of(),
-                        List.of(), List.of(), Optional.of(LEADER_CHANGED_MESSAGE), List.of())));
+                        List.of(), List.of(), Optional.of(LEADER_CHANGED_MESSAGE), List.of(), List.of(), List.of(),
+                        new PeerRootKeys(siteContext).list())));
     }
 
     private ReplicationSession requireSession() throws IOException {

@@ -53,7 +53,7 @@ class ChangeOverTest extends TwoSites {
         awaitEqual(a, b, BUCKET);
         Files.createFile(folder.resolve("b/directory/rehearsal-of-a-killed-node.db"));
         for (SiteOnDisk site : List.of(a, b)) {
-            DrillReport drill = site.pair().drill();
+            DrillReport drill = site.pair().drill(List.of()).report();
             assertThat(drill.buckets()).singleElement().satisfies(bucket -> {
                 assertThat(bucket.problems()).isEmpty();
                 assertThat(bucket.tried()).isTrue();
@@ -69,7 +69,8 @@ class ChangeOverTest extends TwoSites {
         Files.write(chunk, damaged);
         a.delete(BUCKET, "k", Optional.empty());
         await("k is gone", () -> !holds(b, "k"));
-        assertThat(a.pair().drill().buckets().getFirst().problems().toString()).contains("large cannot be read");
+        assertThat(a.pair().drill(List.of()).report().buckets().getFirst().problems().toString())
+                .contains("large cannot be read");
     }
 
     @Test
@@ -78,8 +79,8 @@ class ChangeOverTest extends TwoSites {
         a.pairWith(b, "*");
         Random random = new Random(9);
         change(a, random, 50);
-        b.pair().promote(false);
-        assertThatThrownBy(() -> b.pair().promote(false)).hasMessage("this site is already the primary");
+        b.pair().promote(false, List.of());
+        assertThatThrownBy(() -> b.pair().promote(false, List.of())).hasMessage("this site is already the primary");
         await("a follows", () -> a.pair().status().orElseThrow().site().role() == Role.FOLLOWS);
         assertThatThrownBy(() -> a.put(BUCKET, "k", bytes(1, 1))).isInstanceOf(ObjectStoreException.class);
         change(b, random, 50);
@@ -88,14 +89,14 @@ class ChangeOverTest extends TwoSites {
         awaitEqual(b, a, BUCKET);
         awaitEqual(b, a, "second");
 
-        VerificationReport proof = a.pair().failBack();
+        VerificationReport proof = a.pair().failBack(List.of()).report();
         assertThat(proof.buckets()).extracting(VerificationReport.OfBucket::name).containsExactlyInAnyOrder(BUCKET,
                 "second");
         assertThat(proof.passed() && proof.mended() == 0).isTrue();
         change(a, random, 50);
         awaitEqual(a, b, BUCKET);
         awaitEqual(a, b, "second");
-        assertThatThrownBy(a.pair()::failBack).hasMessageContaining("is already the primary");
+        assertThatThrownBy(() -> a.pair().failBack(List.of())).hasMessageContaining("is already the primary");
     }
 
     /** The site that has just handed the writes over does not know yet that the other one has taken them. */
@@ -112,11 +113,12 @@ class ChangeOverTest extends TwoSites {
             }
             return answer;
         });
-        b.pair().promote(false);
+        b.pair().promote(false, List.of());
         CompletableFuture<SealedSites.Site> back = new CompletableFuture<>();
         Thread person = Thread.ofPlatform().start(() -> {
             try {
-                back.complete(a.pair().promote(false));
+                a.pair().promote(false, List.of());
+                back.complete(a.pair().site().orElseThrow());
             } catch (IOException e) {
                 back.completeExceptionally(e);
             }
@@ -139,10 +141,10 @@ class ChangeOverTest extends TwoSites {
         List<String> copy = b.contents(BUCKET);
         a.pair().replicate(List.of("second"), List.of(), List.of());
         a.put(BUCKET, "k", bytes(10, 2));
-        b.pair().promote(false);
+        b.pair().promote(false, ACCEPT_UNREPLICATED);
         b.put("second", "k", bytes(10, 3));
 
-        assertThat(a.pair().failBack().buckets()).extracting(VerificationReport.OfBucket::name)
+        assertThat(a.pair().failBack(List.of()).report().buckets()).extracting(VerificationReport.OfBucket::name)
                 .containsExactly("second");
         assertThat(a.read(BUCKET, "k")).isEqualTo(bytes(10, 2));
         assertThat(b.contents(BUCKET)).isEqualTo(copy);
@@ -172,7 +174,7 @@ class ChangeOverTest extends TwoSites {
         awaitEqual(a, b, buckets.getLast());
         Thread asking = Thread.ofVirtual().start(() -> {
             try {
-                b.pair().promote(false);
+                b.pair().promote(false, List.of());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -213,7 +215,7 @@ class ChangeOverTest extends TwoSites {
         a.put(BUCKET, "shared", text("a"));
         awaitEqual(a, b, BUCKET);
         b.cutOff();
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         byte[] body = new byte[200_000];
         new Random(1).nextBytes(body);
         b.pair().replicate(List.of("*"), List.of("*"), List.of());
@@ -280,7 +282,7 @@ class ChangeOverTest extends TwoSites {
             }
             return call.run();
         });
-        Thread asking = Thread.ofVirtual().start(() -> assertThatThrownBy(() -> b.pair().promote(false)));
+        Thread asking = Thread.ofVirtual().start(() -> assertThatThrownBy(() -> b.pair().promote(false, List.of())));
         await("a hands over", () -> !a.pair().isPrimary());
         assertThatThrownBy(() -> a.put(BUCKET, "k", text("a"))).isInstanceOf(ObjectStoreException.Unavailable.class);
         a.skip(Duration.ofMinutes(2));
@@ -303,14 +305,14 @@ class ChangeOverTest extends TwoSites {
             }
             return answer;
         });
-        b.pair().promote(false);
+        b.pair().promote(false, List.of());
         b.put(BUCKET, "only-b", text("b"));
         b.stop();
         a.skip(Duration.ofMinutes(2));
         await("a says what to do", () -> a.pair().status().orElseThrow().problem().orElse("")
                 .contains("If it is lost, make this site the primary again with"));
         assertThat(a.pair().isPrimary()).isFalse();
-        a.pair().promote(true);
+        a.pair().promote(true, List.of());
         a.put(BUCKET, "k", text("a"));
         b.fail(SiteOnDisk.Fault.NONE);
         b.open();
@@ -345,7 +347,7 @@ class ChangeOverTest extends TwoSites {
         });
         Thread asking = Thread.ofVirtual().start(() -> {
             try {
-                b.pair().promote(false);
+                b.pair().promote(false, List.of());
             } catch (IOException _) {
                 // It is cut off.
             }

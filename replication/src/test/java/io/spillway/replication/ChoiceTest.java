@@ -153,10 +153,10 @@ class ChoiceTest {
             a.choose((_, _, bucket) -> bucket.value().equals("raw"));
             awaitEqual(a, b, "raw");
 
-            b.pair().promote(false);
+            b.pair().promote(false, List.of());
             b.put("raw", "there", BODY);
             b.choose((_, _, _) -> false);
-            a.pair().promote(false);
+            a.pair().promote(false, List.of());
 
             assertThat(a.read("raw", "there")).isEqualTo(BODY);
         }

@@ -71,7 +71,7 @@ class DivergentBucketsTest extends TwoSites {
         ObjectRef held = ObjectRef.current(SOLO, KEY);
         a.store().changeLock(context(), held, new ObjectLock.Change.Hold(ObjectLock.LegalHold.ON),
                 ObjectLock.Bypass.NONE);
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         DivergentWrites left = rejoin(1);
 
         assertThat(take(new DivergenceQuery(Optional.of(SOLO), Optional.of(KEY), "", Optional.empty()))).isEmpty();
@@ -85,7 +85,7 @@ class DivergentBucketsTest extends TwoSites {
     void anEncryptedObjectIsTakenWithItsTagsAndItsBucket() throws Exception {
         a.create("solo");
         a.put("solo", SiteOnDisk.ENCRYPTED, new byte[20_000]);
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         rejoin(1);
 
         assertThat(take(new DivergenceQuery(Optional.of(SOLO), Optional.of(new ObjectKey(SiteOnDisk.ENCRYPTED)), "",
@@ -99,7 +99,7 @@ class DivergentBucketsTest extends TwoSites {
         a.create("solo");
         a.store().configure(context(), SOLO, BucketAccess.POLICY, deny(SOLO));
         a.put("solo", "secret", text("secret"));
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         b.create("solo");
         DivergentWrites left = rejoin(1);
         var secret = new DivergenceQuery(Optional.of(SOLO), Optional.of(new ObjectKey("secret")), "", Optional.empty());
@@ -117,7 +117,7 @@ class DivergentBucketsTest extends TwoSites {
     void aReplicatedBucketGetsItsDivergentPolicyBeforeItsObjects() throws Exception {
         a.store().configure(context(), SHARED, BucketAccess.POLICY, deny(SHARED));
         a.put(BUCKET, "secret", text("secret"));
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         rejoin(1);
 
         assertThat(take(named("secret"))).hasSize(1);
@@ -130,7 +130,7 @@ class DivergentBucketsTest extends TwoSites {
     void anEmptyBucketKeepsItsSettingsUntilTheyAreTaken() throws Exception {
         a.create("solo");
         a.store().configure(context(), SOLO, BucketAccess.POLICY, deny(SOLO));
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         DivergentWrites left = rejoin(0);
         await("the secondary's decision", () -> a.node().directory().findContainer(SOLO).isEmpty()
                 || b.pair().status().orElseThrow().problem().orElse("").contains("only the secondary has it"));
@@ -144,11 +144,11 @@ class DivergentBucketsTest extends TwoSites {
     void aFailbackLeavesNoDifferenceInBucketSettings() throws Exception {
         a.store().createLockingContainer(context(), SOLO, Optional.empty());
         a.put("solo", "k", text("k"));
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         b.create("solo");
         assertThat(rejoin(1).drop(ALL_LEFT, Optional.empty()).kept()).isEmpty();
 
-        VerificationReport _ = a.pair().failBack();
+        VerificationReport _ = a.pair().failBack(List.of()).report();
 
         assertThat(a.store().objectLock(context(), SOLO)).isEqualTo(b.store().objectLock(context(), SOLO));
     }
@@ -163,7 +163,7 @@ class DivergentBucketsTest extends TwoSites {
         ObjectStat written = a.store().completeUpload(context(), upload, new MultipartUploads.Completion(
                 List.of(new MultipartUploads.CompletedPart(1, part.etag(), part.checksums())),
                 MultipartUploads.ObjectClaim.NONE, WriteCondition.ALWAYS));
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         rejoin(1);
 
         assertThat(take(ALL_LEFT)).isEmpty();

@@ -45,7 +45,7 @@ class DivergentChangesTest extends TwoSites {
         retain(a, "retained", retention(Mode.COMPLIANCE, 2050));
         retain(a, "shorter", retention(Mode.GOVERNANCE, 2040));
         a.delete(BUCKET, "hidden", Optional.empty());
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         retain(b, "retained", retention(Mode.GOVERNANCE, 2045));
         retain(b, "shorter", retention(Mode.COMPLIANCE, 2045));
         b.delete(BUCKET, "deleted", Optional.of(stat(b, "deleted").version()));
@@ -82,7 +82,7 @@ class DivergentChangesTest extends TwoSites {
             a.delete(BUCKET, key, Optional.empty());
         }
         a.store().setVersioning(context(), PHOTOS, Versioning.ENABLED);
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         b.store().setTags(context(), ref("both"), AT_B);
         rejoin(4);
         assertThat(stat(a, "tagged").publicId()).as("the secondary has the primary's settings").isEmpty();
@@ -107,12 +107,12 @@ class DivergentChangesTest extends TwoSites {
         for (String key : keys) {
             hold(a, key, LegalHold.ON);
         }
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         rejoin(keys.length);
         a.stop();
         a.open();
 
-        VerificationReport _ = a.pair().failBack();
+        VerificationReport _ = a.pair().failBack(List.of()).report();
         for (String key : keys) {
             assertThat(stat(a, key).lock().hold()).contains(LegalHold.ON);
         }

@@ -43,7 +43,7 @@ class DivergentWritesTest extends TwoSites {
                 Instant.parse("2050-01-01T00:00:00Z"));
         a.store().changeLock(context(), ObjectRef.current(bucket, new ObjectKey("k")),
                 new ObjectLock.Change.Retain(Optional.of(years)), ObjectLock.Bypass.NONE);
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         b.put(BUCKET, "more", text("b"));
         b.fail(SiteOnDisk.Fault.NONE);
         await("it is left behind",
@@ -64,12 +64,12 @@ class DivergentWritesTest extends TwoSites {
         a.put(BUCKET, "common", text("both"));
         a.pairWith(b, "*");
         awaitEqual(a, b, BUCKET);
-        b.pair().promote(false);
+        b.pair().promote(false, List.of());
         await("a follows", () -> !a.pair().isPrimary());
         b.cutOff();
         b.put(BUCKET, "divergent", text("at b"));
         a.skip(Duration.ofMinutes(1));
-        a.pair().promote(true);
+        a.pair().promote(true, List.of());
 
         // Calls are encrypted, so their length tells their kinds apart. The first of each kind fails.
         Set<Integer> lengths = ConcurrentHashMap.newKeySet();
@@ -100,7 +100,7 @@ class DivergentWritesTest extends TwoSites {
         for (String key : List.of("alone", "alone-and-deleted", "deleted", "deleted-later", "rewritten", "older")) {
             a.put(BUCKET, key, text("at a"));
         }
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         b.delete(BUCKET, "deleted", Optional.empty());
         b.delete(BUCKET, "alone-and-deleted", Optional.empty());
         b.put(BUCKET, "rewritten", text("at b"));
@@ -154,10 +154,10 @@ class DivergentWritesTest extends TwoSites {
         a.put(BUCKET, "old", text("both"));
         a.pairWith(b, "*");
         awaitEqual(a, b, BUCKET);
-        b.pair().promote(false);
+        b.pair().promote(false, List.of());
         b.put(BUCKET, "second", text("b"));
         awaitEqual(b, a, BUCKET);
-        VerificationReport _ = a.pair().failBack();
+        VerificationReport _ = a.pair().failBack(List.of()).report();
 
         lose(List.of("alone", "old", "second"));
         b.put(BUCKET, "second", text("newer"));
@@ -180,7 +180,7 @@ class DivergentWritesTest extends TwoSites {
         b.put(BUCKET, "first", text("newer"));
         b.delete(BUCKET, "first", Optional.empty());
         returnOfA(1);
-        VerificationReport _ = a.pair().failBack();
+        VerificationReport _ = a.pair().failBack(List.of()).report();
 
         lose(List.of("again"));
         returnOfA(2);
@@ -201,9 +201,9 @@ class DivergentWritesTest extends TwoSites {
         awaitEqual(a, b, BUCKET);
         lose(List.of("alone"));
         returnOfA(1);
-        VerificationReport _ = a.pair().failBack();
+        VerificationReport _ = a.pair().failBack(List.of()).report();
         awaitEqual(a, b, BUCKET);
-        b.pair().promote(false);
+        b.pair().promote(false, List.of());
         await("b knows it again", () -> b.pair().leftBehind().unreportedBuckets(ALL_LEFT).isEmpty());
         assertThat(b.pair().leftBehind().list(ALL_LEFT, Optional.empty()).objects()).singleElement()
                 .satisfies(left -> assertThat(left.key().value()).isEqualTo("alone"));
@@ -215,7 +215,7 @@ class DivergentWritesTest extends TwoSites {
         for (String key : keys) {
             a.put(BUCKET, key, text("at a"));
         }
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
     }
 
     private void returnOfA(int left) throws Exception {
@@ -238,7 +238,7 @@ class DivergentWritesTest extends TwoSites {
             // Which of two is later is told by the millisecond.
             Thread.sleep(2);
         }
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         returnOfA(5);
         assertThat(b.pair().leftBehind().recover(ALL_LEFT, Optional.empty(), Optional.empty()).done()).hasSize(1);
         assertThat(b.read(BUCKET, "k")).isEqualTo(text("version 4"));
@@ -255,7 +255,7 @@ class DivergentWritesTest extends TwoSites {
         a.create("solo");
         a.put("solo", "large", bytes(50_000, 3));
         a.put("solo", "small", text("a"));
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         b.fail(SiteOnDisk.Fault.NONE);
         await("b names it", () -> b.pair().status().orElseThrow().problem().orElse("")
                 .contains("bucket solo: only the secondary has it, where 2 objects were left behind"));

@@ -153,7 +153,7 @@ class FormatLevelsOfSitesTest extends TwoSites {
         SiteOnDisk.awaitEqual(a, b, BUCKET);
         awaitDocumentsAtB(a.node().directory().documents().documents(ref(a)));
         b.cutOff();
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         ObjectHead head = putTenThousandParts(b);
         b.fail(SiteOnDisk.Fault.NONE);
         awaitObject(a, head);

@@ -13,6 +13,8 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.verdict.Result;
+import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.replication.failover.DivergentWrites;
@@ -66,8 +68,8 @@ class LostSiteTest extends TwoSites {
         a.put(BUCKET, "alone", bytes(50_000, 3));
         a.delete(BUCKET, "untouched", Optional.empty());
         count(a);
-        assertThatThrownBy(() -> b.pair().promote(false)).hasMessageContaining("--lost");
-        b.pair().promote(true);
+        assertThatThrownBy(() -> b.pair().promote(false, List.of())).hasMessageContaining("--lost");
+        b.pair().promote(true, List.of());
         b.put(BUCKET, "both", text("at b"));
         b.put(BUCKET, "more", text("b"));
 
@@ -121,7 +123,7 @@ class LostSiteTest extends TwoSites {
         a.pairWith(b, BUCKET);
         awaitEqual(a, b, BUCKET);
         b.cutOff();
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         b.create("own");
         b.put("own", "k", text("b"));
         b.put(BUCKET, "k", text("b"));
@@ -135,7 +137,7 @@ class LostSiteTest extends TwoSites {
                 .isPresent());
         b.put(BUCKET, "more", text("b"));
         awaitEqual(b, a, BUCKET);
-        a.pair().promote(false);
+        a.pair().promote(false, ACCEPT_UNREPLICATED);
         assertThat(a.read("own", "k")).isEqualTo(text("a"));
         assertThat(b.read("own", "k")).isEqualTo(text("b"));
     }
@@ -150,12 +152,12 @@ class LostSiteTest extends TwoSites {
         awaitEqual(a, b, BUCKET);
         List<String> own = a.contents("own");
         for (int i = 0; i < 2; i++) {
-            b.pair().promote(false);
+            b.pair().promote(false, ACCEPT_UNREPLICATED);
             b.pair().replicate(List.of("*"), List.of(), List.of());
             b.put(BUCKET, "k" + i, text("b"));
             awaitEqual(b, a, BUCKET);
             assertThat(a.contents("own")).isEqualTo(own);
-            a.pair().failBack();
+            a.pair().failBack(List.of());
             a.put(BUCKET, "back" + i, text("a"));
             awaitEqual(a, b, BUCKET);
             assertThat(b.node().directory().findContainer(new ContainerName("own"))).isEmpty();
@@ -172,12 +174,12 @@ class LostSiteTest extends TwoSites {
         a.put(BUCKET, "k", text("a"));
         a.pairWith(b, "*");
         awaitEqual(a, b, BUCKET);
-        assertThatThrownBy(() -> b.pair().promote(true)).hasMessageContaining("the other site answers");
+        assertThatThrownBy(() -> b.pair().promote(true, List.of())).hasMessageContaining("the other site answers");
         a.put(BUCKET, "k", text("still a"));
         awaitEqual(a, b, BUCKET);
 
         a.stop();
-        assertThat(b.pair().promote(true).role()).isEqualTo(Role.WRITES);
+        assertThat(b.pair().promote(true, List.of()).holds()).isTrue();
         b.put(BUCKET, "k", text("b"));
     }
 
@@ -198,7 +200,7 @@ class LostSiteTest extends TwoSites {
         b.fail(SiteOnDisk.Fault.NONE);
         awaitEqual(a, b, BUCKET);
 
-        b.pair().promote(false);
+        b.pair().promote(false, List.of());
         b.put(BUCKET, "k", text("last"));
         awaitEqual(b, a, BUCKET);
         assertThat(a.read(BUCKET, "k")).isEqualTo(text("last"));
@@ -218,7 +220,7 @@ class LostSiteTest extends TwoSites {
         await("all waits for it",
                 () -> a.pair().status().orElseThrow().problem().orElse("").contains("replicated in strict order"));
         b.cutOff();
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         assertThat(b.pair().status().orElseThrow().problem().orElse("")).contains(
                 "bucket photos: it was not fully replicated",
                 "run there: spillway site promote");
@@ -226,7 +228,7 @@ class LostSiteTest extends TwoSites {
         b.fail(SiteOnDisk.Fault.NONE);
         Files.write(chunk, sound);
         await("a follows", () -> a.pair().site().orElseThrow().role() == Role.FOLLOWS);
-        a.pair().promote(false);
+        a.pair().promote(false, List.of());
         a.put(BUCKET, "more", text("a"));
         awaitEqual(a, b, BUCKET);
     }
@@ -245,7 +247,7 @@ class LostSiteTest extends TwoSites {
         a.pairWith(b, "*");
         await("the bad one is named", () -> late(b).equals(List.of("bad")));
         b.cutOff();
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         b.put(BUCKET, "new", text("b"));
         b.fail(SiteOnDisk.Fault.NONE);
         await("a follows", () -> !a.pair().isPrimary() && holds(a, "new"));
@@ -268,19 +270,19 @@ class LostSiteTest extends TwoSites {
         a.restore();
         assertThatThrownBy(() -> a.put(BUCKET, "k", text("a"))).isInstanceOf(ObjectStoreException.Unavailable.class)
                 .hasMessageContaining("restored from a backup");
-        assertThatThrownBy(() -> a.pair().promote(true))
+        assertThatThrownBy(() -> a.pair().promote(true, List.of()))
                 .hasMessageContaining("run there: spillway site promote --lost")
                 .hasMessageContaining("run here: spillway site remove");
         assertThat(a.pair().isPrimary()).isFalse();
 
         b.cutOff();
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         b.fail(SiteOnDisk.Fault.NONE);
         b.put(BUCKET, "k", text("b"));
         await("a says what to do", () -> a.pair().status().orElseThrow().problem().orElse("")
                 .contains("spillway site remove"));
         assertThat(a.pair().status().orElseThrow().site().role()).isEqualTo(Role.RESTORED);
-        await("an alarm says so too", () -> a.alarms().containsKey("site b"));
+        await("an alarm says so too", () -> a.alarms().containsKey("site b, restored"));
         a.pair().unpair();
         assertThat(a.alarms()).isEmpty();
         a.put(BUCKET, "k", text("a"));
@@ -304,11 +306,11 @@ class LostSiteTest extends TwoSites {
         await("a part is there", () -> large.get() > 2);
         b.cutOff();
         assertThat(b.contents(BUCKET).size()).isBetween(10, all.size() - 10);
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         assertThatThrownBy(() -> b.put(BUCKET, "k000", text("b"))).isInstanceOf(ObjectStoreException.Unavailable.class);
         b.fail(SiteOnDisk.Fault.NONE);
         await("a follows", () -> a.pair().site().orElseThrow().role() == Role.FOLLOWS);
-        a.pair().promote(false);
+        a.pair().promote(false, List.of());
         awaitEqual(a, b, BUCKET);
         assertThat(a.contents(BUCKET)).isEqualTo(all);
     }
@@ -322,7 +324,7 @@ class LostSiteTest extends TwoSites {
         awaitEqual(a, b, BUCKET);
         a.stop();
         b.skip(Duration.ofMinutes(1));
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         b.put(BUCKET, "k", text("b"));
         b.put(BUCKET, "only-b", text("b"));
         b.stop();
@@ -330,14 +332,14 @@ class LostSiteTest extends TwoSites {
         a.skip(Duration.ofMinutes(1));
         await("a takes writes", () -> a.pair().isPrimary());
         a.put(BUCKET, "k", text("a"));
-        a.pair().promote(true);
+        a.pair().promote(true, List.of());
         b.open();
         await("a says that it cannot know", () -> a.pair().status().orElseThrow().problem().orElse("")
                 .contains("both sites are primary"));
         await("so does b", () -> b.pair().status().orElseThrow().problem().orElse("")
                 .contains("both sites are primary"));
         assertThatThrownBy(() -> b.pair().verify()).hasMessageContaining("both sites are primary");
-        a.pair().promote(true);
+        a.pair().promote(true, List.of());
         awaitEqual(a, b, BUCKET);
         assertThat(b.read(BUCKET, "k")).isEqualTo(text("a"));
         assertThat(behind(b)).containsExactly("k", "only-b");
@@ -369,7 +371,8 @@ class LostSiteTest extends TwoSites {
 
         awaitEqual(a, b, "salvaged");
         assertThat(b.read(BUCKET, "kept")).isEqualTo(text("old"));
-        assertThat(a.pair().drill().problems().orElseThrow()).singleElement().asString()
-                .startsWith("bucket photos is damaged at the primary");
+        assertThat(a.pair().drill(List.of()).assessment().result(SiteClaims.BUCKETS_ARRIVE))
+                .isInstanceOf(Result.Failed.class).asString()
+                .contains("bucket photos is damaged at the primary");
     }
 }

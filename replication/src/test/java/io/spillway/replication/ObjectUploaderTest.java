@@ -146,7 +146,7 @@ class ObjectUploaderTest extends TwoSites {
     @Test
     void aSiteThatCannotCallSendsPiecesTogetherAndRepeatsLostOnes() throws Exception {
         pair();
-        b.pair().promote(false);
+        b.pair().promote(false, List.of());
         b.fail((call, _) -> {
             byte[] answer = call.run();
             int number = number(answer);

@@ -2,6 +2,8 @@ package io.spillway.replication;
 
 import java.util.List;
 
+import io.spillway.cluster.api.verdict.Result;
+import io.spillway.cluster.api.verdict.SiteClaims;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,10 +24,16 @@ class RefusedBucketTest extends TwoSites {
         a.put(BUCKET, "k", text("a"));
         a.pairWith(b, BUCKET);
         SiteOnDisk.awaitEqual(a, b, BUCKET);
-        b.pair().promote(false);
+        b.pair().promote(false, ACCEPT_UNREPLICATED);
         b.create(TAKEN);
         b.put(TAKEN, "k", text("b"));
         select("*");
+    }
+
+    private void exclude() throws Exception {
+        select(BUCKET);
+        var _ = b.pair().verify();
+        b.pair().stopReplicating(List.of(TAKEN));
     }
 
     private void select(String buckets) throws Exception {
@@ -35,55 +43,54 @@ class RefusedBucketTest extends TwoSites {
     @Test
     void aDrillFailsAtEitherSiteUntilTheBucketIsDeselected() throws Exception {
         for (SiteOnDisk site : List.of(b, a)) {
-            var drill = site.pair().drill();
-            assertThat(drill.passed()).isFalse();
-            assertThat(drill.problems().orElseThrow()).singleElement().asString()
-                    .startsWith("the secondary does not accept bucket taken");
+            assertThat(site.pair().drill(List.of()).assessment().result(SiteClaims.BUCKETS_ARRIVE))
+                    .isInstanceOf(Result.Failed.class).asString()
+                    .contains("the secondary does not accept bucket taken");
         }
 
-        select(BUCKET);
-        assertThat(b.pair().drill().passed()).isTrue();
-        assertThat(a.pair().drill().passed()).isTrue();
+        exclude();
+        assertThat(b.pair().drill(List.of()).assessment().holds()).isTrue();
+        assertThat(a.pair().drill(List.of()).assessment().holds()).isTrue();
     }
 
     @Test
     void theSecondaryNamesItAndCannotFailBackUntilItIsDeselected() throws Exception {
-        assertThatThrownBy(() -> a.pair().failBack()).hasMessageContaining("does not accept bucket taken");
+        assertThatThrownBy(() -> a.pair().failBack(List.of())).hasMessageContaining("does not accept bucket taken");
         assertThat(a.pair().status().orElseThrow().problem().orElseThrow()).contains("does not accept bucket taken");
 
-        select(BUCKET);
-        assertThat(a.pair().failBack().equal()).isTrue();
+        exclude();
+        assertThat(a.pair().failBack(List.of()).report().equal()).isTrue();
         assertThat(b.read(TAKEN, "k")).isEqualTo(text("b"));
     }
 
     @Test
     void aRestartedSecondaryNamesItWhileThePrimaryIsDown() throws Exception {
-        assertThat(b.pair().drill().passed()).isFalse();
+        assertThat(b.pair().drill(List.of()).assessment().holds()).isFalse();
         restartSecondaryAlone();
 
-        assertThat(a.pair().drill().passed()).isFalse();
+        assertThat(a.pair().drill(List.of()).assessment().holds()).isFalse();
         assertThat(a.pair().status().orElseThrow().problem().orElseThrow()).contains("does not accept bucket taken");
     }
 
     @Test
     void aRestartDoesNotBringBackARefusalThatHasEnded() throws Exception {
-        assertThat(b.pair().drill().passed()).isFalse();
-        select(BUCKET);
-        assertThat(b.pair().drill().passed()).isTrue();
+        assertThat(b.pair().drill(List.of()).assessment().holds()).isFalse();
+        exclude();
+        assertThat(b.pair().drill(List.of()).assessment().holds()).isTrue();
         restartSecondaryAlone();
 
-        assertThat(a.pair().drill().passed()).isTrue();
+        assertThat(a.pair().drill(List.of()).assessment().holds()).isTrue();
     }
 
     @Test
     void aLostPrimaryKeepsItsBucketWhenItReturns() throws Exception {
-        assertThat(b.pair().drill().passed()).isFalse();
+        assertThat(b.pair().drill(List.of()).assessment().holds()).isFalse();
         failOverAndRejoin();
 
         assertThat(b.read(TAKEN, "k")).isEqualTo(text("b"));
         assertThat(a.pair().status().orElseThrow().alone()).containsExactly(TAKEN);
         a.pair().replicate(List.of("*"), List.of(), List.of());
-        assertThat(a.pair().drill().passed()).isFalse();
+        assertThat(a.pair().drill(List.of()).assessment().holds()).isFalse();
     }
 
     @Test
@@ -91,14 +98,14 @@ class RefusedBucketTest extends TwoSites {
         select(BUCKET);
         b.create("twin");
         b.put("twin", "k", text("b"));
-        a.pair().promote(false);
+        a.pair().promote(false, ACCEPT_UNREPLICATED);
         b.stop();
         a.create("twin");
         a.put("twin", "k", text("a"));
         a.pair().replicate(List.of(BUCKET, "twin"), List.of(), List.of());
         a.stop();
         b.open();
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         a.open();
         b.put(BUCKET, "later", text("b"));
         SiteOnDisk.awaitEqual(b, a, BUCKET);
@@ -109,7 +116,7 @@ class RefusedBucketTest extends TwoSites {
 
     private void failOverAndRejoin() throws Exception {
         restartSecondaryAlone();
-        a.pair().promote(true);
+        a.pair().promote(true, List.of());
         b.open();
         a.put(BUCKET, "later", text("a"));
         SiteOnDisk.awaitEqual(a, b, BUCKET);
@@ -125,7 +132,7 @@ class RefusedBucketTest extends TwoSites {
     void theSitesDifferUntilTheBucketIsDeselected() throws Exception {
         assertThat(b.pair().verify().equal()).isFalse();
 
-        select(BUCKET);
+        exclude();
         assertThat(b.pair().verify().equal()).isTrue();
     }
 }

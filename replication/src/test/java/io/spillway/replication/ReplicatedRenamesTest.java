@@ -77,7 +77,7 @@ class ReplicatedRenamesTest extends TwoSites {
         a.rename(BUCKET, "k0", "k1");
         a.rename(BUCKET, "k2", "at-a");
         a.rename(BUCKET, "k3", "saved");
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         b.rename(BUCKET, "k2", "at-b");
         b.put(BUCKET, "k3", text("new"));
         b.fail(SiteOnDisk.Fault.NONE);
@@ -103,12 +103,12 @@ class ReplicatedRenamesTest extends TwoSites {
         awaitEqual(a, b, BUCKET);
         b.cutOff();
         work(a, random);
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         work(b, random);
         b.fail(SiteOnDisk.Fault.NONE);
         awaitEqual(b, a, BUCKET);
         assertThat(b.pair().verify().equal()).isTrue();
-        a.pair().promote(false);
+        a.pair().promote(false, List.of());
         work(a, random);
         change(a, random, 10);
         awaitEqual(a, b, BUCKET);

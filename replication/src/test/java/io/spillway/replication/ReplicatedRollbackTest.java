@@ -55,7 +55,7 @@ class ReplicatedRollbackTest extends TwoSites {
     }
 
     private void promote(SiteOnDisk site) throws Exception {
-        site.pair().promote(false);
+        site.pair().promote(false, List.of());
         history = site.node().directory().history();
     }
 
@@ -110,7 +110,7 @@ class ReplicatedRollbackTest extends TwoSites {
         Instant between = moment();
         a.put(BUCKET, "brief", bytes(10, 2));
         sendSection(100_000);
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
 
         History promoted = b.node().directory().history();
         assertThat(promoted.state(bucket).covers(between)).isTrue();
@@ -125,7 +125,7 @@ class ReplicatedRollbackTest extends TwoSites {
         Instant between = moment();
         a.delete(BUCKET, "k0", Optional.empty());
         sendSection(1);
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
 
         assertThat(b.node().directory().history().state(bucket).covers(between)).isFalse();
     }

@@ -301,7 +301,7 @@ class RetainedCopiesTest extends TwoSites {
         await("all is well", () -> a.pair().status().orElseThrow().problem().isEmpty());
         assertThat(a.pair().status().orElseThrow().kept()).containsExactly(BUCKET);
         assertThat(a.pair().verify().equal()).isTrue();
-        b.pair().promote(false);
+        b.pair().promote(false, List.of());
         assertThat(b.pair().status().orElseThrow().kept()).containsExactly(BUCKET);
         assertThat(b.contents(BUCKET)).isEqualTo(copy);
 
@@ -388,7 +388,7 @@ class RetainedCopiesTest extends TwoSites {
         List<String> copy = b.contents(BUCKET);
         List<String> here = a.contents(BUCKET);
 
-        b.pair().promote(false);
+        b.pair().promote(false, List.of("unreplicated-buckets"));
         await("a follows", () -> a.pair().status().orElseThrow().site().role() == Role.FOLLOWS);
         b.put(OTHERS, "k2", bytes(10, 8));
         awaitEqual(b, a, OTHERS);
@@ -410,7 +410,7 @@ class RetainedCopiesTest extends TwoSites {
         assertThat(b.contents(OTHERS)).hasSize(1);
         assertThat(a.contents(OTHERS)).hasSize(5);
 
-        a.pair().failBack();
+        a.pair().failBack(List.of("unreplicated-buckets"));
         assertThat(b.contents(BUCKET)).isEqualTo(copy);
         assertThat(a.contents(BUCKET)).isEqualTo(here);
         a.put(BUCKET, "newer", bytes(10, 4));

@@ -6,6 +6,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.directory.SealedSite.Role;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -45,18 +48,18 @@ class RevertedSiteTest extends TwoSites {
                 () -> a.alarms().containsKey("site b, timeline") && b.alarms().containsKey("site a, timeline"));
         assertThat(List.of(a.alarms().get("site b, timeline"), b.alarms().get("site a, timeline")))
                 .as("an original whose clone replicated first looks the same as a reverted primary")
-                .allSatisfy(alarm -> assertThat(alarm).containsSubsequence("came from a clone", "do not fail over",
-                        "deletes", "promote --lost"));
+                .allSatisfy(alarm -> assertThat(alarm).containsSubsequence("Stop any clone", "promote --lost",
+                        "set aside"));
         assertThat(b.contents(BUCKET)).isEqualTo(replicated);
         assertThat(b.contents("empty")).isNotNull();
         assertThatThrownBy(() -> a.pair().verify()).hasMessageContaining("reverted");
-        assertThatThrownBy(() -> a.pair().promote(true)).hasMessageContaining("reverted");
-        assertThatThrownBy(() -> b.pair().promote(false)).hasMessageContaining("promote --lost");
+        assertThatThrownBy(() -> a.pair().promote(true, List.of())).hasMessageContaining("reverted");
+        assertThatThrownBy(() -> b.pair().promote(false, List.of())).hasMessageContaining("promote --lost");
 
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         assertBothHistoriesSurvive();
         assertThat(a.read(BUCKET, "unsent")).isEqualTo(bytes(50_000, 1));
-        a.pair().promote(false);
+        a.pair().promote(false, List.of());
         a.put(BUCKET, "back", text("back"));
         awaitEqual(a, b, BUCKET);
     }
@@ -68,7 +71,7 @@ class RevertedSiteTest extends TwoSites {
         a.put(BUCKET, "latest", text("latest"));
         awaitRecoveryPoint();
         b.cutOff();
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
 
         revert(a);
         a.skip(Duration.ofMinutes(1));
@@ -92,6 +95,36 @@ class RevertedSiteTest extends TwoSites {
 
         assertThat(b.contents(BUCKET)).isEqualTo(a.contents(BUCKET));
         assertThat(b.read("newer", "key")).isEqualTo(text("newer"));
+    }
+
+    @Test
+    void anOriginalWhoseCloneTookOverTheSecondaryLosesNothing() throws Exception {
+        a.put(BUCKET, "overwritten", bytes(50_000, 1));
+        a.putAll(BUCKET, 1_200, "many/%04d"::formatted, i -> text("n" + i));
+        a.create("deleted");
+        a.put("deleted", "key", text("original"));
+        a.store().setVersioning(SiteOnDisk.context(), new ContainerName("deleted"), Versioning.SUSPENDED);
+        awaitRecoveryPoint();
+        snapshot(a);
+        a.delete(BUCKET, "common", Optional.empty());
+        a.put(BUCKET, "overwritten", text("clone"));
+        a.delete("deleted", "key", Optional.of(VersionId.NULL));
+        a.store().deleteContainer(SiteOnDisk.context(), new ContainerName("deleted"));
+        awaitRecoveryPoint();
+
+        revert(a);
+        await("the secondary notices", () -> b.alarms().containsKey("site a, timeline"));
+        assertThat(b.pair().promote(true, List.of()).holds()).isTrue();
+        awaitEqual(b, a, BUCKET);
+
+        assertThat(behind(a)).containsExactly("common", "overwritten");
+        var taken = b.pair().leftBehind().recover(ALL_LEFT, Optional.empty(), Optional.empty());
+        assertThat(b.read(BUCKET, "common")).isEqualTo(text("common"));
+        assertThat(b.read("deleted", "key")).isEqualTo(text("original"));
+        assertThat(taken.kept()).singleElement().asString().contains("overwritten", "is newer");
+        assertThat(b.read(BUCKET, "overwritten")).isEqualTo(text("clone"));
+        var _ = b.pair().leftBehind().recover(named("overwritten"), Optional.empty(), Optional.empty());
+        assertThat(b.read(BUCKET, "overwritten")).isEqualTo(bytes(50_000, 1));
     }
 
     private void writeAfterRevert() throws Exception {

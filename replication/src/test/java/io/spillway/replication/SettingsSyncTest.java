@@ -64,7 +64,7 @@ class SettingsSyncTest extends TwoSites {
 
     private void failOver() throws Exception {
         b.cutOff();
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
     }
 
     private void rejoin() throws Exception {
@@ -83,7 +83,7 @@ class SettingsSyncTest extends TwoSites {
         failOver();
         addKeys(b, "NEW");
         rejoin();
-        var _ = a.pair().failBack();
+        var _ = a.pair().failBack(List.of());
         var _ = a.pair().verify();
 
         assertThat(List.of(a, b)).allSatisfy(site -> {
@@ -112,12 +112,12 @@ class SettingsSyncTest extends TwoSites {
         assertThat(b.identities().documents(PARTNER))
                 .isEqualTo(Map.of("role", "revoked", "user", "new", "both", "of b"));
         assertThat(keys(a)).containsExactly("KEPT", "UNSENT").isEqualTo(keys(b));
-        assertThat(b.pair().drill().passed()).isFalse();
+        assertThat(b.pair().drill(List.of()).assessment().holds()).isFalse();
         await("the alarm", () -> b.alarms().toString().contains("identities/partner/both"));
         b.pair().resolve("identities/partner/both", SettingsSync.Side.SECONDARY);
         assertThat(b.identities().documents(PARTNER)).containsEntry("both", "of a")
                 .isEqualTo(a.identities().documents(PARTNER));
-        assertThat(b.pair().drill().passed()).isTrue();
+        assertThat(b.pair().drill(List.of()).assessment().holds()).isTrue();
     }
 
     @Test
@@ -162,7 +162,7 @@ class SettingsSyncTest extends TwoSites {
         var _ = a.node().directory().propose(new TieringCommand.CountReads(bucket(a),
                 List.of(new TieringCommand.ReadCount(KEY, object(a).generation().version(), LATER, 2)))).applied();
 
-        b.pair().promote(false);
+        b.pair().promote(false, List.of());
 
         assertThat(object(b).lastRead()).contains(LATER);
         assertThat(object(b).readTimes()).containsExactly(LATER, LATER);
@@ -210,7 +210,7 @@ class SettingsSyncTest extends TwoSites {
     void anUpgradeAfterASwitchoverKeepsWhatBothSitesCounted() throws Exception {
         useLevel24AtB();
         pair();
-        b.pair().promote(false);
+        b.pair().promote(false, List.of());
         var former = new Counted(new ConcurrentHashMap<>(Map.of("2027-04", "a")));
         a.stop();
         b.stop();
@@ -242,7 +242,7 @@ class SettingsSyncTest extends TwoSites {
         b.fail(SiteOnDisk.Fault.NONE);
         a.open();
         await("the deletion", () -> keys(b).equals(List.of("KEPT")));
-        b.pair().promote(false);
+        b.pair().promote(false, List.of());
 
         assertThat(object(b).stays()).contains(LATER);
         assertThat(object(b).lastRead()).contains(LATER);

@@ -89,11 +89,11 @@ class SiteFaultIsolationTest extends TwoSites {
         SiteOnDisk.awaitEqual(a, b, BUCKET);
         b.cutOff();
         a.put(BUCKET, "divergent", text("divergent"));
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         b.delete(BUCKET, "k", Optional.empty());
         b.fail(SiteOnDisk.Fault.NONE);
         SiteOnDisk.await("the rejoin", () -> versions(a).isEmpty() && !behind(a).isEmpty());
-        a.pair().promote(false);
+        a.pair().promote(false, List.of());
         var upload = new UploadRef(NAME, TYPED.key(),
                 a.store().createUpload(context(), TYPED, Checksum.Kind.COMPOSITE));
 
@@ -114,7 +114,7 @@ class SiteFaultIsolationTest extends TwoSites {
         a.pairWith(b, "*");
         SiteOnDisk.await("the late object", () -> late(a).contains("k"));
         b.cutOff();
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         b.fail(SiteOnDisk.Fault.NONE);
         // Each takes a turn of replication, so the first turn's backfill has ended.
         for (String key : List.of("first", "second", "third")) {

@@ -92,7 +92,7 @@ class SiteOfNodesTest {
             putSome(a, "second-");
             SiteOnDisk.awaitEqual(a, b.other(), BUCKET);
 
-            assertThat(b.leading().pair().promote(/* lost= */ false).role()).isEqualTo(Role.WRITES);
+            assertThat(b.leading().pair().promote(/* lost= */ false, List.of()).holds()).isTrue();
             for (SiteOnDisk node : b.nodes()) {
                 put(node, "here-" + node.folder().getFileName(), TwoSites.text("x"));
             }

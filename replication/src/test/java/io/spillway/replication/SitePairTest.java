@@ -229,7 +229,8 @@ class SitePairTest extends TwoSites {
         await("the bad one is named", () -> List.of(a, b).stream().allMatch(
                 site -> lateObjects(site).stream().map(late -> late.key() + " " + late.reason()).toList().toString()
                         .startsWith("[bad it cannot be read")));
-        assertThatThrownBy(b.pair()::failBack).hasMessageContaining("not all objects are fully replicated");
+        assertThatThrownBy(() -> b.pair().failBack(List.of()))
+                .hasMessageContaining("not all objects are fully replicated");
         assertThat(a.pair().isPrimary()).isTrue();
 
         Files.write(chunk, sound);
@@ -437,7 +438,7 @@ class SitePairTest extends TwoSites {
         await("b has removed it", () -> b.node().directory().findContainer(new ContainerName("gone")).isEmpty());
         await("nothing waits", () -> a.node().directory().changeLog()
                 .containersWithChanges(ChangeSender.FOLLOWER, Optional.empty(), 10).isEmpty());
-        b.pair().promote(false);
+        b.pair().promote(false, List.of());
         b.put(BUCKET, "k", text("b"));
     }
 
@@ -470,7 +471,7 @@ class SitePairTest extends TwoSites {
             assertThat(b.contents("made-since")).isNotEmpty();
         }
         assertThat(b.pair().status().orElseThrow().heard()).as("nobody but a stranger has called").isEmpty();
-        b.pair().promote(true);
+        b.pair().promote(true, List.of());
         assertThat(b.pair().isPrimary()).isTrue();
     }
 
@@ -519,7 +520,8 @@ class SitePairTest extends TwoSites {
                 .contains("Clients write here as before", "spillway site set-endpoint URL", "spillway site remove");
         assertThat(a.pair().status().orElseThrow().alone()).containsExactly("new");
         assertThatThrownBy(() -> a.pair().verify()).hasMessageStartingWith("site b has not answered since 20");
-        assertThatThrownBy(() -> a.pair().drill()).hasMessageStartingWith("site b has not answered since 20");
+        assertThatThrownBy(() -> a.pair().drill(List.of()).report())
+                .hasMessageStartingWith("site b has not answered since 20");
 
         assertThat(problem(b)).startsWith("site a has not answered since 20").endsWith("spillway site promote --lost");
         assertThatThrownBy(() -> b.pair().verify()).hasMessageStartingWith("site a is the primary, so compare there")
@@ -620,7 +622,7 @@ class SitePairTest extends TwoSites {
         awaitEqual(a, b, BUCKET);
         List<SiteOnDisk.Recorded> recorded = Collections.synchronizedList(new ArrayList<>());
         b.record(recorded::add);
-        b.pair().promote(false);
+        b.pair().promote(false, List.of());
         b.put(BUCKET, "k", bytes(10, 1));
         awaitEqual(b, a, BUCKET);
         List<SiteOnDisk.Recorded> listened = recorded.stream().filter(call -> call.path().endsWith("listen")).limit(8)

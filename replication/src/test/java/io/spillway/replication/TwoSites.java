@@ -44,6 +44,7 @@ abstract class TwoSites {
     }
 
     static final String BUCKET = "photos";
+    static final List<String> ACCEPT_UNREPLICATED = List.of("unreplicated-buckets");
 
     @TempDir
     Path folder;

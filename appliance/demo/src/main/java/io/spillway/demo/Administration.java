@@ -129,12 +129,12 @@ final class Administration implements AutoCloseable {
 
     /** Promotes this site to primary without contacting the other site. */
     void forcePromote() throws UnreachableException, RefusedException {
-        client.execute(SiteCalls.promote(true));
+        client.execute(SiteCalls.promote(true, List.of()));
     }
 
     /** Compares both sites, and has what differs sent again. */
     ProofAnswer compareSites() throws UnreachableException, RefusedException {
-        return client.call(SiteCalls.verify());
+        return client.call(SiteCalls.verify(List.of()));
     }
 
     /** Returns the keys that this site had not replicated at the time of the failover. */

@@ -52,7 +52,7 @@ final class DivergentChangeAnswers {
             kept.add(new LeftBehindAnswer.Kept(left.bucket(), left.key(), left.version(), conflict.reason()));
         }
         return new LeftBehindAnswer.Decided(objects.objects() + changes.done(), objects.bytes(), kept,
-                formatCursor(changes.next()));
+                formatCursor(changes.next()), null);
     }
 
     private static LeftBehindAnswer.Left toAnswer(Entry entry) {

@@ -1,9 +1,11 @@
 package io.spillway.appliance.admin;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.micronaut.core.annotation.Nullable;
 import io.micronaut.http.annotation.Body;
@@ -12,6 +14,7 @@ import io.micronaut.http.annotation.Post;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.RecoveryAnswer;
 import io.spillway.admin.RecoveryAnswer.MasterKeyAnswer;
 import io.spillway.admin.RecoveryAnswer.ShredAnswer;
@@ -20,6 +23,9 @@ import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.SiteClaims;
+import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.keys.AccountKeys;
 import io.spillway.keys.RecoveryKey;
 import io.spillway.keys.RecoveryKey.RecoveryPublicKey;
@@ -110,18 +116,31 @@ public class EncryptionController {
         if (peer.isPresent() && pair.orElseThrow().follows(account)) {
             throw new TierException("nothing was destroyed: " + peer.get() + " is the primary; run this there");
         }
-        List<String> left = new ArrayList<>(keyRotation.shred(account).problems());
-        if (peer.isPresent()) {
-            try {
-                pair.orElseThrow().sendKeys();
-            } catch (IOException e) {
-                left.add(peer.get() + " may still have the key: " + e.getMessage());
-            }
-        }
+        List<String> atPeer = new ArrayList<>();
+        List<String> inTargets = keyRotation.shred(account, () -> pair.flatMap(paired -> paired.site()
+                .flatMap(site -> shredAtPeer(paired, site, account, atPeer)))).problems();
+        Assessment assessment = SiteClaims.ERASED.assess(Instant.now())
+                .require(SiteClaims.KEY_GONE_HERE, !keys.holdsKeyOf(account) || !keys.destroyedIdsOf(account).isEmpty(),
+                        "account " + name + " has got a key meanwhile; run this again")
+                .examined(SiteClaims.KEY_GONE_FROM_TARGETS, targets.list().size(), inTargets)
+                .examined(SiteClaims.KEY_GONE_FROM_PEER, peer.stream().count(), atPeer);
         // The backups of its buckets went with the key. Where none begins now, the daily one follows.
         List<String> _ = backUpEverywhere();
-        return new ShredAnswer(name, left, targets.list().stream().map(target -> target.record().name())
-                .filter(target -> !targets.encrypts(target)).toList());
+        return new ShredAnswer(name, Stream.concat(inTargets.stream(), atPeer.stream()).toList(),
+                targets.list().stream()
+                        .map(target -> target.record().name()).filter(target -> !targets.encrypts(target)).toList(),
+                AssessmentAnswer.of(assessment));
+    }
+
+    /** Returns the other site's confirmation, or adds to {@code problems} why there is none. */
+    private static Optional<KeyRotation.ClearedSite> shredAtPeer(SitePair pair, Site site, AccountName account,
+            List<String> problems) {
+        try {
+            return Optional.of(new KeyRotation.ClearedSite(site.id(), pair.sendShred(account).destroyed()));
+        } catch (IOException e) {
+            problems.add("site " + site.name() + " may still have the key: " + e.getMessage());
+            return Optional.empty();
+        }
     }
 
     /**

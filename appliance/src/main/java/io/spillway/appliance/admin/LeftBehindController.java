@@ -1,8 +1,10 @@
 package io.spillway.appliance.admin;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 import io.micronaut.core.annotation.Nullable;
@@ -16,6 +18,7 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.LeftBehindAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
@@ -24,6 +27,8 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Expiry.Position;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
 import io.spillway.replication.failover.DivergentChanges;
@@ -51,7 +56,7 @@ public class LeftBehindController {
     @Needs(Role.VIEWER)
     LeftBehindAnswer list(@Nullable @QueryValue String bucket, @Nullable @QueryValue String prefix,
             @Nullable @QueryValue String from) throws TierException {
-        DivergenceQuery wanted = toQuery(new Chosen(bucket, null, prefix, null, null, null));
+        DivergenceQuery wanted = toQuery(new Chosen(bucket, null, prefix, null, null, null, null, null));
         Optional<Cursor> cursor = DivergentChangeAnswers.parseCursor(from);
         LeftBehindAnswer objects = cursor.isPresent()
                 ? new LeftBehindAnswer(List.of(), null, List.of())
@@ -81,10 +86,10 @@ public class LeftBehindController {
     LeftBehindAnswer.Decided take(@Body Chosen chosen) throws TierException {
         Optional<ObjectKey> as = Optional.ofNullable(chosen.as()).map(text -> Parameter.read(ObjectKey::new, text));
         Work<PageResult> objects = left -> left.recover(toQuery(chosen), as, parseCursor(chosen.from()));
-        return as.isPresent()
-                ? toAnswer(withDivergentWrites(objects))
-                : resolveDivergence(chosen, objects,
-                        DivergentChanges::recover);
+        return assess(chosen,
+                as.isPresent()
+                        ? toAnswer(withDivergentWrites(objects))
+                        : resolveDivergence(chosen, objects, DivergentChanges::recover));
     }
 
     /** Permanently deletes a page of unreplicated writes. */
@@ -95,8 +100,29 @@ public class LeftBehindController {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "\"as\" applies to take only; select an object with \"key\"");
         }
-        return resolveDivergence(chosen, left -> left.drop(toQuery(chosen), parseCursor(chosen.from())),
-                DivergentChanges::drop);
+        return assess(chosen, resolveDivergence(chosen, left -> left.drop(toQuery(chosen), parseCursor(chosen.from())),
+                DivergentChanges::drop));
+    }
+
+    /** Adds the verdict to the last page. */
+    private LeftBehindAnswer.Decided assess(Chosen chosen, LeftBehindAnswer.Decided page) throws TierException {
+        if (page.next() != null) {
+            return page;
+        }
+        long skipped = page.kept().size() + Objects.requireNonNullElse(chosen.skipped(), 0L);
+        long matched = skipped + page.objects() + Objects.requireNonNullElse(chosen.resolved(), 0L);
+        List<ContainerName> unreported = chosen.key() == null
+                ? withDivergentWrites(left -> left.unreportedBuckets(toQuery(chosen)))
+                : List.of();
+        Assessment assessment = SiteClaims.DIVERGENCE_RESOLVED.assess(Instant.now())
+                .require(SiteClaims.ANY_WRITE, matched > 0,
+                        "no such object was left behind (--as skips metadata changes); see: spillway site divergent list")
+                .require(SiteClaims.NONE_SKIPPED, skipped == 0, "%,d of %,d were skipped".formatted(skipped, matched))
+                .examined(SiteClaims.ALL_REPORTED, 1, unreported.stream().map(
+                        bucket -> "the former primary has not yet reported its unreplicated writes in bucket " + bucket)
+                        .toList());
+        return new LeftBehindAnswer.Decided(page.objects(), page.bytes(), page.kept(), null,
+                AssessmentAnswer.of(assessment));
     }
 
     private interface Resolution {
@@ -108,7 +134,7 @@ public class LeftBehindController {
             throws TierException {
         Optional<Cursor> cursor = DivergentChangeAnswers.parseCursor(chosen.from());
         var objects = cursor.isPresent()
-                ? new LeftBehindAnswer.Decided(0, 0, List.of(), null)
+                ? new LeftBehindAnswer.Decided(0, 0, List.of(), null, null)
                 : toAnswer(withDivergentWrites(ofObjects));
         return objects.next() != null
                 ? objects
@@ -122,10 +148,12 @@ public class LeftBehindController {
      *
      * @param as a new key for a single object
      * @param from the cursor from the previous page
+     * @param resolved how many writes the previous pages have resolved, for the verdict
+     * @param skipped how many they have skipped
      */
     @Serdeable
     record Chosen(@Nullable String bucket, @Nullable String key, @Nullable String prefix, @Nullable String version,
-            @Nullable String as, @Nullable String from) {}
+            @Nullable String as, @Nullable String from, @Nullable Long resolved, @Nullable Long skipped) {}
 
     private static DivergenceQuery toQuery(Chosen chosen) {
         return new DivergenceQuery(
@@ -159,7 +187,7 @@ public class LeftBehindController {
                 decided.done().stream().mapToLong(DivergentVersion::bytes).sum(),
                 decided.kept().stream().map(kept -> new LeftBehindAnswer.Kept(kept.object().bucket().value(),
                         kept.object().key().value(), kept.object().version().value(), kept.reason())).toList(),
-                formatCursor(decided.next()));
+                formatCursor(decided.next()), null);
     }
 
     private interface Work<T> {

@@ -19,6 +19,7 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.BucketAnswer;
 import io.spillway.admin.SiteAnswer.DrillAnswer;
@@ -32,6 +33,9 @@ import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.Claim;
+import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
@@ -59,10 +63,15 @@ public class SiteController {
     @Get("/v1/site")
     @Needs(Role.VIEWER)
     SiteAnswer status() {
+        return statusWith(null);
+    }
+
+    private SiteAnswer statusWith(@Nullable AssessmentAnswer assessment) {
         long left = pair().flatMap(SitePair::lag).map(ReplicationLag::left).orElse(0L);
-        return pair().flatMap(SitePair::status).map(status -> toAnswer(status, left))
-                .orElse(new SiteAnswer("ALONE", null, null, 0, List.of(), null, null, List.of(), List.of(),
-                        List.of(), null, 0, List.of()));
+        return pair().flatMap(SitePair::status).map(status -> toAnswer(status, left, assessment))
+                .orElse(new SiteAnswer(SiteAnswer.Role.ALONE, null, null, 0, List.of(), null, null, List.of(),
+                        List.of(),
+                        List.of(), null, 0, List.of(), List.of(), List.of(), List.of(), assessment));
     }
 
     /** Creates an invitation with which another site adds this one as its secondary. */
@@ -186,28 +195,44 @@ public class SiteController {
     @Post("/v1/site/promotions")
     @Needs(Role.OPERATOR)
     SiteAnswer promote(@Body Promotion promotion) throws TierException {
-        withPair(pair -> pair.promote(Boolean.TRUE.equals(promotion.lost())));
-        return status();
+        List<String> accepted = parseLosses(SiteClaims.PROMOTED, promotion.accept());
+        return statusWith(
+                AssessmentAnswer.of(withPair(pair -> pair.promote(Boolean.TRUE.equals(promotion.lost()), accepted))));
+    }
+
+    private static List<String> parseLosses(Claim claim, @Nullable List<String> names) {
+        List<String> accepted = names == null ? List.of() : names;
+        if (!claim.acceptableLosses().containsAll(accepted)) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST,
+                    "the losses that can be accepted here are " + String.join(", ", claim.acceptableLosses()));
+        }
+        return accepted;
     }
 
     /** Compares both sites, repairs differences, and returns a report. */
     @Post("/v1/site/proofs")
     @Needs(Role.OPERATOR)
-    ProofAnswer verify() throws TierException {
-        return toAnswer(withPair(SitePair::verify));
+    ProofAnswer verify(@Nullable @Body Acceptance body) throws TierException {
+        List<String> accepted = parseLosses(SiteClaims.IN_SYNC, body == null ? null : body.accept());
+        VerificationReport report = withPair(SitePair::verify);
+        Assessment assessment = withPair(pair -> pair.assess(report)).accepting(accepted);
+        return toAnswer(report, assessment.holds(), assessment);
     }
 
     /** Fails back to this site once both are verified as equal, and returns the report. */
     @Post("/v1/site/fail-backs")
     @Needs(Role.OPERATOR)
-    ProofAnswer failBack() throws TierException {
-        return toAnswer(withPair(SitePair::failBack));
+    ProofAnswer failBack(@Nullable @Body Acceptance body) throws TierException {
+        List<String> accepted = parseLosses(SiteClaims.PROMOTED, body == null ? null : body.accept());
+        var promoted = withPair(pair -> pair.failBack(accepted));
+        return toAnswer(promoted.report(), promoted.report().equal(), promoted.assessment());
     }
 
-    private ProofAnswer toAnswer(VerificationReport proof) {
-        ProofAnswer report = new ProofAnswer(proof.at(), proof.site(), proof.equal(), ProofAnswer.COMPARED,
+    private ProofAnswer toAnswer(VerificationReport proof, boolean equal, Assessment assessment) {
+        ProofAnswer report = new ProofAnswer(proof.at(), proof.site(), equal, ProofAnswer.COMPARED,
                 proof.buckets().stream().map(bucket -> new ProvenAnswer(bucket.name(), bucket.position(),
-                        bucket.slots(), bucket.bytes(), bucket.mended(), bucket.late())).toList());
+                        bucket.slots(), bucket.bytes(), bucket.mended(), bucket.late())).toList(),
+                AssessmentAnswer.of(assessment));
         history.forNamespace(RequestNamespace.current()).saveReport(report);
         return report;
     }
@@ -222,18 +247,20 @@ public class SiteController {
     /** Tests whether the secondary is ready for failover, without promoting it. */
     @Post("/v1/site/drills")
     @Needs(Role.OPERATOR)
-    DrillAnswer drill() throws TierException {
-        DrillReport drill = withPair(SitePair::drill);
-        DrillAnswer report = new DrillAnswer(drill.at(), drill.passed(), drill.complete(),
+    DrillAnswer drill(@Nullable @Body Acceptance body) throws TierException {
+        List<String> accepted = parseLosses(SiteClaims.FAILOVER_READY, body == null ? null : body.accept());
+        var drilled = withPair(pair -> pair.drill(accepted));
+        DrillReport drill = drilled.report();
+        DrillAnswer report = new DrillAnswer(drill.at(), drilled.assessment().holds(), drill.complete(),
                 drill.took().toMillis(), drill.keys(),
                 drill.buckets().stream().map(bucket -> new DrilledAnswer(bucket.name(), bucket.tried(), bucket.read(),
                         bucket.bytes(), bucket.problems())).toList(),
-                drill.problems().orElse(List.of()));
+                drill.problems().orElse(List.of()), AssessmentAnswer.of(drilled.assessment()));
         history.forNamespace(RequestNamespace.current()).saveReport(report);
         return report;
     }
 
-    /** Unpairs the sites. Each keeps its data and accepts writes. */
+    /** Unpairs the sites. Each keeps its data and accepts writes. The other site's root key ends here. */
     @Delete("/v1/site")
     @Needs(Role.OPERATOR)
     void remove() throws TierException {
@@ -271,8 +298,8 @@ public class SiteController {
         }
     }
 
-    private static SiteAnswer toAnswer(PairStatus status, long left) {
-        return new SiteAnswer(status.site().role().name(), status.site().name(),
+    private static SiteAnswer toAnswer(PairStatus status, long left, @Nullable AssessmentAnswer assessment) {
+        return new SiteAnswer(SiteAnswer.Role.valueOf(status.site().role().name()), status.site().name(),
                 status.site().endpoints().isEmpty()
                         ? null
                         : status.site().endpoints().stream().map(URI::toString).collect(Collectors.joining(",")),
@@ -286,7 +313,8 @@ public class SiteController {
                                                 late.since()))
                                         .toList()))
                         .toList(),
-                status.alone(), status.kept(), status.problem().orElse(null), left, status.refused());
+                status.alone(), status.kept(), status.problem().orElse(null), left, status.refused(), status.excluded(),
+                status.losses(), status.peerRootKeys(), assessment);
     }
 
     /** @param token the token that the peer must present; generated if omitted */
@@ -335,9 +363,18 @@ public class SiteController {
     @Serdeable
     record Ended(@Nullable List<String> buckets) {}
 
-    /** @param lost whether the other site is gone and is not asked */
+    /**
+     * A request to fail over.
+     *
+     * @param lost whether the other site is gone and is not asked
+     * @param accept the names of the losses to accept
+     */
     @Serdeable
-    record Promotion(@Nullable Boolean lost) {}
+    record Promotion(@Nullable Boolean lost, @Nullable List<String> accept) {}
+
+    /** @param accept the names of the losses to accept */
+    @Serdeable
+    record Acceptance(@Nullable List<String> accept) {}
 
     private Optional<SitePair> pair() {
         return sitePairs.map(all -> all.of(RequestNamespace.current()));

@@ -1,8 +1,10 @@
 package io.spillway.appliance.admin;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Body;
@@ -14,13 +16,18 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.SiteSettingsAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.verdict.SiteClaims;
+import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
 import io.spillway.replication.settings.SettingsSync;
+import io.spillway.replication.status.SettingDifference;
 import io.spillway.replication.status.SettingsStatus;
 import io.spillway.tiering.TierException;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +46,7 @@ public class SiteSettingsController {
     @Get
     @Needs(Role.VIEWER)
     SiteSettingsAnswer differences(@Nullable @QueryValue Boolean compare) throws TierException {
-        return applyAndGetStatus(pair -> pair.settings(Boolean.TRUE.equals(compare)));
+        return toAnswer(apply(pair -> pair.settings(Boolean.TRUE.equals(compare))), null);
     }
 
     /** Gives or withdraws the consent that the credentials of targets are replicated. */
@@ -50,7 +57,10 @@ public class SiteSettingsController {
         if (share == null) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, "the field share is missing; write true or false");
         }
-        return applyAndGetStatus(pair -> pair.shareCredentials(share));
+        String credentials = SyncRecord.entryName(StateKind.TARGET_CREDENTIALS, "");
+        // Credentials that the secondary has chosen itself do not contradict the consent.
+        return assess(apply(pair -> pair.shareCredentials(share)),
+                difference -> difference.setting().startsWith(credentials) && (difference.blocking() || !share));
     }
 
     /** Gives both sites one site's version of a setting that differs. If that site lacks it, it is removed. */
@@ -63,22 +73,32 @@ public class SiteSettingsController {
             case "secondary" -> SettingsSync.Side.SECONDARY;
             default -> throw new IllegalArgumentException("keep is \"" + side + "\"; write primary or secondary");
         }, Objects.requireNonNullElse(resolution.keep(), ""));
-        return applyAndGetStatus(pair -> pair.resolve(setting, keep));
+        return assess(apply(pair -> pair.resolve(setting, keep)), difference -> difference.setting().equals(setting));
+    }
+
+    /** @param contradicts selects the differences that the change should have ended */
+    private static SiteSettingsAnswer assess(SettingsStatus status, Predicate<SettingDifference> contradicts) {
+        return toAnswer(status, AssessmentAnswer.of(SiteClaims.SETTING_CHANGED.assess(Instant.now()).examined(
+                SiteClaims.PEER_APPLIED, 1,
+                status.differences().stream().filter(contradicts).map(SettingDifference::toString).toList())));
+    }
+
+    private static SiteSettingsAnswer toAnswer(SettingsStatus status, @Nullable AssessmentAnswer assessment) {
+        return new SiteSettingsAnswer(status.sharesCredentials(), status.differences().stream()
+                .map(difference -> new SiteAnswer.DifferenceAnswer(difference.setting(), difference.reason(),
+                        difference.blocking()))
+                .toList(), status.notes(), assessment);
     }
 
     private interface SitePairAction {
         void applyTo(SitePair pair) throws IOException;
     }
 
-    private SiteSettingsAnswer applyAndGetStatus(SitePairAction work) throws TierException {
+    private SettingsStatus apply(SitePairAction work) throws TierException {
         SitePair pair = sitePairs.orElseThrow(SiteController::withoutSites).of(RequestNamespace.current());
         try {
             work.applyTo(pair);
-            SettingsStatus status = pair.settings(false);
-            return new SiteSettingsAnswer(status.sharesCredentials(), status.differences().stream()
-                    .map(difference -> new SiteAnswer.DifferenceAnswer(difference.setting(), difference.reason(),
-                            difference.blocking()))
-                    .toList(), status.notes());
+            return pair.settings(false);
         } catch (IOException | IllegalStateException e) {
             throw new TierException(String.valueOf(e.getMessage()), e);
         }

@@ -279,7 +279,7 @@ final class RentedSiteCommands {
     private static SiteAnswer requireSecondary(AdminClient appliance, String name)
             throws UnreachableException, RefusedException {
         SiteAnswer now = fetchSiteStatus(appliance);
-        if (name.equals(now.name()) && !now.role().equals("WRITES")) {
+        if (name.equals(now.name()) && now.role() != SiteAnswer.Role.WRITES) {
             throw new RefusedException("site " + name + " is the primary; fail back first with: spillway site promote");
         }
         return now;

@@ -373,14 +373,18 @@ public final class StateMetrics {
         Map<Tags, Number> late = new LinkedHashMap<>();
         Map<Tags, Number> settings = new LinkedHashMap<>();
         Map<Tags, Number> left = new LinkedHashMap<>();
+        Map<Tags, Number> ready = new LinkedHashMap<>();
         NamespaceMetrics.setReplicationGauges(this::setGauge, sources.namespaces(), sources.site());
         sources.site().apply(NamespaceName.DEFAULT).ifPresent(lag -> {
             behind.put(Tags.empty(), lag.behind().toMillis() / 1000.0);
             late.put(Tags.empty(), lag.late());
             settings.put(Tags.empty(), lag.settings());
             left.put(Tags.empty(), lag.left());
+            lag.ready().ifPresent(holds -> ready.put(Tags.empty(), holds ? 1 : 0));
         });
         setGauge("site.behind.seconds", "Replication lag of the secondary site, if there is one.", behind);
+        setGauge("site.failover.ready", "1 if the last drill on this node found the secondary ready for failover.",
+                ready);
         setGauge("site.missing.settings", "Settings that a failover would lose or undo, up to 100.", settings);
         setGauge("site.late.objects", "Objects whose data has not reached the secondary site.", late);
         setGauge("site.left.behind.objects",

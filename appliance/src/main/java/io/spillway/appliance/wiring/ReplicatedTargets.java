@@ -19,12 +19,14 @@ import io.spillway.keys.AccountKeys;
 import io.spillway.replication.site.LocalTargets;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.LostVersions;
+import io.spillway.tiering.TierException;
 import io.spillway.tiering.targets.TargetRequest;
+import io.spillway.tiering.targets.admin.KeyRotation;
 
 /** Gives site replication access to this site's targets and their encryption keys. */
 public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, AccountKeys accountKeys,
         RemoteChunks chunks,
-        TieringEngine engine) implements LocalTargets {
+        TieringEngine engine, KeyRotation rotation) implements LocalTargets {
     @Override
     public void refreshOwnership() {
         engine.scheduleTargetCheck();
@@ -77,6 +79,19 @@ public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, 
     @Override
     public Set<String> destroyedKeys() {
         return accountKeys.destroyedIds();
+    }
+
+    @Override
+    public Set<String> shred(AccountName account) throws IOException, ObjectStoreException {
+        if (!namespace.contains(account)) {
+            throw new IOException("the sites are paired for namespace " + namespace + " only");
+        }
+        try {
+            rotation.destroyHere(account);
+        } catch (TierException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        return accountKeys.destroyedIdsOf(account);
     }
 
     @Override

@@ -45,6 +45,7 @@ import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.policy.LifecyclePauseTable;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyTable;
+import io.spillway.tiering.targets.admin.KeyRotation;
 import io.spillway.tiering.targets.admin.TargetTables;
 import jakarta.inject.Singleton;
 
@@ -119,14 +120,15 @@ final class ReplicationFactory {
     @Singleton
     SitePairs sitePairs(LocalSettings settings, SealedSites sites, SealedAccessKeys keys, SealedIdentities identities,
             SealedFunctions functions,
-            TargetRecords targets, AccountKeys accountKeys, TieringEngine engine,
+            TargetRecords targets, AccountKeys accountKeys, KeyRotation rotation, TieringEngine engine,
             PolicyRegistry policies,
             AlarmBook alarms, ClusterMembership membership, BackReferences above, Configuration configuration) {
         var pairs = shutdown.add("site replication", new SitePairs(cluster.directory().namespaces(), sites,
                 namespace -> new SiteContext(cluster, cluster.reader(above.clientReads()),
                         sites.forNamespace(namespace), keys,
                         identities, functions,
-                        new ReplicatedTargets(namespace, targets, accountKeys, above.backgroundReads(), engine),
+                        new ReplicatedTargets(namespace, targets, accountKeys, above.backgroundReads(), engine,
+                                rotation),
                         settings, identity.cluster(), chosenBy(policies), alarms(namespace, alarms),
                         membership.forwarding()::forwardSiteCall,
                         clock,

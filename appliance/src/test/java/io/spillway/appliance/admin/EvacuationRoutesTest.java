@@ -242,7 +242,7 @@ class EvacuationRoutesTest {
     void anEvacuationSaysThatShreddedObjectsStay() throws Exception {
         encrypt("cold");
         moveToCold(new byte[5000]);
-        var _ = tier.routes().encryption().shred(new AccountName("default"));
+        var _ = tier.routes().encryption().shred(new AccountName("default"), Optional::empty);
 
         client.post("/v1/evacuations", Map.of("target", "cold", "to", "deep"));
 

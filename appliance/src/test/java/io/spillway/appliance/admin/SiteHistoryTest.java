@@ -32,7 +32,8 @@ class SiteHistoryTest {
         SiteHistory history = new SiteHistory(texts, folder, () -> now);
         for (int i = 0; i < 2 * 24 * 60 * 60; i++) {
             now = BEGINNING.plusSeconds(i);
-            history.recordLag(Optional.of(new ReplicationLag(Duration.ofSeconds(i == 100_000 ? 90 : 1), 0, 0, 0)));
+            history.recordLag(Optional
+                    .of(new ReplicationLag(Duration.ofSeconds(i == 100_000 ? 90 : 1), 0, 0, 0, Optional.empty())));
         }
 
         List<LagAnswer> lag = history.answer().lag();
@@ -68,7 +69,7 @@ class SiteHistoryTest {
         for (int seconds = 1; seconds <= 3; seconds++) {
             now = now.plusSeconds(60);
             (seconds < 3 ? first : second).sampleLag(
-                    Optional.of(new ReplicationLag(Duration.ofSeconds(seconds), 0, 0, 0)),
+                    Optional.of(new ReplicationLag(Duration.ofSeconds(seconds), 0, 0, 0, Optional.empty())),
                     true);
         }
         assertThat(second.answer().proofs()).containsExactly(certificate(1, 1));
@@ -86,6 +87,7 @@ class SiteHistoryTest {
     private static ProofAnswer certificate(int number, int buckets) {
         return new ProofAnswer(BEGINNING.plusSeconds(number), "lyon", true, ProofAnswer.COMPARED,
                 IntStream.range(0, buckets)
-                        .mapToObj(bucket -> new ProvenAnswer("bucket-" + bucket, 1, 2, 3, 0, 0)).toList());
+                        .mapToObj(bucket -> new ProvenAnswer("bucket-" + bucket, 1, 2, 3, 0, 0)).toList(),
+                null);
     }
 }

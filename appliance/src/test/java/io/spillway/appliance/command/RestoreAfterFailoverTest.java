@@ -81,7 +81,7 @@ class RestoreAfterFailoverTest extends DisasterScenario {
     /** Returns what the takeover says. */
     private List<String> failOver() throws Exception {
         primary.close();
-        var _ = following.promote(true);
+        var _ = following.promote(true, List.of());
         following.unpair();
         return secondary.routes().targets().takeOver("cold").details();
     }
@@ -186,7 +186,7 @@ class RestoreAfterFailoverTest extends DisasterScenario {
     void shreddingRemovesTheFormerOwnersCopyOfTheKey() throws Exception {
         failOver();
 
-        assertThat(secondary.routes().encryption().shred(AccountName.DEFAULT).problems()).isEmpty();
+        assertThat(secondary.routes().encryption().shred(AccountName.DEFAULT, Optional::empty).problems()).isEmpty();
 
         assertThat(secondary.routes().keys().destroyedIds()).isNotEmpty();
         for (String id : secondary.routes().keys().destroyedIds()) {
@@ -262,7 +262,7 @@ class RestoreAfterFailoverTest extends DisasterScenario {
     @Test
     void aFailoverCompletesAShredThatTheSecondaryMissedAndSparesLaterWrites() throws Exception {
         door.stop(0);
-        var _ = primary.routes().encryption().shred(AccountName.DEFAULT);
+        var _ = primary.routes().encryption().shred(AccountName.DEFAULT, Optional::empty);
         Set<String> destroyed = primary.routes().keys().destroyedIds();
         failOver();
         tier(secondary, "hot-2", "later", "cold");
@@ -292,7 +292,7 @@ class RestoreAfterFailoverTest extends DisasterScenario {
         tier(primary.as(lab), "notes", "k", "cold");
         failOver();
 
-        assertThatThrownBy(() -> secondary.routes().encryption().shred(lab))
+        assertThatThrownBy(() -> secondary.routes().encryption().shred(lab, Optional::empty))
                 .hasMessageContaining("former owner " + first.cluster());
     }
 }

@@ -2,6 +2,7 @@ package io.spillway.appliance.command;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.appliance.wiring.TierOnDisk;
@@ -81,7 +82,7 @@ class RestoreFromAllTargetsTest extends DisasterScenario {
     @Test
     void aKeyThatWasShreddedWhileTheNamedTargetWasAwayStaysDestroyed() throws Exception {
         Files.move(folder.resolve("cold"), folder.resolve("unmounted"));
-        assertThat(old.routes().encryption().shred(AccountName.DEFAULT).problems()).hasSize(1);
+        assertThat(old.routes().encryption().shred(AccountName.DEFAULT, Optional::empty).problems()).hasSize(1);
         Set<String> destroyed = old.routes().keys().destroyedIds();
         old.close();
         Files.move(folder.resolve("unmounted"), folder.resolve("cold"));

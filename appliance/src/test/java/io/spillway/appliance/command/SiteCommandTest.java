@@ -19,8 +19,9 @@ class SiteCommandTest {
     private static SiteAnswer site(Instant complete, int late, long left) {
         List<LateAnswer> objects = IntStream.range(0, Math.min(late, 100))
                 .mapToObj(i -> new LateAnswer("k" + i, "null", "the disk there is full", NOW)).toList();
-        return new SiteAnswer("WRITES", "cloud", null, 1, List.of("*"), NOW, complete,
-                List.of(new BucketAnswer("photos", true, 0, late, objects)), List.of(), List.of(), null, left, null);
+        return new SiteAnswer(SiteAnswer.Role.WRITES, "cloud", null, 1, List.of("*"), NOW, complete,
+                List.of(new BucketAnswer("photos", true, 0, late, objects)), List.of(), List.of(), null, left, null,
+                null, null, null, null);
     }
 
     @Test
@@ -42,8 +43,8 @@ class SiteCommandTest {
 
     @Test
     void aCopyThatStaysIsNamed() {
-        SiteAnswer site = new SiteAnswer("WRITES", "cloud", null, 1, List.of("*"), NOW, NOW, List.of(),
-                List.of("own"), List.of("archive"), null, 0, null);
+        SiteAnswer site = new SiteAnswer(SiteAnswer.Role.WRITES, "cloud", null, 1, List.of("*"), NOW, NOW, List.of(),
+                List.of("own"), List.of("archive"), null, 0, null, null, null, null, null);
         assertThat(SiteCommand.format(site, 10)).contains("only this site has: own\n",
                 "no longer replicated; cloud keeps its copy: archive\n");
     }

@@ -359,7 +359,7 @@ class PointersTest {
         assertThat(a.holds(expected)).isTrue();
         assertThat(b.holds(then)).as("what the other site had when it heard last").isTrue();
         a.close();
-        var _ = b.pair.promote(true);
+        var _ = b.pair.promote(true, List.of());
         assertThat(b.holds(then)).isTrue();
     }
 
@@ -423,7 +423,7 @@ class PointersTest {
 
         // Nobody hears of the account's buckets any more. That its key was destroyed, the other site hears all the same.
         a.pair.replicate(List.of(BUCKET), List.of(), List.of());
-        var _ = a.node.routes().encryption().shred(research);
+        var _ = a.node.routes().encryption().shred(research, Optional::empty);
         await("nobody can read it there", () -> !reads(there, "secret", "plan"));
         assertThat(keyOwners(b)).containsExactly("default");
         assertThat(b.holds(expected)).isTrue();
@@ -461,7 +461,7 @@ class PointersTest {
         ahead = ahead.plusMinutes(1);
         delete("large");
         delete("small-0");
-        var _ = b.pair.promote(true);
+        var _ = b.pair.promote(true, List.of());
         b.node.delete(BUCKET, "small-5");
         then.remove("small-5");
         a.collect(Duration.ofDays(8));
@@ -508,7 +508,7 @@ class PointersTest {
         assertThat(b.holds(expected)).isTrue();
         assertThat(b.isRemote("small-4")).isTrue();
         assertThat(a.pair.verify().equal()).isTrue();
-        assertThat(a.pair.drill().passed()).isTrue();
+        assertThat(a.pair.drill(List.of()).assessment().holds()).isTrue();
     }
 
     @Test
@@ -553,7 +553,7 @@ class PointersTest {
     @Test
     void aTargetThatIsTakenOverKeepsWhatTheOldSiteReads() throws Exception {
         archiveWithOnePointer();
-        var _ = b.pair.promote(false);
+        var _ = b.pair.promote(false, List.of());
         await("a follows", () -> a.pair.site().filter(site -> site.role() == Role.FOLLOWS).isPresent());
         var _ = b.node.routes().targets().takeOver("cold");
         b.node.delete(BUCKET, "small-0");
@@ -568,7 +568,7 @@ class PointersTest {
         });
         assertThat(a.holds(expected)).isTrue();
         assertThat(b.holds(expected)).isTrue();
-        assertThat(a.pair.failBack().equal()).isTrue();
+        assertThat(a.pair.failBack(List.of()).report().equal()).isTrue();
         assertThat(a.holds(expected)).isTrue();
     }
 
@@ -642,7 +642,7 @@ class PointersTest {
         }
         a.close();
         ahead = ahead.plusMinutes(1);
-        var _ = b.pair.promote(true);
+        var _ = b.pair.promote(true, List.of());
         assertThat(b.unreadable()).as("seed " + seed).isEmpty();
     }
 }

@@ -151,7 +151,8 @@ class TargetBudgetTest {
             assertThat(before.backup()).isPresent();
             assertThat(node.routes().backups().backupTimes("cold").last()).isEmpty();
 
-            assertThat(node.routes().encryption().shred(new AccountName("default")).problems()).isEmpty();
+            assertThat(node.routes().encryption().shred(new AccountName("default"), Optional::empty).problems())
+                    .isEmpty();
 
             clock.now = clock.now.plus(Duration.ofMinutes(1));
             assertThat(node.routes().census().latest().orElseThrow().of("cold").shredded()).isOne();

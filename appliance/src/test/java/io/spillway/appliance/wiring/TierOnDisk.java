@@ -284,7 +284,7 @@ public final class TierOnDisk implements AutoCloseable {
                 () -> Map.of(List.of("backup", "done"), 1),
                 Map.of("s3", Path.of("../connectors/s3-gateway/src/test/resources/tls/rsa.crt")), directory,
                 () -> Map.of("requests", 0L), cluster.readNotes()::uncountedReads,
-                _ -> Optional.of(new ReplicationLag(Duration.ZERO, 0, 0, 0)),
+                _ -> Optional.of(new ReplicationLag(Duration.ZERO, 0, 0, 0, Optional.of(true))),
                 () -> beans.getBean(ProtectionSurvey.class).latest().map(ProtectionSurvey.Result::rows)
                         .orElse(List.of()),
                 cluster.directory().namespaces(),
@@ -315,7 +315,8 @@ public final class TierOnDisk implements AutoCloseable {
                 SealedSites.open(cluster.directory(), master), keys, beans.getBean(SealedIdentities.class),
                 beans.getBean(SealedFunctions.class),
                 new ReplicatedTargets(NamespaceName.DEFAULT, beans.getBean(TargetRecords.class), routes().keys(),
-                        beans.getBean(BackReferences.class).backgroundReads(), routes().engine()),
+                        beans.getBean(BackReferences.class).backgroundReads(), routes().engine(),
+                        routes().encryption()),
                 LocalSettings.NONE, self, (_, _, _) -> false,
                 ReplicationFactory.alarms(NamespaceName.DEFAULT, routes().engine().alarmBook()), _ -> {
                     throw new IOException("there is no other node");

@@ -29,9 +29,11 @@ public record LeftBehindAnswer(List<Left> objects, @Nullable String next, List<S
      *
      * @param kept the skipped objects, with reasons
      * @param next the cursor of the next page; null at the end
+     * @param assessment the verdict, on the last page
      */
     @Serdeable
-    public record Decided(long objects, long bytes, List<Kept> kept, @Nullable String next) {}
+    public record Decided(long objects, long bytes, List<Kept> kept, @Nullable String next,
+            @Nullable AssessmentAnswer assessment) {}
 
     @Serdeable
     public record Kept(String bucket, String key, String version, String reason) {}

@@ -39,5 +39,6 @@ public record RecoveryAnswer(@Nullable String recoveryKey, boolean confirmed, Li
      * @param plain targets without encryption: what the account has there stays readable
      */
     @Serdeable
-    public record ShredAnswer(String account, List<String> left, List<String> plain) {}
+    public record ShredAnswer(String account, List<String> left, List<String> plain,
+            @Nullable AssessmentAnswer assessment) {}
 }

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The status of site replication.
  *
- * @param role ALONE (unpaired), WRITES (primary), HANDS_OVER, FOLLOWS (secondary) or RESTORED
  * @param name the peer site; null if there is none
  * @param endpoint the peer's URL; null if the peer connects to this site
  * @param epoch increases with each role change
@@ -22,21 +21,39 @@ import org.jspecify.annotations.Nullable;
  * @param problem why replication is stalled
  * @param left unreplicated objects of a former primary that await a decision
  * @param refused selected buckets that the secondary does not accept; null from earlier releases
+ * @param excluded the primary's buckets that an operator has excluded by name
+ * @param losses at the secondary, what a forced promotion would lack apart from the latest writes
+ * @param peerRootKeys the IDs of the peer's root keys, which work here until the sites are unpaired
+ * @param assessment the verdict, in the response to a promotion
  */
 @Serdeable
-public record SiteAnswer(String role, @Nullable String name, @Nullable String endpoint, long epoch,
+public record SiteAnswer(Role role, @Nullable String name, @Nullable String endpoint, long epoch,
         List<String> patterns, @Nullable Instant heard, @Nullable Instant complete, List<BucketAnswer> buckets,
         List<String> alone, List<String> kept, @Nullable String problem, long left,
-        @Nullable List<String> refused) {
-    /** Returns warnings about refused buckets for the secondary's operator, before and after its promotion. */
-    public List<String> refusalWarnings() {
-        if (refused == null || !role.equals("FOLLOWS")) {
-            return List.of();
-        }
-        return refused.stream()
-                .map(bucket -> "Bucket " + bucket + " of site " + name
-                        + " was refused, so its objects are missing here."
-                        + " Clients may find another bucket under that name.")
+        @Nullable List<String> refused, @Nullable List<String> excluded, @Nullable List<String> losses,
+        @Nullable List<String> peerRootKeys, @Nullable AssessmentAnswer assessment) {
+    @Serdeable
+    public enum Role {
+        /** This site is not paired. */
+        ALONE,
+        /** This site is the primary. */
+        WRITES,
+        /** A failover is in progress. */
+        HANDS_OVER,
+        /** This site is the secondary. */
+        FOLLOWS,
+        /** This site was restored from a backup, and refuses writes until an operator decides. */
+        RESTORED
+    }
+
+    /** Returns a sentence for each thing that the secondary would lack as the primary, apart from the latest writes. */
+    public List<String> promotionWarnings() {
+        return Stream.concat(
+                Stream.ofNullable(losses).flatMap(List::stream)
+                        .map(loss -> Character.toUpperCase(loss.charAt(0)) + loss.substring(1) + "."),
+                Stream.ofNullable(excluded).filter(names -> role == Role.FOLLOWS && !names.isEmpty())
+                        .map(names -> "These buckets are excluded from replication, and stay read-only at site " + name
+                                + ": " + String.join(", ", names) + "."))
                 .toList();
     }
 
@@ -60,10 +77,11 @@ public record SiteAnswer(String role, @Nullable String name, @Nullable String en
      *
      * @param equal whether the secondary lacked nothing and had no extra buckets
      * @param compared describes what was compared; null in older reports
+     * @param assessment the verdict on the sites, or after a failback on the promotion; null in older reports
      */
     @Serdeable
     public record ProofAnswer(Instant at, String site, boolean equal, @Nullable String compared,
-            List<ProvenAnswer> buckets) {
+            List<ProvenAnswer> buckets, @Nullable AssessmentAnswer assessment) {
         /** The disks are not read, which would take days. */
         public static final String COMPARED = "directory entries and their checksums; site drill reads a sample of the"
                 + " bytes";
@@ -86,12 +104,17 @@ public record SiteAnswer(String role, @Nullable String name, @Nullable String en
      * @param complete the time up to which it had everything except late objects
      * @param tookMillis how long the drill took
      * @param keys access keys that clients could have used
+     * @param problems with settings and targets
+     * @param assessment null in older reports
      */
     @Serdeable
     public record DrillAnswer(Instant at, boolean ready, Instant complete, long tookMillis, long keys,
-            List<DrilledAnswer> buckets, @Nullable List<String> problems) {
-        /** What would not work after a failover: settings and targets first, then buckets. */
+            List<DrilledAnswer> buckets, @Nullable List<String> problems, @Nullable AssessmentAnswer assessment) {
+        /** Returns what would not work after a failover. */
         public List<String> findings() {
+            if (assessment != null) {
+                return assessment.checks().stream().flatMap(check -> Stream.ofNullable(check.reason())).toList();
+            }
             return Stream
                     .concat(Stream.ofNullable(problems).flatMap(List::stream), buckets.stream().flatMap(
                             bucket -> bucket.problems().stream().map(problem -> bucket.name() + ": " + problem)))
@@ -105,10 +128,11 @@ public record SiteAnswer(String role, @Nullable String name, @Nullable String en
      * @param sharesCredentials whether those of targets are replicated
      * @param differences at most 100, blocking ones first
      * @param notes about the targets that the last promotion of this site claimed
+     * @param assessment the verdict, in the response to a change
      */
     @Serdeable
-    public record SiteSettingsAnswer(boolean sharesCredentials, List<DifferenceAnswer> differences,
-            List<String> notes) {}
+    public record SiteSettingsAnswer(boolean sharesCredentials, List<DifferenceAnswer> differences, List<String> notes,
+            @Nullable AssessmentAnswer assessment) {}
 
     /** @param blocking whether a failover would lose or undo it; otherwise the secondary has chosen its own */
     @Serdeable

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -531,15 +532,32 @@ public final class AccountKeys {
         return any;
     }
 
+    public boolean holdsKeyOf(AccountName account) {
+        return keys.values().stream().anyMatch(key -> key.account().equals(account.value()));
+    }
+
+    /** Returns the IDs of the destroyed keys whose tombstones name this account. Those of a restore name none. */
+    public synchronized Set<String> destroyedIdsOf(AccountName account) throws IOException {
+        Set<String> ids = new HashSet<>();
+        for (String id : destroyed) {
+            Path tombstone = folder.resolve(id + SecretFiles.TOMBSTONE_SUFFIX);
+            if (Files.exists(tombstone) && Files.readString(tombstone).equals(account.value())) {
+                ids.add(id);
+            }
+        }
+        return ids;
+    }
+
     /** Sets what runs on this node when a key was destroyed, by any node or the other site. */
     public void onShred(Runnable action) {
         onShred = action;
     }
 
     private void destroy(String id) throws IOException {
-        if (keys.containsKey(id)) {
+        StoredKey key = keys.get(id);
+        if (key != null) {
             // Once the tombstone is written, no restart loads the key, even after a crash.
-            PrivateFile.write(folder.resolve(id + SecretFiles.TOMBSTONE_SUFFIX), "");
+            PrivateFile.write(folder.resolve(id + SecretFiles.TOMBSTONE_SUFFIX), key.account());
             destroyed.add(id);
             keys.remove(id);
             onShred.run();

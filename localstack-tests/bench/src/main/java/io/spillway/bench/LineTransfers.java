@@ -152,7 +152,7 @@ record LineTransfers(Testbed bed, LineOptions options, Path minio, Path rclone,
                 Appliance sender = row == Row.SITE ? first : second;
                 Appliance receiver = row == Row.SITE ? second : first;
                 if (row == Row.SITE_BACK) {
-                    bed.spillway(second, "site", "promote", "--yes");
+                    bed.spillway(second, "site", "promote", "--yes", "--accept", "unreplicated-buckets");
                 }
                 objects.put(sender.load("far"));
                 S3Load copy = sender.load("far").at(receiver.endpoint());

@@ -127,7 +127,8 @@ record SecondSite(Testbed bed, long small, long large) implements Scenario {
         sites.first().kill();
         while (true) {
             try {
-                bed.spillway(sites.second(), "site", "promote", "--lost", "--yes");
+                bed.spillway(sites.second(), "site", "promote", "--lost", "--yes", "--accept",
+                        "unreplicated-buckets,late-objects,first-copy");
                 break;
             } catch (IOException e) {
                 if (System.nanoTime() - killed > TIMEOUT.toNanos()) {

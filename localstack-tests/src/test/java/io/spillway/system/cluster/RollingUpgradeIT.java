@@ -5,6 +5,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
@@ -124,7 +126,12 @@ class RollingUpgradeIT {
             atA.put("from-newer", large);
             assertThat(ask(newer.data(), "site", "verify", "--json").out()).contains("\"equal\":true");
 
-            assertThat(ask(older.data(), "site", "promote", "--yes").code()).isZero();
+            List<String> promote = new ArrayList<>(
+                    PackagedAppliance.command(Release.latest().lib(), PackagedAppliance.Cache.COMMANDS, List.of()));
+            promote.addAll(List.of("site", "promote", "--yes", "--data", older.data().toString()));
+            assertThat(new ProcessBuilder(promote).redirectErrorStream(true)
+                    .redirectOutput(folder.resolve("promote.log").toFile())
+                    .start().waitFor()).isZero();
             assertThat(atB.read("from-newer")).contains(large);
             atB.put("from-older", large);
             assertThat(ask(newer.data(), "site", "fail-back", "--yes").code()).isZero();

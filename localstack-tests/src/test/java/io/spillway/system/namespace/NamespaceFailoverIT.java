@@ -125,9 +125,14 @@ class NamespaceFailoverIT {
 
             assertPrimary(lab, a, b, "selected");
             assertThat(there.done("bucket list")).contains(BUCKET).doesNotContain("confidential");
-            assertThat(lab.cli().done("site drill")).contains("not replicated: ", "confidential");
+            for (CommandLine site : List.of(lab.cli(), there)) {
+                var drill = site.run("site drill");
+                assertThat(drill.code()).isEqualTo(4);
+                assertThat(drill.out()).contains("not ready for failover", "confidential");
+            }
+            assertThat(there.refused("site promote --yes")).contains("confidential", "--accept unreplicated-buckets");
 
-            there.done("site promote --yes");
+            assertThat(there.done("site promote --yes --accept unreplicated-buckets")).contains("confidential");
             lab.createBucket(b, "confidential");
             there.done("site replicate --buckets *");
             assertThatNoCommandHidesARefusedBucket(there, lab.cli());
@@ -141,9 +146,9 @@ class NamespaceFailoverIT {
         assertThat(primary.run("site verify").code()).isEqualTo(4);
         assertThat(primary.refused("site replicate --end confidential --yes")).contains(refusal);
         assertThat(secondary.refused("site fail-back --yes")).contains(refusal);
-        var promotion = secondary.run("site promote --yes --json");
+        var promotion = secondary.run("site promote --yes --json --accept unreplicated-buckets");
         assertThat(promotion.code()).isZero();
-        assertThat(promotion.err()).contains("confidential", "was refused");
+        assertThat(promotion.err()).contains("confidential", "does not accept");
     }
 
     @Test

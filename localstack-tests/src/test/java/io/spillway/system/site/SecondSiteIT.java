@@ -154,7 +154,9 @@ class SecondSiteIT {
             a.kill();
             try (var _ = EmbeddedAppliance.start(first)) {
                 assertThat(ask(first, "site", "replicate", "--buckets", "*").get("kept").toString()).contains(BUCKET);
-                assertThat(ask(first, "site", "verify").get("buckets")).isEmpty();
+                var verified = CommandProcess.within("site", "verify", "--data", first.data());
+                assertThat(verified.code()).isEqualTo(4);
+                assertThat(verified.out()).contains("no bucket is replicated");
             }
             try (Bucket there = bucket(b, first)) {
                 assertThat(there.read("large")).contains(large);

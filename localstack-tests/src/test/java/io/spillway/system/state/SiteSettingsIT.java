@@ -8,7 +8,9 @@ import java.time.Instant;
 import java.util.List;
 
 import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -75,6 +77,7 @@ class SiteSettingsIT extends SiteScenario {
         a.pair(b, "*");
         assertThat(a.failedDrill()).contains("fast: it would refuse writes", "flash");
         a.s3().deleteBucket(request -> request.bucket("fast"));
+        put(a.s3(), "plain", "a", "text");
 
         Site cloud = start("cloud");
         cloud.s3().createBucket(request -> request.bucket("archive"));
@@ -101,8 +104,9 @@ class SiteSettingsIT extends SiteScenario {
         assertThat(a.failedDrill()).contains("policies/legal", "holds", "bucket forgotten has no policy");
         assertThat(a.cli.done("site settings list")).contains("targets/near", "admin-keys/anna");
         assertThat(b.cli.refused("site promote")).contains("policies/legal");
+        assertThat(b.cli.refused("site promote --yes")).contains("policies/legal", "--accept settings");
 
-        b.cli.done("site promote --yes");
+        b.cli.done("site promote --yes --accept settings");
         b.sync();
         assertThat(b.cli.json("target list").findValuesAsText("owner")).containsOnly("this node");
         assertThat(List.of(a.admits(theirs), a.admits(own), b.admits(theirs), b.admits(own))).containsExactly(true,
@@ -120,6 +124,57 @@ class SiteSettingsIT extends SiteScenario {
         a.cli.done("site promote --yes");
         a.cli.done("site remove --yes");
         assertThat(a.cli.refused("policy run cleanup")).contains("paused");
+    }
+
+    @Test
+    void aShredReachesKeysThatWereNeverReplicatedAndThePeersRootKeyEndsWithThePairing() throws Exception {
+        Site a = start("a");
+        Site b = start("b");
+        AwsCredentialsProvider key = a.newKey("lab");
+        put(a.s3(), "shared", "plain", "text");
+        put(a.s3(key), "files", "plain", "text");
+        putEncrypted(a.s3(key), "at-a");
+        a.cli.done("target add cold --type directory --encryption on --path", folder.resolve("cold"));
+        a.cli.done("backup --to cold");
+        a.cli.done("site add b --buckets shared --endpoint", b.node.s3(), "--invitation",
+                b.cli.json("site invite").get("token").asText());
+        a.cli.done("site replicate --end files");
+        a.sync();
+        assertThat(b.cli.done("site promote --yes")).contains("excluded", "files");
+        put(b.s3(key), "other", "plain", "text");
+        b.s3(key).putObject(request -> request.bucket("other").key("at-b").serverSideEncryption("AES256"),
+                RequestBody.fromString("text"));
+
+        assertThat(b.cli.done("account shred lab --yes")).contains("unreadable everywhere");
+        assertThatThrownBy(() -> get(a.s3(key), "files", "at-a")).hasMessageContaining("destroyed");
+        a.cli.done("site fail-back --yes --accept unreplicated-buckets");
+        a.cli.done("account shred lab --yes");
+
+        String rootKey = b.cli.json("site status").get("peerRootKeys").get(0).asText();
+        assertThat(b.cli.done("key list")).contains(rootKey);
+        assertThat(b.cli.refused("site remove")).contains(rootKey);
+        assertThat(b.cli.done("site remove --yes")).contains(rootKey);
+        assertThat(b.cli.done("key list")).doesNotContain(rootKey);
+    }
+
+    @Test
+    void aMemberOfAPairThatIsRestoredWithoutItsMasterKeyRefusesWrites() throws Exception {
+        Site a = start("a");
+        put(a.s3(), "files", "old", "text");
+        a.cli.done("target add cold --type directory --encryption off --path", folder.resolve("cold"));
+        a.pair(start("b"), "*");
+        a.cli.done("backup --to cold");
+        a.node.close();
+        CommandProcess restore = CommandLine.of(folder.resolve("restored"))
+                .run("backup restore --yes --from cold --type directory --path", folder.resolve("cold"));
+        assertThat(restore.out() + restore.err()).contains("refuses writes");
+
+        Site restored = start("restored");
+        assertThatThrownBy(() -> put(restored.s3(), "files", "new", "text")).hasMessageContaining("restored");
+        Poll.awaitThat("the alarm", SOON,
+                () -> restored.cli.run("status --json").out().contains("run here: spillway site remove"));
+        restored.cli.done("site remove --yes");
+        put(restored.s3(), "files", "new", "text");
     }
 
     @Test
@@ -148,6 +203,7 @@ class SiteSettingsIT extends SiteScenario {
         assertThat(get(former.s3(key), "files", "after")).isEqualTo("text");
         assertThat(shred.code()).isEqualTo(4);
         assertThat(shred.out()).contains("site b");
+        assertThat(shred.out()).doesNotContain("unreadable everywhere");
 
         former.sync();
         former.cli.done("account shred lab --yes");

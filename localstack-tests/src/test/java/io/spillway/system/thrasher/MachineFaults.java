@@ -19,6 +19,9 @@ final class MachineFaults {
             new Action("revert-site", 6, on -> canSnapshot(on, on.primary), MachineFaults::revertSite),
             new Action("clone", 7, on -> canSnapshot(on, on.primary) && on.primary.nodes.size() == 1,
                     MachineFaults::runClone),
+            new Action("early-clone", 5,
+                    on -> canSnapshot(on, on.primary) && on.primary.nodes.size() == 1 && SiteActions.canPromote(on),
+                    MachineFaults::runEarlyClone),
             new Action("revert-member", 6, on -> canSnapshot(on, on.primary) && on.primary.nodes.size() >= 3,
                     MachineFaults::revertMember),
             new Action("revert-secondary", 6, on -> on.pairing.isPresent() && canSnapshot(on, on.secondary()),
@@ -121,6 +124,44 @@ final class MachineFaults {
             Claims.auditAndCheck(on);
         }
         checkSecondary(on);
+    }
+
+    /** The clone of a primary that is switched off takes over the secondary, and empties a bucket there. */
+    private static void runEarlyClone(Deployment on) throws Exception {
+        var bucket = new ModelBucket(on.any(on.tenants), on.newName("both") + "-cloned");
+        String namespace = bucket.tenant.namespace;
+        if (!on.primary.json(namespace, "site status").hasNonNull("endpoint")) {
+            on.note("the secondary opens the connections, so it would not reach a clone");
+            return;
+        }
+        bucket.create(on.primary);
+        on.model.buckets.add(bucket);
+        for (int i = 0; i < 4; i++) {
+            ClientActions.put(on, bucket, "kept/" + i);
+        }
+        on.secure();
+        on.primary.close();
+        try (Site clone = on.newSite(on.build)) {
+            Snapshots.copy(on.primary.nodes.getFirst().data, clone.newNode().data);
+            clone.start();
+            for (String key : bucket.keys()) {
+                bucket.tenant.client.change(clone, "DELETE", bucket.path(key), "");
+            }
+            on.synchronise();
+        }
+        on.primary.start();
+        Unavailable.await("the secondary's alarm", () -> on.secondary().json(namespace, "site status"),
+                status -> status.path("problem").asText().contains("reverted to a snapshot or cloned"));
+
+        on.secondary().run(namespace, "site promote --lost --yes --accept unreplicated-buckets");
+        Unavailable.await("the versions that the clone deleted",
+                () -> on.secondary().json(namespace, "site left-behind list", bucket.name).size(),
+                count -> count >= bucket.keys().size());
+        on.secondary().attempt(namespace, "site left-behind take --all", bucket.name);
+        Thrasher.require(on.model.violations(on.secondary(), bucket, _ -> false));
+        on.primary.close();
+        SiteActions.promote(on, "site promote --lost --yes");
+        SiteActions.abandonSecondary(on);
     }
 
     private static void revertMember(Deployment on) throws Exception {

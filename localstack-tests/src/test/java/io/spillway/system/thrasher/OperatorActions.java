@@ -23,7 +23,9 @@ final class OperatorActions {
             new Action("rotate-master-key", 3, on -> on.any(on.sites()).run(Site.DEFAULT, "master-key renew")),
             new Action("evacuate", 3, on -> on.plan.targets() > (on.has(Feature.MIRRORS) ? 2 : 1),
                     OperatorActions::evacuate),
-            new Action("shred", 5, on -> !on.leaverKeyStayedBehind && on.tenants.stream().anyMatch(Tenant::isLeaver),
+            new Action("shred", 5,
+                    on -> on.isUpgraded() && !on.leaverKeyStayedBehind
+                            && on.tenants.stream().anyMatch(Tenant::isLeaver),
                     OperatorActions::shred),
             new Action("import", 1, on -> on.isUpgraded() && hasJobCommand(on),
                     on -> ClientActions

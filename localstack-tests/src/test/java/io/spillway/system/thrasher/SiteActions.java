@@ -13,6 +13,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.thrasher.Plan.Feature;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 /** What happens between two sites. */
 final class SiteActions {
     static final List<Action> ALL = List.of(
@@ -28,7 +30,7 @@ final class SiteActions {
 
     private SiteActions() {}
 
-    private static boolean canPromote(Deployment on) {
+    static boolean canPromote(Deployment on) {
         return on.pairing.isPresent() && on.isUpgraded();
     }
 
@@ -73,9 +75,22 @@ final class SiteActions {
             }
         }
         for (String namespace : on.namespaces) {
-            on.primary.run(namespace, "site verify");
-            on.primary.run(namespace, "site drill");
+            JsonNode status = on.primary.json(namespace, "site status");
+            boolean leavesOut = on.model.buckets.stream().anyMatch(
+                    bucket -> bucket.tenant.namespace.equals(namespace) && bucket.home.equals(Optional.of(on.primary)));
+            for (String command : List.of("site verify", "site drill")) {
+                if (leavesOut || status.path("buckets").isEmpty()) {
+                    assertThat(on.primary.attempt(namespace, command).code()).as(command).isEqualTo(4);
+                }
+                if (!status.path("buckets").isEmpty()) {
+                    on.primary.run(namespace, command + acceptUnreplicated(on));
+                }
+            }
         }
+    }
+
+    private static String acceptUnreplicated(Deployment on) {
+        return on.has(Feature.UNREPLICATED_BUCKETS) ? " --accept unreplicated-buckets" : "";
     }
 
     private static void switchOver(Deployment on, String command) throws Exception {
@@ -84,11 +99,15 @@ final class SiteActions {
         on.secure();
     }
 
-    private static void promote(Deployment on, String command) throws Exception {
+    static void promote(Deployment on, String command) throws Exception {
         Deployment.Pairing before = on.pairing.orElseThrow();
         on.note(command + " at " + before.secondary());
         for (String namespace : on.namespaces) {
-            before.secondary().run(namespace, command);
+            // The model checks afterwards that no object is missing without an excuse.
+            boolean isLate = before.secondary().json(namespace, "site status").findValues("late").stream()
+                    .anyMatch(count -> count.asLong() > 0);
+            before.secondary().run(namespace,
+                    command + acceptUnreplicated(on) + (isLate ? " --accept late-objects" : ""));
         }
         on.pairing = Optional.of(new Deployment.Pairing(on.primary, before.link()));
         on.primary = before.secondary();
@@ -130,13 +149,17 @@ final class SiteActions {
             on.model.replicatedFacts().filter(fact -> fact.tenant.namespace.equals(namespace))
                     .forEach(fact -> fact.mayRollBackTo(point));
         }
-        promote(on, "site promote --lost --yes");
+        promote(on, "site promote --lost --yes --accept first-copy,settings");
         on.check(fact -> fact.changedSince(on.model.replicated));
         return acknowledged;
     }
 
     private static void loseSite(Deployment on) throws Exception {
         failOver(on);
+        abandonSecondary(on);
+    }
+
+    static void abandonSecondary(Deployment on) throws Exception {
         for (String namespace : on.namespaces) {
             on.primary.run(namespace, "site remove --yes");
         }

@@ -274,6 +274,18 @@ public final class DivergentChanges {
         }
     }
 
+    /** Forgets the settings that were set aside with a whole bucket, if the primary has sent the same. */
+    public void settleEqual(ContainerRef container, Section.Settings atPrimary) throws ObjectStoreException {
+        if (counts.containsKey(container)) {
+            List<Long> ids = directory.stream().divergentChanges(container, 0, PAGE_SIZE).stream()
+                    .filter(change -> change.position() == 0 && change.settings().equals(Optional.of(atPrimary)))
+                    .map(DivergentChange::id).toList();
+            if (!ids.isEmpty()) {
+                var _ = settle(new Message.ResolveChanges(container, ids, Scope.ALL));
+            }
+        }
+    }
+
     private <T> T callPeer(Message.SiteRequest request, Class<T> expected) throws IOException {
         Message.Response answer = link.send(request);
         if (!expected.isInstance(answer)) {

@@ -264,8 +264,20 @@ public final class DivergentWrites {
             if (risk.isPresent()) {
                 throw new IOException(risk.get());
             }
+            if (wanted.key().isEmpty() && isOlderThanCurrent(left)) {
+                throw new IOException("the object here is newer; take this one by its key to replace that, or with"
+                        + " --as to keep both");
+            }
             put(left, as.orElse(left.key()), as.isEmpty() && since.isLatest(left));
         }, /* taken= */ true);
+    }
+
+    /** After a revert or a clone, a divergent version may be one that was overwritten before the failover. */
+    private boolean isOlderThanCurrent(DivergentVersion left) throws IOException, ObjectStoreException {
+        Optional<ObjectVersion> current = directory.findContainer(left.container().ref()).isEmpty()
+                ? Optional.empty()
+                : directory.findCurrentVersion(left.container().ref(), left.key());
+        return current.isPresent() && current.get().modified().isAfter(emptyPiece(left).modified());
     }
 
     /** Returns the latest divergent version of the same key. The versions may span several pages. */
@@ -525,18 +537,20 @@ public final class DivergentWrites {
     }
 
     /**
-     * Sets aside what a reverted site has not replicated. Its positions since then name other changes than the peer's.
-     *
-     * @param wasWriting false if an interrupted call may have done it already, which also drops the follower
+     * Sets aside all that a reverted or cloned site has in a bucket. It cannot tell which of its versions the peer
+     * lacks, because a clone may have deleted them there. The peer then lists the bucket, which takes back each version
+     * that it has without sending its data. An interrupted call may be repeated.
      */
-    void setAsideUnacknowledged(ContainerRef container, boolean wasWriting) throws ObjectStoreException {
+    void setAsideDiverged(ContainerRef container) throws ObjectStoreException {
+        // Unsent changes of metadata are recorded first, with the position that tells whether they conflict.
         var unsent = directory.changeLog().read(Section.SITE_FOLLOWER, container, 1);
         if (unsent instanceof ChangeLog.Feed.Changes(var first) && !first.isEmpty()) {
             Standing _ = directory.stream().rollBackTo(container, first.getFirst().position() - 1);
-            count(container);
-        } else if (unsent instanceof ChangeLog.Feed.Dropped && wasWriting) {
-            setAsideAll(container);
         }
+        if (directory.stream().replicationState(container).position() > 0) {
+            Standing _ = directory.stream().rollBackTo(container, 0);
+        }
+        count(container);
     }
 
     /** Counts a bucket's divergent writes. It reads the bucket's file, so call it only after a possible change. */

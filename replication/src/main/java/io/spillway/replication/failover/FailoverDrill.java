@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -35,11 +35,7 @@ import io.spillway.replication.stream.ChangeSender;
  * files, and checks a random sample of objects against the primary's checksums.
  */
 public final class FailoverDrill {
-    /**
-     * Only a random sample of buckets is tested, because a file of ten million objects takes a minute. For the others,
-     * the drill checks the replication state.
-     */
-    private static final int MAX_TESTED_BUCKETS = 100;
+
     private static final int SAMPLES_PER_BUCKET = 10;
     private static final long MAX_BYTES_PER_OBJECT = 64L << 20;
 
@@ -75,14 +71,10 @@ public final class FailoverDrill {
 
     public DrillReport run(Instant recoveryPoint) {
         Instant begun = siteContext.clock().instant();
-        List<ContainerEntry> containers = new ArrayList<>(siteContext.accounts().stream()
-                .flatMap(account -> directory.containersOf(account).stream()).toList());
-        Collections.shuffle(containers, siteContext.random());
-        List<BucketDrill> buckets = new ArrayList<>();
-        for (ContainerEntry container : containers) {
-            buckets.add(drillBucket(container, buckets.size() < MAX_TESTED_BUCKETS));
-        }
-        buckets.sort((one, other) -> one.name().compareTo(other.name()));
+        List<ContainerEntry> containers = siteContext.accounts().stream()
+                .flatMap(account -> directory.containersOf(account).stream()).toList();
+        List<BucketDrill> buckets = containers.stream().map(this::drillBucket)
+                .sorted(Comparator.comparing(BucketDrill::name)).toList();
         List<String> problems = settings.drill();
         return new DrillReport(begun, recoveryPoint, Duration.between(begun, siteContext.clock().instant()),
                 (int) siteContext.keys().list().stream().filter(key -> siteContext.namespace().contains(key.account()))
@@ -93,7 +85,7 @@ public final class FailoverDrill {
                         .map(bucket -> bucket.name().value()).toList()));
     }
 
-    private BucketDrill drillBucket(ContainerEntry container, boolean isTried) {
+    private BucketDrill drillBucket(ContainerEntry container) {
         DirectoryStream stream = directory.stream();
         List<String> problems = new ArrayList<>();
         boolean takesWrites = false;
@@ -111,21 +103,20 @@ public final class FailoverDrill {
                 siteContext.node().arriving().refusalOfWrites(container)
                         .ifPresent(why -> problems.add("it would refuse writes: " + why));
             }
-            if (isTried) {
-                takesWrites = !stream.isReplicaRetained(container.ref(), ChangeSender.FOLLOWER);
-                if (takesWrites) {
-                    stream.rehearseFailover(container.ref());
-                }
-                for (ObjectVersion version : stream.sampleVersions(container.ref(), SAMPLES_PER_BUCKET,
-                        siteContext.random())) {
-                    bytes += verifyVersion(container.name(), version, problems);
-                    read++;
-                }
-                if (problems.isEmpty()) {
-                    siteContext.targets().findUnreadable(
-                            new Candidates.ContainerEntry(container.ref(), container.account(), container.name()))
-                            .ifPresent(problems::add);
-                }
+
+            takesWrites = !stream.isReplicaRetained(container.ref(), ChangeSender.FOLLOWER);
+            if (takesWrites) {
+                stream.rehearseFailover(container.ref());
+            }
+            for (ObjectVersion version : stream.sampleVersions(container.ref(), SAMPLES_PER_BUCKET,
+                    siteContext.random())) {
+                bytes += verifyVersion(container.name(), version, problems);
+                read++;
+            }
+            if (problems.isEmpty()) {
+                siteContext.targets().findUnreadable(
+                        new Candidates.ContainerEntry(container.ref(), container.account(), container.name()))
+                        .ifPresent(problems::add);
             }
         } catch (ObjectStoreException | IOException e) {
             problems.add(String.valueOf(e.getMessage()));

@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
+import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.Section.Standing;
@@ -73,6 +75,7 @@ public final class SiteRoles {
     /** Whether the peer may hold an offer of the next epoch, which it could accept at any time. */
     private volatile boolean offered;
     private volatile Instant switchoverStartedAt;
+    private volatile boolean peerAcceptsLate;
 
     /**
      * @param peerTimeout the time after which the peer counts as unreachable
@@ -321,7 +324,7 @@ public final class SiteRoles {
                 stream.stopWriting(container.ref());
             }
             if (replicated && timeline.hasDiverged()) {
-                leftBehind.setAsideUnacknowledged(container.ref(), writing);
+                leftBehind.setAsideDiverged(container.ref());
             }
             if (!replicated && !stream.isWriting(container.ref())
                     && (wasLastWriter(stream.replicationState(container.ref()))
@@ -337,7 +340,8 @@ public final class SiteRoles {
     }
 
     /** Stops accepting writes, in preparation for a switchover to the peer. */
-    public synchronized void beginSwitchover() {
+    public synchronized void beginSwitchover(SwitchoverRequest request) {
+        peerAcceptsLate = request.accepts(SiteClaims.NO_LATE_OBJECTS.id());
         switchoverStartedAt = siteContext.clock().instant();
         sites.update(same -> same.role() == Role.WRITES ? same.withRole(Role.HANDS_OVER, same.epoch()) : same);
     }
@@ -353,7 +357,7 @@ public final class SiteRoles {
             // After a restart, the peer may already be the primary.
             Message.SiteState _ = handle(link.send(newHeartbeat(Optional.empty())));
             if (site().role() == Role.HANDS_OVER) {
-                replicator.drainForSwitchover(site(), end);
+                replicator.drainForSwitchover(site(), end, peerAcceptsLate);
                 if (recordOffer(next)) {
                     Message.SiteState _ = handle(link.send(new Message.OfferPrimaryRole(next)));
                 }
@@ -402,31 +406,26 @@ public final class SiteRoles {
         throw new IOException("this site remains the primary: " + reason.getMessage(), reason);
     }
 
-    /**
-     * Promotes this site to primary, and returns once it accepts writes.
-     *
-     * @param lost whether the peer is gone, so that its consent is not needed
-     */
-    public Site promote(boolean lost) throws IOException {
+    /** Promotes this site without the peer's consent, and returns once it accepts writes. */
+    public void promoteByForce() throws IOException {
         requireNotRestored();
         timeline.requireUndiverged();
-        if (lost) {
-            try {
-                forcePromotion(isPeerAlive());
-            } catch (ObjectStoreException e) {
-                throw new IOException(e.getMessage(), e);
-            }
-        } else {
-            requireSecondary();
+        try {
+            forcePromotion(isPeerAlive());
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
         }
-        return awaitPromotion(SwitchoverMode.NOW);
+        awaitPromotion(SwitchoverMode.NOW, List.of());
     }
 
-    /** Promotes this site once verification finds no difference between the sites. */
-    public VerificationReport failBack() throws IOException {
-        requireNotRestored();
+    /** Asks the primary to step down, and returns once this site accepts writes. */
+    public void switchOver(SwitchoverMode terms, List<String> accepted) throws IOException {
         requireSecondary();
-        Site _ = awaitPromotion(SwitchoverMode.AFTER_COMPARISON);
+        awaitPromotion(terms, accepted);
+    }
+
+    /** Returns the report of the verification that preceded the last switchover. */
+    public VerificationReport switchoverReport() throws IOException {
         return switchoverResult.flatMap(SwitchoverVerdict::proof)
                 .orElseThrow(() -> new IOException("this site is the primary, but the sites were not compared first"));
     }
@@ -438,7 +437,10 @@ public final class SiteRoles {
         }
     }
 
-    private void requireSecondary() throws IOException {
+    /** Fails unless this site may ask for a switchover. */
+    public void requireSecondary() throws IOException {
+        requireNotRestored();
+        timeline.requireUndiverged();
         if (site().role() == Role.WRITES) {
             throw new IOException("this site is already the primary");
         }
@@ -447,8 +449,8 @@ public final class SiteRoles {
         }
     }
 
-    private Site awaitPromotion(SwitchoverMode terms) throws IOException {
-        requestSwitchover(terms);
+    private void awaitPromotion(SwitchoverMode terms, List<String> accepted) throws IOException {
+        requestSwitchover(terms, accepted);
         Optional<Site> writing = pollPromotion();
         while (writing.isEmpty()) {
             if (closed || !Waits.sleep(Intervals.POLL)) {
@@ -457,14 +459,13 @@ public final class SiteRoles {
             writing = pollPromotion();
         }
         claims.await(writing.get());
-        return writing.get();
     }
 
-    private synchronized void requestSwitchover(SwitchoverMode terms) throws IOException {
+    private synchronized void requestSwitchover(SwitchoverMode terms, List<String> accepted) throws IOException {
         switchoverResult = Optional.empty();
         switchoverRequest = site().role() == Role.WRITES
                 ? Optional.empty()
-                : Optional.of(new SwitchoverRequest(siteContext.random().nextLong(), terms));
+                : Optional.of(new SwitchoverRequest(siteContext.random().nextLong(), terms, Optional.of(accepted)));
         requestedAt = siteContext.clock().instant();
     }
 
@@ -495,7 +496,8 @@ public final class SiteRoles {
             sites.update(same -> same.withRole(Role.WRITES, next));
             roleConfirmed = true;
         } else if (otherTalks && !peerIsSecondary && !timeline.hasPeerDiverged()) {
-            throw new IOException("the other site answers; without --lost, a planned failover loses no data");
+            throw new IOException(
+                    "the other site answers; without --lost, a planned failover waits for its latest writes");
         } else {
             siteContext.targets().supersedeKeys();
             becomePrimary(next);

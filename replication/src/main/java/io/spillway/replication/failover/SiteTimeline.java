@@ -27,17 +27,16 @@ import org.slf4j.LoggerFactory;
  */
 public final class SiteTimeline {
     /** Neither site can tell a reverted primary from an original whose clone has replicated first. */
-    private static final String CLONE_WARNING = "If those changes came from a clone of the primary, do not fail over,"
-            + " because the original would adopt them, including deletes. Stop the clone instead, and run at the"
-            + " original: spillway site remove.";
+    private static final String FAILOVER_RESULT = "whatever that would delete or overwrite is set aside; see spillway"
+            + " site divergent list";
+
     static final String PEER_DIVERGED_MESSAGE = "the primary was reverted to a snapshot or cloned, and lacks changes"
-            + " that this site has, so replication has stopped. " + CLONE_WARNING
-            + " Otherwise, to continue with this site's data, run here: spillway site promote --lost";
+            + " that this site has, so replication has stopped. Stop any clone. To continue with this site's data,"
+            + " run here: spillway site promote --lost. At the other site, " + FAILOVER_RESULT;
     private static final String SELF_DIVERGED_MESSAGE = "the other site has changes from this one that this one does"
-            + " not remember, so this site was reverted to a snapshot or cloned, and replication has stopped. "
-            + CLONE_WARNING + " Otherwise, to catch up, run at the other site: spillway site promote --lost; later"
-            + " writes here are then kept as divergent writes. To continue alone with this site's data, run here:"
-            + " spillway site remove";
+            + " not remember, so this site was reverted to a snapshot or cloned, and replication has stopped. Stop"
+            + " any clone. To continue alone with this site's data, run here: spillway site remove. To continue with"
+            + " the other site's, run there: spillway site promote --lost. Here, " + FAILOVER_RESULT;
     /** One refused heartbeat may have been delayed, or may come from a clone beside the sound primary. */
     private static final int REFUSALS_BEFORE_ALARM = 4;
     private static final String ROW = "timeline";

@@ -3,12 +3,10 @@ package io.spillway.replication.failover;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 
 import io.spillway.replication.protocol.Message.SwitchoverMode;
 import io.spillway.replication.protocol.Message.SwitchoverRequest;
 import io.spillway.replication.protocol.Message.SwitchoverVerdict;
-import io.spillway.replication.status.MissingBuckets;
 import io.spillway.replication.status.VerificationReport;
 
 /** Verifies both sites before a planned switchover, on request. Clients keep writing meanwhile. */
@@ -17,7 +15,7 @@ public final class SwitchoverCheck {
     private static final int MAX_PASSES = 3;
 
     private final Verifier verifier;
-    private final Supplier<MissingBuckets> missing;
+
     private final Executor threads;
     private volatile Optional<SwitchoverVerdict> finding = Optional.empty();
 
@@ -25,9 +23,9 @@ public final class SwitchoverCheck {
         VerificationReport run() throws IOException;
     }
 
-    public SwitchoverCheck(Verifier verifier, Supplier<MissingBuckets> missing, Executor threads) {
+    public SwitchoverCheck(Verifier verifier, Executor threads) {
         this.verifier = verifier;
-        this.missing = missing;
+
         this.threads = threads;
     }
 
@@ -61,16 +59,18 @@ public final class SwitchoverCheck {
         return reported.filter(known -> known.wish() == number).flatMap(SwitchoverVerdict::proof).isPresent();
     }
 
+    /** Refuses a request with the next heartbeat. */
+    public void refuse(SwitchoverRequest request, String reason) {
+        finding = Optional.of(SwitchoverVerdict.refusal(request.number(), reason));
+    }
+
     private SwitchoverVerdict compare(long number) {
         try {
             VerificationReport report = verifier.run();
             for (int i = 1; i < MAX_PASSES && report.passed() && report.mended() > 0; i++) {
                 report = verifier.run();
             }
-            Optional<String> problem = missing.get().problems().findFirst();
-            if (problem.isPresent()) {
-                return SwitchoverVerdict.refusal(number, problem.get());
-            }
+
             if (!report.passed()) {
                 return SwitchoverVerdict.refusal(number,
                         "not all objects are fully replicated; spillway site status names them");

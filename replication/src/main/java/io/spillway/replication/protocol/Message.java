@@ -13,6 +13,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.spillway.cluster.account.SealedAccessKeys.SharedKey;
 import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -30,6 +31,7 @@ import io.spillway.cluster.directory.Section.LateSlot;
 import io.spillway.cluster.directory.Section.Standing;
 import io.spillway.cluster.store.ArrivingChunks.Piece;
 import io.spillway.line.Lane;
+import io.spillway.replication.status.Coverage;
 import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.VerificationReport;
 
@@ -57,6 +59,7 @@ import io.spillway.replication.status.VerificationReport;
         @JsonSubTypes.Type(value = Message.Unreadable.class, name = "unreadable"),
         @JsonSubTypes.Type(value = Message.RemoteLocations.class, name = "places"),
         @JsonSubTypes.Type(value = Message.TargetKeys.class, name = "target-keys"),
+        @JsonSubTypes.Type(value = Message.KeyReport.class, name = "key-report"),
         @JsonSubTypes.Type(value = Message.Ack.class, name = "here"),
         @JsonSubTypes.Type(value = Message.FetchLateVersion.class, name = "lend"),
         @JsonSubTypes.Type(value = Message.LateVersion.class, name = "lent"),
@@ -113,8 +116,13 @@ public sealed interface Message {
      * The secondary's request to become primary.
      *
      * @param number distinguishes it from earlier requests
+     * @param accepted the names of the losses that the operator accepts; absent from releases that have none
      */
-    record SwitchoverRequest(long number, SwitchoverMode terms) {}
+    record SwitchoverRequest(long number, SwitchoverMode terms, Optional<List<String>> accepted) {
+        public boolean accepts(String loss) {
+            return accepted.orElse(List.of()).contains(loss);
+        }
+    }
 
     /** Whether a switchover happens at once or after verification. */
     enum SwitchoverMode {
@@ -147,12 +155,15 @@ public sealed interface Message {
      * @param targetKeys the encryption keys of targets, if both sites read any
      * @param identities IAM documents by account and ID; absent below format level 24
      * @param bucketsOnly present if keys, limits and identities are sent as {@link Settings}, and are empty here
+     * @param coverage the buckets that are not sent; absent from releases below format level 27
+     * @param rootKey the ID of the sender's root key
      */
     record Accounts(AccountsVersion as, List<SharedKey> keys, Map<String, Map<Limit, Long>> limits,
             List<ContainerEntry> containers,
             List<ContainerRef> others, List<String> patterns, List<String> strict,
             Optional<String> targetKeys, Optional<Map<String, Map<String, String>>> identities,
-            Optional<Boolean> bucketsOnly) implements SiteRequest {
+            Optional<Boolean> bucketsOnly, Optional<Coverage> coverage,
+            Optional<String> rootKey) implements SiteRequest {
         @Override
         public String toString() {
             return "the accounts as of " + as;
@@ -176,9 +187,14 @@ public sealed interface Message {
      * @param problems the failures, by container name
      * @param kept the names of containers that the primary has deleted and the secondary retains
      * @param copies containers that are no longer replicated and that the secondary retains
+     * @param rootKey the ID of the secondary's root key
      */
     record AccountsApplied(Map<String, String> problems, List<String> kept,
-            List<ContainerRef> copies) implements Response {}
+            List<ContainerRef> copies, Optional<String> rootKey) implements Response {
+        public AccountsApplied withRootKey(Optional<String> id) {
+            return new AccountsApplied(problems, kept, copies, id);
+        }
+    }
 
     /**
     * The rows of functions, from format level 24.
@@ -271,8 +287,10 @@ public sealed interface Message {
     /**
      * The encryption keys of targets, for a secondary that cannot read them. A key may be newer than the last
      * {@link Accounts}.
+     *
+     * @param shredded an account whose keys are all to be destroyed. The response is a {@link KeyReport}; releases below format level 27 send {@link Ack}
      */
-    record TargetKeys(String keys) implements SiteRequest {
+    record TargetKeys(String keys, Optional<AccountName> shredded) implements SiteRequest {
         @Override
         public String toString() {
             return "the keys of targets";
@@ -387,6 +405,13 @@ public sealed interface Message {
      * @param read the bytes of the next version that are verified so far
      */
     record SiteReplicaVerdicts(List<Copy> copies, long read) implements Response {}
+
+    /**
+     * Confirms that the secondary has no encryption key of an account left.
+     *
+     * @param destroyed the IDs of those that it has destroyed
+     */
+    record KeyReport(Set<String> destroyed) implements Response {}
 
     record Failed(String reason) implements Response {}
 }

@@ -8,13 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.site.SiteContext;
-import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.SettingDifference;
 
 /**
@@ -85,17 +83,6 @@ public final class SettingsSync {
                         + (blocking.size() == 1
                                 ? ""
                                 : "; and " + (blocking.size() - 1) + " more, see: spillway site settings list"));
-    }
-
-    /** Adds to a drill what only a comparison of the sites shows. */
-    public DrillReport addDifferencesTo(DrillReport drill) {
-        return drill.withProblems(differences().stream().filter(SettingDifference::blocking)
-                .map(SettingDifference::toString))
-                .withProblems(drill.ungoverned().orElse(List.of()).stream()
-                        .flatMap(name -> site.directory().findContainer(new ContainerName(name)).stream())
-                        .filter(bucket -> site.selector().isGoverned(bucket.account(), bucket.name()))
-                        .map(bucket -> "bucket " + bucket.name()
-                                + " has no policy at the secondary; see: spillway site settings list"));
     }
 
     /** Sends what has changed, or the next part of a large function. */

@@ -63,6 +63,11 @@ public interface LocalTargets {
         return Set.of();
     }
 
+    /** Destroys all keys of an account, those that the primary never had too, and returns the IDs of its destroyed keys. */
+    default Set<String> shred(AccountName account) throws IOException, ObjectStoreException {
+        return Set.of();
+    }
+
     /** Destroys the superseded keys among the former primary's {@link #destroyedKeys}. */
     default void completeShreds(Set<String> ids) throws IOException {}
 

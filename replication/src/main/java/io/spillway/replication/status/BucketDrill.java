@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The drill's result for one bucket.
  *
- * @param tried whether a snapshot was tested with a write; only a sample of the writable buckets is
+ * @param tried whether a snapshot was tested with a write; a retained replica is not
  * @param read the number of objects read
  * @param problems what would be wrong after a failover
  */

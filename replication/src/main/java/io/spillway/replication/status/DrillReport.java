@@ -12,14 +12,11 @@ import java.util.stream.Stream;
  * @param complete its recovery point, which excludes late objects
  * @param took how long the drill took
  * @param keys the number of access keys that clients could use
- * @param problems with settings, targets and missing buckets; a site below format level 25 sends none
+ * @param problems with settings and targets; a site below format level 25 sends none
  * @param ungoverned replicated buckets without a policy there
  */
 public record DrillReport(Instant at, Instant complete, Duration took, long keys, List<BucketDrill> buckets,
         Optional<List<String>> problems, Optional<List<String>> ungoverned) {
-    public boolean passed() {
-        return problems.orElse(List.of()).isEmpty() && buckets.stream().allMatch(bucket -> bucket.problems().isEmpty());
-    }
 
     public DrillReport withProblems(Stream<String> more) {
         return new DrillReport(at, complete, took, keys, buckets,

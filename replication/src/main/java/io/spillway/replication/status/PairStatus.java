@@ -16,6 +16,10 @@ import io.spillway.cluster.registry.SealedSites.Site;
  * @param kept buckets that are no longer replicated, or deleted here, and whose site replica is retained
  * @param problem why replication is stalled
  * @param refused selected buckets that the secondary does not accept
+ * @param excluded the primary's buckets that an operator has excluded by name
+ * @param losses at the secondary, what a forced promotion would lack apart from the latest writes
+ * @param peerRootKeys the IDs of the peer's root keys that work at this site
  */
 public record PairStatus(Site site, Optional<Instant> heard, Instant complete, Map<String, BucketProgress> buckets,
-        List<String> alone, List<String> kept, Optional<String> problem, List<String> refused) {}
+        List<String> alone, List<String> kept, Optional<String> problem, List<String> refused, List<String> excluded,
+        List<String> losses, List<String> peerRootKeys) {}

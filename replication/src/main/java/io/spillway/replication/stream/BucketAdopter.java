@@ -34,17 +34,17 @@ final class BucketAdopter {
     private final SiteDirectory directory;
     private final DirectoryStream stream;
     private final ArrivingChunks chunks;
-    private final RefusedBuckets refused;
+    private final AnnouncedCoverage coverage;
     /** Caches whether the primary replicates each container, once that is recorded in the container's file. */
     private final Map<ContainerRef, Boolean> replicated = new ConcurrentHashMap<>();
 
     BucketAdopter(NamespaceName namespace, SiteDirectory directory, DirectoryStream stream, ArrivingChunks chunks,
-            RefusedBuckets refused) {
+            AnnouncedCoverage coverage) {
         this.namespace = namespace;
         this.directory = directory;
         this.stream = stream;
         this.chunks = chunks;
-        this.refused = refused;
+        this.coverage = coverage;
     }
 
     /** Applies the announced buckets and account limits, and reports the buckets that cannot be replicated. */
@@ -81,10 +81,11 @@ final class BucketAdopter {
             Optional<String> _ = updateRetention(other, /* isSent= */ false);
         }
         accounts.limits().forEach((account, limits) -> applyLimits(new AccountName(account), limits));
-        refused.replace(accounts.containers().stream().map(container -> container.name().value())
+        coverage.replace(accounts, accounts.containers().stream().map(container -> container.name().value())
                 .filter(problems::containsKey).sorted().toList());
         return new Message.AccountsApplied(problems, kept, accounts.others().stream()
-                .filter(other -> Boolean.FALSE.equals(replicated.get(other)) && hasContents(other)).toList());
+                .filter(other -> Boolean.FALSE.equals(replicated.get(other)) && hasContents(other)).toList(),
+                Optional.empty());
     }
 
     List<AccountName> accounts() {

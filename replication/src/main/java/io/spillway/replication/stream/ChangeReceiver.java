@@ -39,7 +39,6 @@ import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.cluster.store.ArrivingChunks;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.site.LocalTargets;
-import io.spillway.replication.status.MissingBuckets;
 
 /** Applies the primary's account and container changes at the secondary. */
 public final class ChangeReceiver {
@@ -53,7 +52,7 @@ public final class ChangeReceiver {
     private final PointerVerifier pointerVerifier;
     private final LocalTargets localTargets;
     private final NamespaceName namespace;
-    private final RefusedBuckets refused;
+    private final AnnouncedCoverage coverage;
     private final BucketAdopter buckets;
 
     public ChangeReceiver(NamespaceName namespace, ClusterNode node, SealedAccessKeys keys,
@@ -67,8 +66,8 @@ public final class ChangeReceiver {
         this.pointerVerifier = pointerVerifier;
         this.localTargets = localTargets;
         this.namespace = namespace;
-        this.refused = new RefusedBuckets(directory, namespace);
-        this.buckets = new BucketAdopter(namespace, directory, stream, chunks, refused);
+        this.coverage = new AnnouncedCoverage(directory, namespace);
+        this.buckets = new BucketAdopter(namespace, directory, stream, chunks, coverage);
     }
 
     private interface RequestHandler {
@@ -344,14 +343,14 @@ public final class ChangeReceiver {
                 || (namespace.contains(account) && directory.containersOf(account).isEmpty());
     }
 
-    public Message.Response receive(Message.Accounts accounts) throws ObjectStoreException {
+    public Message.AccountsApplied receive(Message.Accounts accounts) throws ObjectStoreException {
         if (accounts.bucketsOnly().isEmpty()) {
             keys.replaceKeys(accounts.keys(), followingAccounts(accounts.containers()));
         }
         return buckets.adopt(accounts);
     }
 
-    public MissingBuckets missingBuckets() {
-        return new MissingBuckets(refused.names(), List.of());
+    public AnnouncedCoverage coverage() {
+        return coverage;
     }
 }

@@ -15,6 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.change.ChangeLog.Feed;
 import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -157,7 +159,7 @@ public final class ChangeSender {
         Progress now = before == null ? fetchProgress(container) : before;
         boolean points = pointsToTargets();
         if (shared.commonFingerprints().isPresent() && stream().mayReferenceTargets(container, FOLLOWER) != points
-                || before == null && points) {
+                || before == null && (points || isUnacknowledged(container, now.there()))) {
             // The peer may have divergent writes, so acknowledge only the common position.
             acknowledge(container, now.there(),
                     Section.lastCommonPosition(now.there().epochs(), stream().replicationState(container).epochs()));
@@ -206,8 +208,9 @@ public final class ChangeSender {
                     unsendable.clear();
                     tries.clear();
                     section.stretch().ifPresent(told -> listingEnds.put(container, told.last()));
-                    acknowledge(container, there, there.position());
+                    // A switchover must see the late objects before it sees an empty backlog.
                     recordProgress(container, now);
+                    acknowledge(container, there, there.position());
                     canYield = true;
                 }
                 case Message.MissingVersions(List<Message.MissingVersion> versions, Optional<Integer> streams) -> {
@@ -296,12 +299,25 @@ public final class ChangeSender {
      */
     private void acknowledge(ContainerRef container, Standing there, long common) throws ObjectStoreException {
         Optional<Map<String, String>> both = shared.commonFingerprints();
-        if (both.isEmpty()) {
-            directory.changeLog().acknowledge(FOLLOWER, container, there.position());
-            return;
+        long position = Math.min(common, there.position());
+        try {
+            if (both.isEmpty()) {
+                directory.changeLog().acknowledge(FOLLOWER, container, position);
+            } else {
+                stream().acknowledge(container, FOLLOWER, position, !both.get().isEmpty(), there.whole()
+                        && there.late() == 0 && common >= there.position() && knowsPointers(container, there));
+            }
+        } catch (ObjectStoreException e) {
+            // The next send then asks the peer for its position, and repeats the acknowledgement.
+            progress.remove(container);
+            throw e;
         }
-        stream().acknowledge(container, FOLLOWER, Math.min(common, there.position()), !both.get().isEmpty(),
-                there.whole() && there.late() == 0 && common >= there.position() && knowsPointers(container, there));
+    }
+
+    /** Returns whether the change log still keeps a change that the peer has applied. */
+    private boolean isUnacknowledged(ContainerRef container, Standing there) throws ObjectStoreException {
+        return directory.changeLog().read(FOLLOWER, container, 1) instanceof Feed.Changes<Change>(var next)
+                && !next.isEmpty() && next.getFirst().position() <= there.position();
     }
 
     /**

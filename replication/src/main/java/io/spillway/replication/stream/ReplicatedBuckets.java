@@ -29,6 +29,9 @@ public final class ReplicatedBuckets {
      */
     private static final String REFUSED_MARK = "refused";
 
+    /** Marks excluded buckets that were never replicated, so that the peer has no copy and needs no keys. */
+    static final String NO_COPY_MARK = "no copy";
+
     private final SiteContext siteContext;
     private final SealedSites sites;
     private final SiteDirectory directory;
@@ -144,6 +147,11 @@ public final class ReplicatedBuckets {
         return stream.isReplicaRetained(container.ref(), ChangeSender.FOLLOWER);
     }
 
+    /** Returns whether a bucket is excluded, and the peer has or had a copy of it. */
+    public boolean isExcludedWithCopy(ContainerEntry container) throws ObjectStoreException {
+        return isReplicaRetained(container) && !stream.isReplicaRetained(container.ref(), NO_COPY_MARK);
+    }
+
     /** Subscribes the peer to a bucket, unless it was deselected while it was being announced. */
     synchronized void follow(ContainerEntry container) throws ObjectStoreException {
         if (wasRefused(container)) {
@@ -168,6 +176,7 @@ public final class ReplicatedBuckets {
             List<ContainerEntry> rejoining = bucketsToResume(site, again);
             sites.update(same -> same.withBuckets(site.buckets()).withStrictOrder(site.strict()));
             for (ContainerEntry container : rejoining) {
+                stream.endReplicaRetention(container.ref(), NO_COPY_MARK);
                 stream.endReplicaRetention(container.ref(), ChangeSender.FOLLOWER);
             }
             for (ContainerEntry container : containers()) {
@@ -208,7 +217,7 @@ public final class ReplicatedBuckets {
     }
 
     /**
-     * Stops replicating buckets, regardless of patterns and policies. Nothing changes if one of them cannot be stopped.
+     * Excludes buckets, regardless of patterns and policies. Nothing changes if one of them cannot be excluded.
      */
     public synchronized void stopReplicating(Site site, List<String> names) throws IOException {
         requirePrimary(site);
@@ -221,10 +230,7 @@ public final class ReplicatedBuckets {
                     throw new IOException("bucket " + name + " is a site replica here, and site " + site.name()
                             + " has the original; end its replication there when that site is the primary");
                 }
-                if (!isReplicaRetained(container) && !isReplicated(site, container)
-                        && !isRetainedAtPeer(container.ref())) {
-                    throw new IOException("bucket " + name + " is not replicated to site " + site.name());
-                }
+
                 if (refused.test(container.ref()) && !stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
                     throw new IOException("site " + site.name() + " does not accept bucket " + name
                             + ", so there is no copy to keep; leave the bucket out of --buckets and of policies"
@@ -233,6 +239,10 @@ public final class ReplicatedBuckets {
                 ending.add(container);
             }
             for (ContainerEntry container : ending) {
+                if (!isReplicaRetained(container) && !isReplicated(site, container)
+                        && !isRetainedAtPeer(container.ref())) {
+                    stream.retainReplica(container.ref(), NO_COPY_MARK);
+                }
                 stopper.stopReplicating(container.ref(), /* forGood= */ true);
             }
         } catch (ObjectStoreException e) {

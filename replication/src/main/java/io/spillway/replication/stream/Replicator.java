@@ -19,6 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.Limit;
@@ -43,10 +45,11 @@ import io.spillway.replication.protocol.Message;
 import io.spillway.replication.protocol.Message.Response;
 import io.spillway.replication.settings.SettingsSync;
 import io.spillway.replication.site.Intervals;
+import io.spillway.replication.site.PeerRootKeys;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.BucketProgress;
+import io.spillway.replication.status.Coverage;
 import io.spillway.replication.status.LateObject;
-import io.spillway.replication.status.MissingBuckets;
 import io.spillway.replication.status.VerificationReport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,8 +60,8 @@ public final class Replicator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
     /** An announcement that the peer did not fully accept is repeated at this interval. */
     private static final Duration REANNOUNCE_INTERVAL = Duration.ofSeconds(5);
-    /** An object that has been late this long no longer blocks a switchover. */
-    private static final Duration LATE_OBJECT_GRACE = Duration.ofSeconds(60);
+    /** An object that has been late this long is stuck: a switchover may leave it behind, if that is accepted. */
+    public static final Duration LATE_OBJECT_GRACE = Duration.ofSeconds(60);
     private static final int MAX_CONCURRENT_BUCKETS = Hardware.detect().poolSize(4, 16, 128);
     private static final int PAGE_SIZE = 1000;
 
@@ -98,7 +101,7 @@ public final class Replicator implements AutoCloseable {
      * The buckets that the peer could not create, with reasons that are more useful than the resulting send failures.
      */
     private volatile Map<ContainerRef, String> refused = Map.of();
-    private volatile List<String> damaged = List.of();
+    private volatile Optional<Coverage> coverage = Optional.empty();
     /** For each lagging bucket, the last time at which it was known to be fully replicated. */
     private Map<ContainerRef, Instant> laggingSince = new HashMap<>();
     private Instant lastRoundAt = Instant.EPOCH;
@@ -133,8 +136,8 @@ public final class Replicator implements AutoCloseable {
         return replicatedBuckets;
     }
 
-    public void sendKeys() throws IOException {
-        targets.sendKeys();
+    public Message.Response sendShred(AccountName account) throws IOException {
+        return targets.sendShred(account);
     }
 
     /** Records which targets the peer reads. */
@@ -351,14 +354,13 @@ public final class Replicator implements AutoCloseable {
     public boolean isReadyForSwitchover(Instant complete) throws ObjectStoreException {
         return !functions.isSending() && !settings.isSending() && !settings.owesExemptions()
                 && complete.plus(peerTimeout).isAfter(siteContext.clock().instant())
-                && unsyncedBuckets().stream()
+                && unsyncedBuckets(Instant.MIN).stream()
                         .allMatch(container -> Optional.ofNullable(sender.progress().get(container))
                                 .filter(progress -> progress.there().whole()).isPresent());
     }
 
-    /** Returns the buckets with data that can still be sent. Objects that have been late for long do not count. */
-    private Set<ContainerRef> unsyncedBuckets() throws ObjectStoreException {
-        Instant lately = siteContext.clock().instant().minus(LATE_OBJECT_GRACE);
+    /** @param lately objects that have been late since before this time do not count */
+    private Set<ContainerRef> unsyncedBuckets(Instant lately) throws ObjectStoreException {
         Set<ContainerRef> left = changedBuckets();
         for (ContainerEntry container : replicatedBuckets.containers()) {
             ChangeSender.Progress progress = sender.progress().get(container.ref());
@@ -371,15 +373,23 @@ public final class Replicator implements AutoCloseable {
         return left;
     }
 
-    /** Stops writes to the replicated buckets, and sends their remaining changes. */
-    public void drainForSwitchover(Site site, Instant end) throws IOException, ObjectStoreException {
+    /**
+     * Stops writes to the replicated buckets, and sends their remaining changes.
+     *
+     * @param acceptsLate whether objects that have been late for long may stay behind
+     */
+    public void drainForSwitchover(Site site, Instant end, boolean acceptsLate)
+            throws IOException, ObjectStoreException {
         boolean _ = announceAccounts(site);
         for (ContainerEntry container : replicatedBuckets.containers()) {
             if (stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
                 stream.stopWriting(container.ref());
             }
         }
-        Set<ContainerRef> left = unsyncedBuckets();
+        Supplier<Instant> lately = () -> acceptsLate
+                ? siteContext.clock().instant().minus(LATE_OBJECT_GRACE)
+                : Instant.MIN;
+        Set<ContainerRef> left = unsyncedBuckets(lately.get());
         while (!left.isEmpty() || functions.isSending() || settings.isSending()) {
             if (siteContext.clock().instant().isAfter(end)) {
                 throw new IOException("the other site did not get everything in time");
@@ -390,7 +400,7 @@ public final class Replicator implements AutoCloseable {
             if (!Waits.sleep(Intervals.POLL)) {
                 throw new IOException("the appliance is shutting down");
             }
-            left = unsyncedBuckets();
+            left = unsyncedBuckets(lately.get());
         }
     }
 
@@ -419,9 +429,9 @@ public final class Replicator implements AutoCloseable {
                 && !isRefused(container.ref());
     }
 
-    /** Returns the selected buckets that were refused or damaged at the last announcement. */
-    public MissingBuckets missingBuckets() {
-        return new MissingBuckets(refusedNames(), damaged);
+    /** Returns the coverage of the last announcement in this session. */
+    public Optional<Coverage> coverage() {
+        return coverage.map(known -> known.withRefused(refusedNames()));
     }
 
     /** Announces the selected buckets between two rounds, and compares the settings. */
@@ -448,6 +458,8 @@ public final class Replicator implements AutoCloseable {
         List<ContainerEntry> sent = new ArrayList<>();
         List<ContainerRef> others = new ArrayList<>();
         List<ContainerEntry> unreadable = new ArrayList<>();
+        List<ContainerEntry> unselected = new ArrayList<>();
+        List<ContainerEntry> excluded = new ArrayList<>();
         Set<AccountName> there = new HashSet<>();
         Map<String, Map<Limit, Long>> limits = new TreeMap<>();
         for (AccountName account : siteContext.accounts()) {
@@ -464,13 +476,26 @@ public final class Replicator implements AutoCloseable {
                     there.add(account);
                 } else {
                     others.add(container.ref());
-                    if (replicatedBuckets.isReplicaRetained(container)
+                    // A read-only copy leaves nothing behind, since the other site has its original.
+                    if (stream.isWriting(container.ref())) {
+                        (replicatedBuckets.isReplicaRetained(container) ? excluded : unselected).add(container);
+                    }
+                    if (replicatedBuckets.isExcludedWithCopy(container)
                             || replicatedBuckets.isRetainedAtPeer(container.ref())) {
                         there.add(account);
                     }
                 }
             }
         }
+        Map<Boolean, List<ContainerEntry>> damaged = unreadable.stream()
+                .collect(Collectors
+                        .partitioningBy(container -> siteContext.isSelected(site, site.buckets(), container)));
+        unselected.addAll(damaged.getOrDefault(false, List.of()));
+        Coverage covered = new Coverage(names(unselected.stream()), names(excluded.stream()), List.of(),
+                names(damaged.getOrDefault(true, List.of()).stream()),
+                names(sent.stream()
+                        .filter(bucket -> siteContext.selector().isGoverned(bucket.account(), bucket.name()))));
+        var rootKeys = new PeerRootKeys(siteContext);
         Predicate<AccountName> shared = account -> there.contains(account)
                 || (siteContext.namespace().contains(account) && directory.containersOf(account).isEmpty());
         // Below format level 25, accounts travel with the buckets, and only those that the secondary needs.
@@ -484,12 +509,13 @@ public final class Replicator implements AutoCloseable {
                 bucketsOnly ? Map.of() : limits, sent, others,
                 site.buckets(), site.strict(), targets.keysOf(there),
                 bucketsOnly ? Optional.empty() : siteContext.identities().exportDocuments(shared),
-                Optional.of(true).filter(_ -> bucketsOnly)));
-        if (!(answer instanceof Message.AccountsApplied(var troubles, var kept, var copied))) {
+                Optional.of(true).filter(_ -> bucketsOnly), Optional.of(covered), rootKeys.own()));
+        if (!(answer instanceof Message.AccountsApplied(var troubles, var kept, var copied, var rootKey))) {
             throw new IOException(answer instanceof Message.Failed(String reason)
                     ? reason
                     : "the other site answered " + answer);
         }
+        rootKeys.remember(rootKey);
         if (!sent.stream().map(ContainerEntry::ref).allMatch(sender.progress()::containsKey)) {
             // A pause needs its bucket, and has to precede the lifecycle rules.
             settings.compare(site);
@@ -526,8 +552,7 @@ public final class Replicator implements AutoCloseable {
                     .ifPresent(trouble -> notMade.put(container.ref(), trouble));
         }
         refused = notMade;
-        damaged = unreadable.stream().filter(container -> siteContext.isSelected(site, site.buckets(), container))
-                .map(container -> container.name().value()).toList();
+        coverage = Optional.of(covered);
         sender.retainOnly(known);
         problems.keySet().retainAll(known);
         resendUpTo.keySet().retainAll(known);
@@ -537,6 +562,10 @@ public final class Replicator implements AutoCloseable {
             }
         }
         return unreadable.isEmpty() && troubles.isEmpty();
+    }
+
+    private static List<String> names(Stream<ContainerEntry> containers) {
+        return containers.map(container -> container.name().value()).sorted().toList();
     }
 
     private boolean isDamaged(ContainerEntry container) throws ObjectStoreException {
@@ -697,6 +726,7 @@ public final class Replicator implements AutoCloseable {
                 }
                 stream.removeFollower(container.ref(), ChangeSender.FOLLOWER);
                 stream.endReplicaRetention(container.ref(), ChangeSender.FOLLOWER);
+                stream.endReplicaRetention(container.ref(), ReplicatedBuckets.NO_COPY_MARK);
                 stream.removeFollower(container.ref(), Section.SINCE_FAILOVER_FOLLOWER);
             } catch (ObjectStoreException e) {
                 LOG.warn("bucket {} could not be detached from the other site", container.name(), e);

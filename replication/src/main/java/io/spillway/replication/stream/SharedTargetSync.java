@@ -69,9 +69,15 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
     public void sendKeys() throws IOException {
         Optional<String> current = currentKeys();
         if (current.isPresent()
-                && link.send(new Message.TargetKeys(current.get())) instanceof Message.Failed(String reason)) {
+                && link.send(new Message.TargetKeys(current.get(),
+                        Optional.empty())) instanceof Message.Failed(String reason)) {
             throw new IOException(reason);
         }
+    }
+
+    /** Sends the keys, destroyed ones included, and has the peer destroy all of an account's. */
+    Message.Response sendShred(AccountName account) throws IOException {
+        return link.send(new Message.TargetKeys(currentKeys().orElse(""), Optional.of(account)));
     }
 
     @Override

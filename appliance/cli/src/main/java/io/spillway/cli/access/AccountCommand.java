@@ -14,6 +14,7 @@ import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.QuotaText;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
+import io.spillway.cluster.api.verdict.SiteClaims;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -81,7 +82,8 @@ public final class AccountCommand extends ConsoleCommand {
                     + " its buckets there, become permanently unreadable.",
             "So do its SSE-S3 and SSE-KMS objects, local ones included, unless their keys are in Vault.",
             "Its access keys, object names and other local data remain. Asks for confirmation.",
-            "It is refused while an object of the account is locked (S3 object lock)."},
+            "It is refused while an object of the account is locked (S3 object lock).",
+            "The exit code is 4 until every target and the other site confirm. Repeat the command then."},
             footer = {
                     "%nExamples:", "  spillway account shred research"})
     int shred(@Parameters(paramLabel = "ACCOUNT", description = "The account's name.") String account,
@@ -95,22 +97,19 @@ public final class AccountCommand extends ConsoleCommand {
             String answered = client.json(AccountCalls.shred(account));
             ShredAnswer shredded = AdminClient.read(answered, ShredAnswer.class);
             answer.print(answered, () -> format(shredded));
-            return shredded.left().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
+            return answer.conclude(SiteClaims.ERASED, shredded.assessment());
         }
     }
 
     private static String format(ShredAnswer shredded) {
-        String key = "the encryption key of account " + shredded.account() + " is destroyed";
-        return (shredded.left().isEmpty()
-                ? key + ", here and in every target\n"
-                : key + " here\n" + shredded.left().stream().map(Paragraph::of).reduce("", String::concat)
-                        + "a target loses its copy at its next backup, and a site when it reconnects\n")
-                + Paragraph.of("Its data on the local disks stays readable" + (shredded.plain().isEmpty()
-                        ? ""
-                        : ", and so does its data in targets without encryption: "
-                                + String.join(", ", shredded.plain()))
-                        + ". Delete those objects to be rid of them."
-                        + " Objects that used the built-in key store (SSE-S3, SSE-KMS) are unreadable everywhere.");
+        return "the encryption key of account " + shredded.account() + " is destroyed here\n"
+                + Paragraph.of("Its data on the local disks stays readable, unless it used the built-in key store"
+                        + " (SSE-S3, SSE-KMS)"
+                        + (shredded.plain().isEmpty()
+                                ? ""
+                                : ", and so does its data in targets without encryption: "
+                                        + String.join(", ", shredded.plain()))
+                        + ". Delete those objects to be rid of them.");
     }
 
     private static String format(AccountAnswer... accounts) {

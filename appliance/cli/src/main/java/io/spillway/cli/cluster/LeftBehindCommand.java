@@ -25,6 +25,7 @@ import io.spillway.cli.common.ObjectList;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.PrintableWriter;
+import io.spillway.cluster.api.verdict.SiteClaims;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -162,29 +163,26 @@ public final class LeftBehindCommand extends ConsoleCommand {
         long objects = 0;
         long bytes = 0;
         List<Kept> kept = new ArrayList<>();
-        Map<String, String> wanted = new HashMap<>(query);
+        Map<String, Object> wanted = new HashMap<>(query);
+        Decided page;
         try (AdminClient client = appliance.connect()) {
-            Decided page;
             do {
                 page = client.call(decision.apply(wanted));
                 objects += page.objects();
                 bytes += page.bytes();
                 kept.addAll(page.kept());
                 if (page.next() != null) {
-                    wanted.put("from", page.next());
+                    wanted.putAll(Map.of("from", page.next(), "resolved", objects, "skipped", kept.size()));
                 }
             } while (page.next() != null);
         }
-        Decided whole = new Decided(objects, bytes, kept, null);
+        Decided whole = new Decided(objects, bytes, kept, null, page.assessment());
         answer.print(AdminClient.write(whole), () -> format(whole, done));
-        return kept.isEmpty() && whole.objects() > 0 ? ExitCode.DONE : ExitCode.PARTLY;
+        return answer.conclude(SiteClaims.DIVERGENCE_RESOLVED, whole.assessment());
     }
 
     private static String format(Decided decided, String done) {
-        if (decided.objects() == 0 && decided.kept().isEmpty()) {
-            return "no such object was left behind (--as skips metadata changes); see: spillway site divergent list%n"
-                    .formatted();
-        }
+
         StringBuilder text = new StringBuilder(
                 "%s: %,d, with %s%n".formatted(done, decided.objects(), new DataSize(decided.bytes())));
         decided.kept().forEach(kept -> text.append("not %s: %s/%s: %s%n".formatted(done, kept.bucket(),

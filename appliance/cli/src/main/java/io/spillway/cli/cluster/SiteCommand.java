@@ -8,6 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -17,16 +18,20 @@ import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.BucketAnswer;
 import io.spillway.admin.SiteAnswer.DrillAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
+import io.spillway.admin.SiteAnswer.Role;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.SiteCalls;
+import io.spillway.cli.common.AcceptedLosses;
 import io.spillway.cli.common.ActivityWatch;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
+import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.name.Shell;
+import io.spillway.cluster.api.verdict.SiteClaims;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,7 +47,7 @@ import picocli.CommandLine.Parameters;
                 "  spillway site replicate --buckets 'raw-*'", "  spillway site status"})
 public final class SiteCommand extends ConsoleCommand {
     private static final int MAX_NAMES_SHOWN = 10;
-    private static final String TARGET_TAKEOVER_NOTICE = " This site takes over the other's targets.\n";
+    private static final String TARGET_TAKEOVER_NOTICE = " This site takes over the other's targets.";
 
     @Command(name = "invite", description = {
             "Prepares this appliance to become a secondary site. It must have no buckets.",
@@ -149,9 +154,8 @@ public final class SiteCommand extends ConsoleCommand {
                             + " Objects deleted"
                             + " here since then are permanently deleted there too.") @Nullable List<String> again,
             @Option(names = "--end", paramLabel = "BUCKET",
-                    description = "Stops replicating this bucket, even if a pattern or policy selects it. The"
-                            + " secondary keeps its"
-                            + " copy. May be repeated.") @Nullable List<String> ended,
+                    description = "Excludes this bucket, even if a pattern or policy selects it. The secondary keeps"
+                            + " any copy that it has. May be repeated.") @Nullable List<String> ended,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -167,8 +171,8 @@ public final class SiteCommand extends ConsoleCommand {
             }
             if (ended != null) {
                 answer.print(client, SiteCalls.endReplication(ended),
-                        site -> ended.stream().map(bucket -> "bucket " + bucket + " is no longer replicated; site "
-                                + site.name() + " keeps its copy as it is. To replicate it again:"
+                        site -> ended.stream().map(bucket -> "bucket " + bucket + " is excluded from replication; site "
+                                + site.name() + " keeps any copy as it is. To replicate it:"
                                 + " spillway site replicate --again " + bucket + "\n").collect(Collectors.joining()));
                 return ExitCode.DONE;
             }
@@ -228,50 +232,55 @@ public final class SiteCommand extends ConsoleCommand {
 
     @Command(name = "promote", description = {"Fails over: promotes this site to primary.",
             "In a planned failover, the primary stops accepting writes, sends its remaining changes and"
-                    + " becomes the secondary. Replicated buckets lose no data.",
+                    + " becomes the secondary. It is refused if it would leave something behind that you have not"
+                    + " accepted.",
             "If the primary is unreachable, --lost forces the failover, without the writes that were not yet"
                     + " replicated. When the old primary returns, it becomes the secondary and keeps those writes: see"
-                    + " \"spillway site divergent list\".",
+                    + " \"spillway site divergent list\". The exit code is 4 if this site lacks more than those writes.",
             "Split brain: an isolated primary keeps accepting writes. Block client access to it first."},
             footer = {
                     "%nExamples:", "  spillway site promote", "  spillway site promote --lost"})
     int promote(@Option(names = "--lost", description = "Fail over without contacting the other site.") boolean lost,
-            @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
+            @Mixin AcceptedLosses losses, @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance,
+            @Mixin AnswerOptions answer)
             throws Exception {
+        List<String> accepted = losses.of(SiteClaims.PROMOTED);
         try (AdminClient client = appliance.connect()) {
             SiteAnswer now = client.call(SiteCalls.status());
-            String settings = SiteSettingsCommand.blockingDifferences(client);
-            now.refusalWarnings().forEach(answer::printNotice);
-            if (!lost && now.name() != null && !now.role().equals("WRITES")) {
-                confirmation
-                        .require("Site " + now.name()
-                                + " stops accepting writes, sends its remaining changes, and becomes the secondary."
-                                + (now.problem() == null ? " No data is lost." : "")
-                                + " Clients get 503 briefly, and must then write here." + TARGET_TAKEOVER_NOTICE
-                                + settings + formatProblem(now));
-            }
             if (lost && now.name() != null) {
-                long late = now.buckets().stream().mapToLong(BucketAnswer::late).sum();
-                confirmation.require((hasCompletedInitialSync(now)
+                confirm(confirmation, answer, now, (hasCompletedInitialSync(now)
                         ? "This site is complete up to " + formatTime(now.complete()) + "; later writes at site "
-                                + now.name() + " are missing here"
+                                + now.name() + " are missing here."
                         : "This site has not received everything from site " + now.name()
-                                + " yet; the rest is missing here")
-                        + (late == 0
-                                ? "."
-                                : ", and so are " + late
-                                        + " objects that spillway site status names.")
-                        + incompleteBucketsWarning(now) + " Clients must no longer reach site " + now.name() + "."
-                        + TARGET_TAKEOVER_NOTICE
-                        + settings + formatProblem(now));
+                                + " yet; the rest is missing here.")
+                        + " Clients must no longer reach site " + now.name() + "." + TARGET_TAKEOVER_NOTICE);
+            } else if (now.name() != null && now.role() != Role.WRITES) {
+                confirm(confirmation, answer, now, "Site " + now.name()
+                        + " stops accepting writes, sends its remaining changes, and becomes the secondary."
+                        + " Clients get 503 briefly, and must then write here." + TARGET_TAKEOVER_NOTICE);
             }
-            Map<String, Object> promotion = new HashMap<>(Map.of("lost", lost));
-            String promoted = client.json(SiteCalls.promote(promotion));
-            String warnings = settings + SiteSettingsCommand.targetWarnings(client);
-            answer.print(promoted, SiteAnswer.class,
-                    _ -> "this site is now the primary; send the clients here\n" + warnings);
+            String promoted = client.json(SiteCalls.promote(lost, accepted));
+            String warnings = SiteSettingsCommand.targetWarnings(client);
+            answer.print(promoted, () -> "this site is now the primary; send the clients here\n" + warnings);
+            return answer.conclude(SiteClaims.PROMOTED, AdminClient.read(promoted, SiteAnswer.class).assessment());
         }
-        return ExitCode.DONE;
+    }
+
+    /** Asks before a change of roles, and names all that the site would lack. */
+    private static void confirm(Confirmation confirmation, AnswerOptions answer, SiteAnswer site, String consequences)
+            throws RefusedException {
+        warnAndConfirm(confirmation, answer, (consequences + "\n"
+                + site.promotionWarnings().stream().map(warning -> warning + "\n").collect(Collectors.joining())
+                + formatProblem(site)).strip());
+    }
+
+    /** {@code --yes} answers the question, but does not hide the warning. */
+    private static void warnAndConfirm(Confirmation confirmation, AnswerOptions answer, String warning)
+            throws RefusedException {
+        if (confirmation.isGiven()) {
+            answer.printNotice(warning);
+        }
+        confirmation.require(warning);
     }
 
     @Command(name = "fail-back", description = {
@@ -280,50 +289,43 @@ public final class SiteCommand extends ConsoleCommand {
             "Proceeds only if nothing differs or is missing here, and prints the verification report."},
             footer = {
                     "%nExample:", "  spillway site fail-back"})
-    int failBack(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
-            throws Exception {
+    int failBack(@Mixin AcceptedLosses losses, @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance,
+            @Mixin AnswerOptions answer) throws Exception {
+        List<String> accepted = losses.of(SiteClaims.PROMOTED);
         try (AdminClient client = appliance.connect()) {
             SiteAnswer now = client.call(SiteCalls.status());
-            if ("FOLLOWS".equals(now.role()) && now.left() > 0) {
-                confirmation.require(now.left() + " objects were left behind here when site " + now.name()
-                        + " was promoted, and are still unresolved. After failback, each has to be taken by its key."
-                        + " Resolve them first, at site " + now.name() + ", with: spillway site divergent list");
-            } else if ("FOLLOWS".equals(now.role())) {
-                confirmation
-                        .require(
-                                "Site " + now.name() + " is the primary now. After failback, clients must write here.");
+            if (now.role() == Role.FOLLOWS) {
+                confirm(confirmation, answer, now, now.left() > 0
+                        ? now.left() + " objects were left behind here when site " + now.name()
+                                + " was promoted, and are still unresolved. After failback, each has to be taken by its key."
+                                + " Resolve them first, at site " + now.name() + ", with: spillway site divergent list"
+                        : "Site " + now.name() + " is the primary now. After failback, clients must write here.");
             }
-            String compared = client.json(SiteCalls.failBack());
-            String warnings = SiteSettingsCommand.blockingDifferences(client)
-                    + SiteSettingsCommand.targetWarnings(client);
-            answer.print(compared, ProofAnswer.class,
-                    proof -> format(proof) + "this site is now the primary; send the clients here\n" + warnings);
+            String compared = client.json(SiteCalls.failBack(accepted));
+            ProofAnswer proof = AdminClient.read(compared, ProofAnswer.class);
+            String warnings = SiteSettingsCommand.targetWarnings(client);
+            answer.print(compared,
+                    () -> format(proof) + "this site is now the primary; send the clients here\n" + warnings);
+            return answer.conclude(SiteClaims.PROMOTED, proof.assessment());
         }
-        return ExitCode.DONE;
-    }
-
-    private static String incompleteBucketsWarning(SiteAnswer site) {
-        List<String> names = site.buckets().stream().filter(bucket -> !bucket.whole()).map(BucketAnswer::name).toList();
-        // On the primary, an incomplete bucket is incomplete only at the other site.
-        return names.isEmpty() || !"FOLLOWS".equals(site.role())
-                ? ""
-                : " These buckets were not fully replicated, and are read-only until the other site is back: "
-                        + String.join(", ", names) + ".";
     }
 
     @Command(name = "verify", description = {
             "Compares the two sites, version by version, and prints a verification report. Writes continue.",
             "Compares metadata and stored checksums, and resends what differs. To read a sample of the data,"
-                    + " use \"spillway site drill\". The exit code is 4 if the sites still differ."},
+                    + " use \"spillway site drill\". The exit code is 4 if the sites still differ, or if a bucket"
+                    + " is neither replicated nor excluded."},
             footer = {
                     "%nExample:", "  spillway site verify --json > report.json"})
-    int verify(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+    int verify(@Mixin AcceptedLosses losses, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
+            throws Exception {
+        List<String> accepted = losses.of(SiteClaims.IN_SYNC);
         try (AdminClient client = appliance.connect()) {
-            String proof = client.json(SiteCalls.verify());
+            String compared = client.json(SiteCalls.verify(accepted));
+            ProofAnswer proof = AdminClient.read(compared, ProofAnswer.class);
             SiteAnswer site = client.call(SiteCalls.status());
-            answer.print(proof, ProofAnswer.class, compared -> format(compared) + formatUnreplicated(site)
-                    + formatProblem(site));
-            return AdminClient.read(proof, ProofAnswer.class).equal() ? ExitCode.DONE : ExitCode.PARTLY;
+            answer.print(compared, () -> format(proof) + formatExcluded(site) + formatProblem(site));
+            return answer.conclude(SiteClaims.IN_SYNC, proof.assessment());
         }
     }
 
@@ -331,57 +333,73 @@ public final class SiteCommand extends ConsoleCommand {
         TextTable table = new TextTable("BUCKET", "VERSIONS", "BYTES", "CHANGE", "REPAIRED", "LATE");
         proof.buckets().forEach(bucket -> table.add(bucket.name(), bucket.slots(), bucket.bytes(), bucket.position(),
                 bucket.mended(), bucket.late()));
-        return formatTime(proof.at()) + ": site " + proof.site()
-                + (proof.equal()
-                        ? " is in sync for these buckets\n"
-                        : " is out of sync; spillway site status names what is missing or left behind\n")
+        return formatTime(proof.at()) + ": comparison with site " + proof.site() + "\n"
                 + (proof.compared() == null ? "" : "compared: " + proof.compared() + "\n") + table;
     }
 
     @Command(name = "drill", description = {
             "Tests whether the secondary is ready for a failover, and prints a report.",
-            "It runs at either site, but only the primary knows all that the secondary lacks.",
+            "It runs at either site. Every bucket must be replicated, or excluded with \"site replicate --end\".",
             "The secondary writes to copies of its metadata and verifies the checksums of sample objects in"
                     + " each bucket. It checks storage policies and settings, and writes a test object to each target."
                     + " Replication continues. The exit code is 4 if anything would be missing or would not work."},
             footer = {
                     "%nExample:", "  spillway site drill --json > drill.json"})
-    int drill(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+    int drill(@Mixin AcceptedLosses losses, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
+            throws Exception {
+        List<String> accepted = losses.of(SiteClaims.FAILOVER_READY);
         try (AdminClient client = appliance.connect()) {
-            String drill = client.json(SiteCalls.drill());
-            String alone = formatBucketList("not replicated", client.call(SiteCalls.status()).alone());
-            answer.print(drill, DrillAnswer.class, report -> format(report) + alone);
-            return AdminClient.read(drill, DrillAnswer.class).ready() ? ExitCode.DONE : ExitCode.PARTLY;
+            String drilled = client.json(SiteCalls.drill(accepted));
+            DrillAnswer drill = AdminClient.read(drilled, DrillAnswer.class);
+            SiteAnswer site = client.call(SiteCalls.status());
+            answer.print(drilled, () -> format(drill) + formatExcluded(site));
+            return answer.conclude(SiteClaims.FAILOVER_READY, drill.assessment());
         }
     }
 
     private static String format(DrillAnswer drill) {
-        StringBuilder text = new StringBuilder(formatTime(drill.at())).append(": the secondary ")
-                .append(drill.ready() ? "is ready for failover" : "is not ready for failover")
-                .append(". It was complete up to ").append(formatTime(drill.complete())).append(", with ")
-                .append(drill.keys()).append(" access keys.\n");
         TextTable table = new TextTable("BUCKET", "WRITABLE", "OBJECTS READ", "BYTES");
         drill.buckets().forEach(bucket -> table.add(bucket.name(),
-                !bucket.problems().isEmpty() ? "see below" : bucket.tried() ? "yes" : "not tried", bucket.read(),
-                bucket.bytes()));
-        text.append(table);
-        drill.findings().forEach(problem -> text.append(problem).append('\n'));
-        return text.toString();
+                !bucket.problems().isEmpty() ? "see below" : bucket.tried() ? "yes" : "not tried",
+                bucket.read(), bucket.bytes()));
+        return formatTime(drill.at()) + ": the secondary "
+                + (drill.complete().equals(Instant.EPOCH)
+                        ? "had no recovery point yet"
+                        : "was complete up to " + formatTime(drill.complete()))
+                + ", and had " + drill.keys() + " access keys\n" + table;
+    }
+
+    private static String formatExcluded(SiteAnswer site) {
+        return formatBucketList("excluded from replication", Objects.requireNonNullElse(site.excluded(), List.of()));
     }
 
     @Command(name = "remove", description = {"Unpairs the sites. Each keeps its data and accepts writes.",
-            "Run it at both sites."}, footer = {"%nExample:", "  spillway site remove"})
+            "Run it at both sites. The other site's root key stops working here."},
+            footer = {"%nExample:", "  spillway site remove"})
     int remove(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            confirmation.require("Replication will end, and this site will accept writes independently."
+            SiteAnswer site = client.call(SiteCalls.status());
+            String warning = "Replication will end, and this site will accept writes independently."
                     + " Policies from the other site are paused if they govern read-only copies here, or if this is"
-                    + " the secondary."
-                    + soleCopyWarning(client.call(SiteCalls.status())));
+                    + " the secondary." + rootKeyWarning(site) + soleCopyWarning(site);
+            if (confirmation.isGiven()) {
+                out().println(Paragraph.wrapLongLines(warning));
+                out().flush();
+            }
+            confirmation.require(warning);
             client.execute(SiteCalls.remove());
         }
         out().println("this site is no longer paired");
         out().flush();
         return ExitCode.DONE;
+    }
+
+    private static String rootKeyWarning(SiteAnswer site) {
+        List<String> ids = Objects.requireNonNullElse(site.peerRootKeys(), List.of());
+        return ids.isEmpty()
+                ? ""
+                : " The root key of site " + site.name() + " (" + String.join(", ", ids)
+                        + ") stops working here; give clients that use it another, from spillway key create.";
     }
 
     /** Returns whether the secondary has ever been complete. */
@@ -398,14 +416,14 @@ public final class SiteCommand extends ConsoleCommand {
         if (site.name() == null) {
             return "this site is not paired; to add a secondary, see: spillway site --help\n";
         }
-        if (site.role().equals("RESTORED")) {
+        if (site.role() == Role.RESTORED) {
             return "writes are blocked: this site was restored from a backup, and site " + site.name()
                     + " may have newer data\n" + formatProblem(site);
         }
         StringBuilder text = new StringBuilder(switch (site.role()) {
-            case "WRITES" -> "this site is the primary; site " + site.name() + " is the secondary";
-            case "HANDS_OVER" -> "a failover is in progress between this site and site " + site.name();
-            default -> "site " + site.name() + " is the primary; this site is the secondary";
+            case WRITES -> "this site is the primary; site " + site.name() + " is the secondary";
+            case HANDS_OVER -> "a failover is in progress between this site and site " + site.name();
+            case ALONE, FOLLOWS, RESTORED -> "site " + site.name() + " is the primary; this site is the secondary";
         }).append(hasCompletedInitialSync(site)
                 ? ", complete up to " + formatTime(site.complete())
                 : ", and is not complete yet")
@@ -464,13 +482,13 @@ public final class SiteCommand extends ConsoleCommand {
     }
 
     private static String formatRetained(SiteAnswer site) {
-        return formatBucketList("no longer replicated; " + (site.role().equals("FOLLOWS") ? "this site" : site.name())
+        return formatBucketList("no longer replicated; " + (site.role() == Role.FOLLOWS ? "this site" : site.name())
                 + " keeps its copy", site.kept());
     }
 
     /** Returns a warning about the objects that only the secondary still holds, or an empty string. */
     public static String soleCopyWarning(SiteAnswer site) {
-        return "WRITES".equals(site.role()) && !site.kept().isEmpty()
+        return site.role() == Role.WRITES && !site.kept().isEmpty()
                 ? " Site " + site.name() + " has the only copy of objects deleted here after replication ended, in"
                         + " the buckets "
                         + String.join(", ", site.kept()) + "."

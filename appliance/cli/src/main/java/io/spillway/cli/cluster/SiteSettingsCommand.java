@@ -16,6 +16,7 @@ import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cluster.api.verdict.SiteClaims;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,7 +49,7 @@ public final class SiteSettingsCommand extends ConsoleCommand {
     @Command(description = "Lists the settings that differ between the primary and the secondary.", footer = {
             "%nExample:", "  spillway site settings list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return print(appliance, answer, SiteCalls.settings(true));
+        return answer.show(appliance, SiteCalls.settings(true), SiteSettingsCommand::format);
     }
 
     @Command(description = {"Gives both sites one site's version of a setting. Run it at the primary.",
@@ -61,7 +62,7 @@ public final class SiteSettingsCommand extends ConsoleCommand {
             @Option(names = "--keep", required = true, paramLabel = "SITE",
                     description = "primary or secondary, by the current roles.") String keep,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return print(appliance, answer, SiteCalls.resolve(setting, keep));
+        return change(appliance, answer, SiteCalls.resolve(setting, keep));
     }
 
     @Command(description = {"Starts or ends the replication of target credentials. Run it at the primary.",
@@ -73,16 +74,24 @@ public final class SiteSettingsCommand extends ConsoleCommand {
         if (!List.of("share", "withhold").contains(choice)) {
             throw new RefusedException("there is no choice \"" + choice + "\"; write share or withhold");
         }
-        return print(appliance, answer, SiteCalls.shareCredentials(choice.equals("share")));
+        return change(appliance, answer, SiteCalls.shareCredentials(choice.equals("share")));
     }
 
-    private int print(ApplianceOptions appliance, AnswerOptions answer, Call<SiteSettingsAnswer> call)
+    private static int change(ApplianceOptions appliance, AnswerOptions answer, Call<SiteSettingsAnswer> call)
             throws Exception {
-        return answer.show(appliance, call,
-                settings -> (settings.differences().isEmpty()
-                        ? "no setting is known to differ\n"
-                        : formatDifferences(settings.differences().stream()))
-                        + credentials(settings.sharesCredentials()) + formatWarnings(settings));
+        try (AdminClient client = appliance.connect()) {
+            String changed = client.json(call);
+            answer.print(changed, SiteSettingsAnswer.class, SiteSettingsCommand::format);
+            return answer.conclude(SiteClaims.SETTING_CHANGED,
+                    AdminClient.read(changed, SiteSettingsAnswer.class).assessment());
+        }
+    }
+
+    private static String format(SiteSettingsAnswer settings) {
+        return (settings.differences().isEmpty()
+                ? "no setting is known to differ\n"
+                : formatDifferences(settings.differences().stream()))
+                + credentials(settings.sharesCredentials()) + formatWarnings(settings);
     }
 
     static String credentials(boolean shared) {
@@ -99,14 +108,6 @@ public final class SiteSettingsCommand extends ConsoleCommand {
 
     private static String formatWarnings(SiteSettingsAnswer settings) {
         return settings.notes().stream().map(note -> "warning: " + note + "\n").collect(Collectors.joining());
-    }
-
-    /** Lists the settings that a failover would lose or has lost, one per line. */
-    static String blockingDifferences(AdminClient client) throws UnreachableException {
-        return fetchLastComparison(client)
-                .map(settings -> formatDifferences(settings.differences().stream()
-                        .filter(SiteAnswer.DifferenceAnswer::blocking)))
-                .orElse("");
     }
 
     /** Returns the warnings about target ownership to print after a promotion. */

@@ -76,28 +76,32 @@ public final class SiteCalls {
         return Call.post(SiteAnswer.class, "/v1/site/endpoint").with(Map.of("endpoint", endpoint));
     }
 
-    public static Call<SiteAnswer> promote(boolean lost) {
-        return Call.post(SiteAnswer.class, "/v1/site/promotions").with(Map.of("lost", lost));
+    public static Call<SiteAnswer> promote(boolean lost, List<String> accepted) {
+        return accepting(Call.post(SiteAnswer.class, "/v1/site/promotions"), Map.of("lost", lost), accepted);
     }
 
-    public static Call<SiteAnswer> promote(Map<String, ?> fields) {
-        return Call.post(SiteAnswer.class, "/v1/site/promotions").with(fields);
+    private static <T> Call<T> accepting(Call<T> call, Map<String, ?> fields, List<String> accepted) {
+        Map<String, Object> all = new HashMap<>(fields);
+        if (!accepted.isEmpty()) {
+            all.put("accept", accepted);
+        }
+        return call.with(all);
     }
 
-    public static Call<ProofAnswer> verify() {
-        return Call.post(ProofAnswer.class, "/v1/site/proofs");
+    public static Call<ProofAnswer> verify(List<String> accepted) {
+        return accepting(Call.post(ProofAnswer.class, "/v1/site/proofs"), Map.of(), accepted);
     }
 
-    public static Call<ProofAnswer> failBack() {
-        return Call.post(ProofAnswer.class, "/v1/site/fail-backs");
+    public static Call<ProofAnswer> failBack(List<String> accepted) {
+        return accepting(Call.post(ProofAnswer.class, "/v1/site/fail-backs"), Map.of(), accepted);
     }
 
     public static Call<SiteHistoryAnswer> history() {
         return Call.get(SiteHistoryAnswer.class, "/v1/site/history");
     }
 
-    public static Call<DrillAnswer> drill() {
-        return Call.post(DrillAnswer.class, "/v1/site/drills");
+    public static Call<DrillAnswer> drill(List<String> accepted) {
+        return accepting(Call.post(DrillAnswer.class, "/v1/site/drills"), Map.of(), accepted);
     }
 
     public static Call<Void> remove() {

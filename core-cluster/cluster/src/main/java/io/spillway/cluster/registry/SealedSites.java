@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -70,10 +71,14 @@ public final class SealedSites implements SecretStore {
     }
 
     private static Site open(SealedSite stored, MasterKey master) {
+        // A lost secret is replaced by one that nobody knows, so that no peer is admitted.
+        Secret secret = stored.secret().bytes().length == 0
+                ? new Secret(UUID.randomUUID().toString())
+                : master.open(stored.secret(), ASSOCIATED_DATA);
         return new Site(stored.name(), stored.id(),
                 stored.endpoint().stream().flatMap(all -> Stream.of(all.split(ENDPOINT_SEPARATOR, -1))).map(URI::create)
                         .toList(),
-                master.open(stored.secret(), ASSOCIATED_DATA), stored.role(), stored.epoch(), stored.buckets(),
+                secret, stored.role(), stored.epoch(), stored.buckets(),
                 stored.complete(), stored.strict());
     }
 

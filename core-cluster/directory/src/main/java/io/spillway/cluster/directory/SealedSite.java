@@ -37,6 +37,13 @@ public record SealedSite(String name, ClusterId id, Optional<String> endpoint, S
         RESTORED
     }
 
+    /** Returns what is left of the pairing without the master key: it only keeps this site from accepting writes. */
+    public SealedSite restoredWithoutSecret() {
+        return new SealedSite(name, id, endpoint, new SealedSecret(new byte[0]), Role.RESTORED, epoch, buckets,
+                complete,
+                strict);
+    }
+
     public SealedSite withRole(Role other) {
         return new SealedSite(name, id, endpoint, secret, other, epoch, buckets, complete, strict);
     }

@@ -152,8 +152,11 @@ public final class NamespaceRestore implements AutoCloseable {
                 .forEach(target -> settings.put(target.name(), target.settings()));
         var dropped = new RebuildResult.Dropped(keys().stream().map(NamespaceFile.SealedKey::id).toList(), settings,
                 StateKind.where(kind -> kind.isSealed() && CataloguedRows.hasRowsOf(file, kind)));
+        var pairings = NamespaceTable.listSitePairings(file);
         dropped.kinds().stream().filter(kind -> kind.restore() != StateKind.Restore.RESTORED_CLOSED)
                 .forEach(kind -> CataloguedRows.delete(file, kind));
+        pairings.forEach((namespace, site) -> NamespaceCommands.apply(file,
+                NamespaceCommand.forSitePairing(namespace, Optional.of(site.restoredWithoutSecret())), 0));
         return dropped;
     }
 

@@ -2,11 +2,11 @@ package io.spillway.tiering.targets.admin;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -113,12 +113,44 @@ public final class KeyRotation {
         masterKey.run();
     }
 
+    /** The other site of a pair, once it has confirmed that it has no key of an account, and which it has destroyed. */
+    public record ClearedSite(ClusterId id, Set<String> destroyedKeys) {}
+
     /**
      * Destroys an account's key, here and in every target: what is encrypted with it can never be read again. Refused
-     * while a version of the account is locked, since nobody may destroy that.
+     * while a version of the account is locked, since nobody may destroy that. A repetition completes an earlier one.
+     *
+     * @param otherSite is called once the key is destroyed here
      */
-    public synchronized Changed<AccountName> shred(AccountName account)
+    public synchronized Changed<AccountName> shred(AccountName account, Supplier<Optional<ClearedSite>> otherSite)
             throws IOException, TierException, ObjectStoreException {
+        destroyHere(account);
+        Optional<ClearedSite> cleared = otherSite.get();
+        Set<String> ids = new HashSet<>(keys.destroyedIdsOf(account));
+        cleared.ifPresent(
+                site -> site.destroyedKeys().stream().filter(id -> keys.find(id).isEmpty()).forEach(ids::add));
+        if (ids.isEmpty()) {
+            List<String> doubts = applyToAllTargets(target -> requireNoOtherKeys(target.formerOwnersWithout(Set.of())),
+                    ". Target %s may have a key for it: %s");
+            throw new TierException("account " + account
+                    + " has no encryption key, so nothing was destroyed: it is misspelled (spillway account list), was"
+                    + " shredded before, or has nothing in an encrypted target" + String.join("", doubts));
+        }
+        Set<String> destroyed = new HashSet<>(keys.destroyedIds());
+        destroyed.addAll(ids);
+        List<String> problems = applyToAllTargets(target -> {
+            List<ClusterId> others = target.formerOwnersWithout(ids).stream()
+                    .filter(owner -> !cleared.map(ClearedSite::id).equals(Optional.of(owner))).toList();
+            for (String id : destroyed) {
+                target.remove(id);
+            }
+            requireNoOtherKeys(others);
+        }, "target %s may still have a copy of the key, which the recovery key opens: %s");
+        return new Changed<>(account, problems);
+    }
+
+    /** Destroys this site's keys of an account, unless it has a locked version. The targets keep their copies. */
+    public synchronized void destroyHere(AccountName account) throws IOException, TierException, ObjectStoreException {
         Optional<ObjectRef> kept = lockedObjectFinder.anyOf(account);
         if (kept.isPresent()) {
             throw new TierException("nothing was destroyed: account " + account + " has locked objects, such as "
@@ -131,24 +163,7 @@ public final class KeyRotation {
                     "nothing was destroyed: the key files " + keys.damagedFiles() + " are damaged, and one may"
                             + " be of this account; put back good copies and restart first");
         }
-        Set<String> before = keys.destroyedIds();
-        if (!keys.destroy(account)) {
-            List<String> doubts = applyToAllTargets(target -> requireNoOtherKeys(target.formerOwnersWithout(Set.of())),
-                    ". Target %s may have a key for it: %s");
-            throw new TierException("account " + account
-                    + " has no encryption key, so nothing was destroyed: it is misspelled (spillway account list), was"
-                    + " shredded before, or has nothing in an encrypted target" + String.join("", doubts));
-        }
-        Set<String> destroyed = keys.destroyedIds();
-        Set<String> ids = destroyed.stream().filter(id -> !before.contains(id)).collect(Collectors.toSet());
-        List<String> problems = applyToAllTargets(target -> {
-            List<ClusterId> others = target.formerOwnersWithout(ids);
-            for (String id : destroyed) {
-                target.remove(id);
-            }
-            requireNoOtherKeys(others);
-        }, "target %s may still have a copy of the key, which the recovery key opens: %s");
-        return new Changed<>(account, problems);
+        boolean _ = keys.destroy(account);
     }
 
     private static void requireNoOtherKeys(List<ClusterId> formerOwners) throws IOException {

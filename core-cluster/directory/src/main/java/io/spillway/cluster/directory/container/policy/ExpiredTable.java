@@ -4,7 +4,9 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
@@ -210,9 +212,20 @@ public final class ExpiredTable {
 
     /** Sets aside versions that the primary does not have, for an operator to resolve. */
     public static void setAsideDivergent(Transaction tx, List<VersionRow> versions) {
-        long batch = GarbageTable.noteExpired(tx, tx.timeAfter(Section.DIVERGENT_RETENTION));
-        versions.forEach(version -> setAside(tx, version, batch, Kind.VERSION));
-        ExpiryBatchTable.recordDivergentBatch(tx, batch, versions);
+        setAsideDivergent(tx, versions.iterator());
+    }
+
+    /** Takes the versions one by one, so that a whole bucket need not fit in memory. Without any, it does nothing. */
+    public static void setAsideDivergent(Transaction tx, Iterator<VersionRow> versions) {
+        if (versions.hasNext()) {
+            long batch = GarbageTable.noteExpired(tx, tx.timeAfter(Section.DIVERGENT_RETENTION));
+            var sizes = new LongSummaryStatistics();
+            versions.forEachRemaining(version -> {
+                setAside(tx, version, batch, Kind.VERSION);
+                sizes.accept(version.size());
+            });
+            ExpiryBatchTable.recordDivergentBatch(tx, batch, sizes);
+        }
     }
 
     /**

@@ -2,10 +2,10 @@ package io.spillway.cluster.directory.container.policy;
 
 import java.sql.SQLException;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
@@ -27,12 +27,11 @@ public final class ExpiryBatchTable {
     private ExpiryBatchTable() {}
 
     /** Records a batch of divergent versions, which do not count against any policy. */
-    static void recordDivergentBatch(Transaction tx, long batch, List<VersionRow> versions) {
+    static void recordDivergentBatch(Transaction tx, long batch, LongSummaryStatistics sizes) {
         tx.file().updateChecked("INSERT INTO expiry VALUES (?,?,?,?,?,?,?,?,?)", batch,
                 tx.date().toEpochMilli(), tx.date().plus(Section.DIVERGENT_RETENTION).toEpochMilli(),
                 Section.SITE_FOLLOWER,
-                DIVERGENT_RULE, 0, versions.size(),
-                versions.stream().mapToLong(VersionRow::size).sum());
+                DIVERGENT_RULE, 0, sizes.getCount(), sizes.getSum());
     }
 
     /** Subtracts one version from its batch's counts. */

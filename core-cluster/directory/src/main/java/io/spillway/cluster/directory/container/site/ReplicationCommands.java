@@ -163,7 +163,9 @@ public final class ReplicationCommands {
         boolean whole = isRepair
                 || section.stretch().map(stretch -> stretch.last().isEmpty())
                         .orElse(replicationProgress.initialSyncDone());
-        if (replicationProgress.initialSyncDone() && !whole) {
+        // A bucket that was set aside whole is listed because of the present failover.
+        boolean rejoins = section.from() == 0 && tx.header().level.isAtLeast(FormatLevel.V27);
+        if (replicationProgress.initialSyncDone() && !whole && !rejoins) {
             // The peer's change log was truncated, and no promotion can close the current divergence before the resync
             // finishes.
             ExpiryBatchTable.markEarlierDivergence(tx);
@@ -521,25 +523,12 @@ public final class ReplicationCommands {
         }
         List<Change> changes = ChangeTable.listAfter(tx.file(), to, Integer.MAX_VALUE);
         DivergentTable.saveChanges(tx, to, changes);
-        Set<SlotKey> places = to == 0 ? allSlots(tx) : slotsOf(changes);
-        List<VersionRow> divergent = new ArrayList<>();
-        for (SlotKey place : places) {
-            if (to > 0) {
-                ReplicationProgressRow.markLate(tx, place.key, place.slot, "it was changed at both sites");
-            }
-            VersionTable.findRow(tx.file(), place.key, place.slot).filter(row -> row.value().stamp() > to)
-                    .ifPresent(row -> {
-                        if (row.isMarker()) {
-                            row.delete(tx);
-                        } else {
-                            divergent.add(row);
-                        }
-                    });
+        if (to == 0) {
+            allVersions(tx).filter(VersionRow::isMarker).forEach(row -> row.delete(tx));
+            ExpiredTable.setAsideDivergent(tx, allVersions(tx).iterator());
+        } else {
+            setAsideChanged(tx, slotsOf(changes), to);
         }
-        if (!divergent.isEmpty()) {
-            ExpiredTable.setAsideDivergent(tx, divergent);
-        }
-        places.forEach(place -> resolveCurrent(tx, place.key));
         ReplicatedHistory.rewind(tx, to);
         header.lastChange = to;
         header.lastCountedChange = Math.min(header.lastCountedChange, to - 1);
@@ -560,14 +549,28 @@ public final class ReplicationCommands {
         return places;
     }
 
-    private static Set<SlotKey> allSlots(Transaction tx) {
-        Set<SlotKey> places = new LinkedHashSet<>();
-        List<VersionRow> page = listVersionsAfter(tx, Optional.empty());
-        while (!page.isEmpty()) {
-            page.forEach(row -> places.add(new SlotKey(row.key(), row.publicId())));
-            page = listVersionsAfter(tx, Optional.of(SectionBuilder.listingPositionOf(page.getLast())));
+    private static void setAsideChanged(Transaction tx, Set<SlotKey> places, long since) {
+        List<VersionRow> divergent = new ArrayList<>();
+        for (SlotKey place : places) {
+            ReplicationProgressRow.markLate(tx, place.key, place.slot, "it was changed at both sites");
+            VersionTable.findRow(tx.file(), place.key, place.slot).filter(row -> row.value().stamp() > since)
+                    .ifPresent(row -> {
+                        if (row.isMarker()) {
+                            row.delete(tx);
+                        } else {
+                            divergent.add(row);
+                        }
+                    });
         }
-        return places;
+        ExpiredTable.setAsideDivergent(tx, divergent);
+        places.forEach(place -> resolveCurrent(tx, place.key));
+    }
+
+    /** Reads all versions and delete markers, a page at a time. */
+    private static Stream<VersionRow> allVersions(Transaction tx) {
+        return Stream.iterate(listVersionsAfter(tx, Optional.empty()), page -> !page.isEmpty(),
+                page -> listVersionsAfter(tx, Optional.of(SectionBuilder.listingPositionOf(page.getLast()))))
+                .flatMap(List::stream);
     }
 
     /**

@@ -1,0 +1,61 @@
+package io.spillway.cluster.api.verdict;
+
+import io.spillway.cluster.api.verdict.Check.Kind;
+
+/** The claims about a second site, and about the erasure of an account's key, which has to reach that site too. */
+public final class SiteClaims {
+    public static final Check ANY_BUCKET = Check.of("any-bucket", "any bucket is replicated");
+    public static final Check ALL_BUCKETS = Check.of("unreplicated-buckets",
+            "every bucket is replicated or explicitly excluded", Kind.ACCEPTABLE);
+    public static final Check BUCKETS_ARRIVE = Check.of("buckets-arrive", "the secondary gets every selected bucket");
+    public static final Check CURRENT = Check.of("current", "the secondary is up to date");
+    public static final Check BUCKETS_WORK = Check.of("buckets-work",
+            "every replicated bucket can be read and written at the secondary");
+    public static final Check SETTINGS_WORK = Check.of("settings-work",
+            "the settings and targets work at the secondary");
+
+    public static final Claim FAILOVER_READY = Claim.of("failover-ready", "ready for failover",
+            "not ready for failover", ANY_BUCKET, ALL_BUCKETS, BUCKETS_ARRIVE, CURRENT, BUCKETS_WORK, SETTINGS_WORK);
+
+    public static final Check SAME_VERSIONS = Check.of("same-versions", "both sites have the same versions");
+
+    public static final Claim IN_SYNC = Claim.of("sites-in-sync", "the sites are in sync",
+            "the sites are not known to be in sync", ANY_BUCKET, ALL_BUCKETS, BUCKETS_ARRIVE, SAME_VERSIONS);
+
+    public static final Check PRIMARY = Check.of("primary", "this site is the primary", Kind.ESSENTIAL);
+    public static final Check FIRST_COPY = Check.of("first-copy", "the first copy of every bucket is complete",
+            Kind.ACCEPTABLE);
+    public static final Check NO_LATE_OBJECTS = Check.of("late-objects", "the data of every object has arrived",
+            Kind.ACCEPTABLE);
+    public static final Check SAME_SETTINGS = Check.of("settings", "the failover ends no hold, pause or other setting",
+            Kind.ACCEPTABLE);
+
+    /** A forced promotion also lacks the writes after the recovery point, which is the loss that it names. */
+    public static final Claim PROMOTED = Claim.of("promoted", "promoted", "the promotion is incomplete", PRIMARY,
+            ALL_BUCKETS, FIRST_COPY, NO_LATE_OBJECTS, SAME_SETTINGS);
+
+    public static final Check ANY_WRITE = Check.of("any-write", "any divergent write matches");
+    public static final Check NONE_SKIPPED = Check.of("none-skipped", "no divergent write was skipped");
+    public static final Check ALL_REPORTED = Check.of("all-reported",
+            "the former primary has reported its divergent writes");
+
+    public static final Claim DIVERGENCE_RESOLVED = Claim.of("divergence-resolved",
+            "the selected divergent writes are resolved", "divergent writes may be left", ANY_WRITE, NONE_SKIPPED,
+            ALL_REPORTED);
+
+    public static final Check PEER_APPLIED = Check.of("peer-applied", "the secondary has applied the change");
+
+    public static final Claim SETTING_CHANGED = Claim.of("site-setting-changed", "changed at both sites",
+            "not known to be changed at both sites", PEER_APPLIED);
+
+    public static final Check KEY_GONE_HERE = Check.of("key-here", "this site has destroyed the key", Kind.ESSENTIAL);
+    public static final Check KEY_GONE_FROM_TARGETS = Check.of("key-in-targets", "no target has a copy of the key");
+    public static final Check KEY_GONE_FROM_PEER = Check.of("key-at-other-site",
+            "no other site has a key of the account");
+
+    public static final Claim ERASED = Claim.of("erased", "what the key encrypted is unreadable everywhere",
+            "the erasure is incomplete; repeat the command once the causes are gone", KEY_GONE_HERE,
+            KEY_GONE_FROM_TARGETS, KEY_GONE_FROM_PEER);
+
+    private SiteClaims() {}
+}
