@@ -1,17 +1,22 @@
 package io.spillway.cluster.directory.engine;
 
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
 
 import io.spillway.cluster.account.ClientActivity;
 import io.spillway.cluster.chunk.BlockBuffers;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.conscience.Scoring;
+import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
 import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.link.NodeClient;
@@ -24,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the other nodes know of a member that answers, but does not vote because it is copying the metadata. */
+/** What the other nodes know of a member that answers, but is copying the metadata or is stalled. */
 @Timeout(120)
 @Tag("slow")
 class CopyingMemberTest {
@@ -37,6 +42,38 @@ class CopyingMemberTest {
             Thread.sleep(50);
         }
         return groups.tolerableNodeFailures(_ -> true);
+    }
+
+    @Test
+    void aStalledMemberIsNoSpareUntilItGoesOn(@TempDir Path folder) throws Exception {
+        try (NodesTogether nodes = new NodesTogether(folder, 0)) {
+            Node a = nodes.found("a").namedAfterId();
+            nodes.found(a);
+            Node b = nodes.new Node("b");
+            b.join(b.id().toString(), "");
+            Node c = nodes.new Node("c");
+            c.join(c.id().toString(), "");
+            Conscience ofC = withoutVolumes();
+            c.serveWith(call -> PeerMonitor.serveStatus(call, ofC, c.engine()));
+            Groups groups = a.engine().groups();
+            Object applier = c.engine().group().applier();
+            Field field = applier.getClass().getDeclaredField("applyLock");
+            field.setAccessible(true);
+            Lock applyLock = (Lock) field.get(applier);
+            try (var _ = new PeerMonitor(a.member(), a.engine(), withoutVolumes(),
+                    new BlockBuffers(1, Duration.ofSeconds(1)), new ClientActivity((_, _, _, _) -> {}))) {
+                assertThat(awaitTolerance(groups, 1)).isOne();
+                applyLock.lock();
+                try {
+                    var _ = a.engine().propose(new NamespaceCommand.KeepSetting("probe", Optional.of("1"))).applied();
+                    assertThat(awaitTolerance(groups, 0)).isZero();
+                    assertThat(groups.stalledReplicas()).isEqualTo(Map.of(c.id(), Set.of(0)));
+                } finally {
+                    applyLock.unlock();
+                }
+                assertThat(awaitTolerance(groups, 1)).isOne();
+            }
+        }
     }
 
     @Test
