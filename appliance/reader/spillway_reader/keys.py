@@ -21,8 +21,17 @@ def _hkdf(secret: bytes, info: str, salt: bytes = b"") -> bytes:
     return hmac.digest(hmac.digest(salt, secret, "sha256"), info.encode() + b"\x01", "sha256")
 
 
+def _read_key_file(path: Path) -> bytes:
+    limit = 64 << 10
+    with path.open("rb") as file:
+        content = file.read(limit + 1)
+    if len(content) > limit:
+        raise Unreadable(f"{path} is far too large for a key; name the right file")
+    return content
+
+
 def read_recovery_key(path: Path) -> bytes:
-    letters = re.sub(rb"[\s-]", b"", path.read_bytes()).upper()
+    letters = re.sub(rb"[\s-]", b"", _read_key_file(path)).upper()
     decoded = base64.b32decode(letters) if re.fullmatch(rb"[A-Z2-7]{56}", letters) else b""
     if hashlib.sha256(decoded[:32]).digest()[:3] != decoded[32:]:
         raise Unreadable(f"{path} holds no recovery key; check its 14 groups of four characters for a typing error")
@@ -31,14 +40,14 @@ def read_recovery_key(path: Path) -> bytes:
 
 def read_master_key(path: Path) -> list[bytes]:
     """Returns the recovery secrets that a node derives from its master keys until it has a recovery key."""
-    keys = path.read_bytes()
+    keys = _read_key_file(path)
     if not keys or len(keys) % 32:
         raise Unreadable(f"{path} is no master key, or Vault wraps it; give the key's 32 bytes, or the recovery key")
     return [_hkdf(keys[i:i + 32], "spillway recovery of master key 1") for i in range(0, len(keys), 32)]
 
 
 def read_customer_key(path: Path) -> bytes:
-    key = path.read_bytes()
+    key = _read_key_file(path)
     if re.fullmatch(rb"[A-Za-z0-9+/]{43}=\s*", key):
         return base64.b64decode(key)
     if len(key) != 32:

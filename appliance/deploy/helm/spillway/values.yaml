@@ -31,7 +31,7 @@ config:
   files: {}
   # Also remove the policies, prices, webhooks, alerts and optional settings that the files lack.
   prune: false
-  # A Secret whose keys are the variables that the files name.
+  # A Secret whose keys are the variables that the files name, such as the "recovery-key" of a target.
   existingSecret: ""
   resources:
     requests: {cpu: 10m, memory: 32Mi}

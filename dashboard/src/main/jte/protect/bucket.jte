@@ -1,4 +1,5 @@
 @import io.spillway.admin.ProtectionAnswer
+@import io.spillway.admin.ProtectionAnswer.State
 @import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
@@ -14,14 +15,14 @@
 @param boolean selected
 !{var home = ProtectionPages.link(visit, bucket.bucket()); var history = bucket.history(); var wave = bucket.wave();}
 @template.layout(visit = visit, title = bucket.bucket() + ": protection", command = "spillway bucket protection " + Shell.quote(bucket.bucket()), content = @`
-@if(selected && !bucket.state().equals("deleted"))
+@if(selected && bucket.state() != State.DELETED)
 @template.objects.tabs(visit = visit, bucket = bucket.bucket(), tab = "protection")
 @else
 <p class="path"><a href="/protection">Protection</a> /</p>
 <h1 class="key">${bucket.bucket()}</h1>
 @endif
-@if(bucket.state().equals("deleted"))<p class="notice warn">This bucket was deleted. Browse it as of an earlier moment to restore it.</p>@endif
-@if(bucket.cause() != null)<p class="notice bad key">${bucket.state().equals("unknown") ? Words.capitalize(bucket.cause()) : "Protection " + Words.formatEmbeddedTimes(bucket.cause())}.</p>@endif
+@if(bucket.state() == State.DELETED)<p class="notice warn">This bucket was deleted. Browse it as of an earlier moment to restore it.</p>@endif
+@if(bucket.cause() != null)<p class="notice bad key">${bucket.state() == State.UNKNOWN ? Words.capitalize(bucket.cause()) : "Protection " + Words.formatEmbeddedTimes(bucket.cause())}.</p>@endif
 @if(bucket.lost().versions() > 0)<p class="notice bad">Damaged, so that a restore would not bring them: ${Words.count(bucket.lost().versions(), "version")}@if(bucket.evidence() != null) (<span class="key">${String.join(", ", bucket.evidence().lostKeys())}</span>)@endif. See <code>spillway object lost</code>.</p>@endif
 @if(wave != null)
 <p class="notice bad key" id="wave"><strong>An unusual wave:</strong> ${ChangeChart.describeChanges(wave.overwrites(), wave.deletes())} by access key <code>${wave.accessKey()}</code>, beginning at ${Words.formatTimeWithSeconds(wave.before())}. If it was not intended, revoke the key first. <a href="${new PastFolder(home, wave.before(), "").open("")}">Browse the bucket before the wave</a></p>
@@ -32,11 +33,12 @@
 @endif
 <div id="now" hx-get="${home}?refresh&range=${chart.range()}" hx-trigger="every 10s" hx-select="#now" hx-swap="outerHTML">
 <p>@template.protect.state(bucket = bucket) Losing this site now would lose: <strong>${Words.formatEmbeddedTimes(bucket.wouldLose())}</strong>.</p>
+@if(bucket.assessment() != null)<p id="verdict" class="notice key ${bucket.assessment().holds() ? "good" : "warn"}"><strong>${Words.capitalize(bucket.assessment().headline())}.</strong>@for(var reason : bucket.assessment().checks().stream().map(check -> check.reason()).filter(java.util.Objects::nonNull).distinct().toList()) ${Words.capitalize(Words.formatEmbeddedTimes(reason))}.@endfor</p>@endif
 @if(bucket.evidence() != null)<p class="muted" id="evidence">Evidence: ${Words.formatEmbeddedTimes(bucket.evidence().describe())}.</p>@endif
 <dl class="stats">
 <div><dt>Recovery point</dt>
-@if(bucket.recoveryPoint() != null)<dd>${Words.formatTimeWithSeconds(bucket.recoveryPoint())}</dd>@else<dd class="muted">${bucket.state().equals("unknown") ? "Unknown" : "None"}</dd>@endif
-<dd class="muted">@if(bucket.target() != null)In target ${bucket.target()}@elseif(bucket.state().equals("unprotected"))<a href="/protection">Protect this bucket</a>@endif</dd></div>
+@if(bucket.recoveryPoint() != null)<dd>${Words.formatTimeWithSeconds(bucket.recoveryPoint())}</dd>@else<dd class="muted">${bucket.state() == State.UNKNOWN ? "Unknown" : "None"}</dd>@endif
+<dd class="muted">@if(bucket.target() != null)In target ${bucket.target()}@elseif(bucket.state() == State.UNPROTECTED)<a href="/protection">Protect this bucket</a>@endif</dd></div>
 @if(bucket.target() != null)
 <div><dt>Not yet in the target</dt><dd>${Words.size(bucket.waiting().bytes() + bucket.held().bytes())}</dd><dd class="muted">${Words.count(bucket.waiting().versions(), "version")} waiting${bucket.held().versions() == 0 ? "" : ", " + Words.count(bucket.held().versions()) + " kept here by a hold"}</dd></div>
 @endif

@@ -1,15 +1,17 @@
 @import io.spillway.admin.ProtectionAnswer
 @import io.spillway.dashboard.Visit
-@import java.util.List
+@import io.spillway.dashboard.Words
 @param Visit visit
-@param List<ProtectionAnswer> buckets
+@param ProtectionAnswer.Summary summary
 @param String exposed
+!{var buckets = summary.buckets();}
 @template.layout(visit = visit, title = "Protection", command = "spillway bucket protection", content = @`
 <h1>Protection</h1>
 @if(!exposed.isEmpty())<p class="notice warn">${exposed}</p>@endif
 @if(!buckets.isEmpty())
 <section>
 <h2>If this site were lost now</h2>
+<p id="verdict"><span class="badge ${summary.assessment().holds() ? "good" : "bad"}">${summary.assessment().holds() ? "Protected" : "At risk"}</span> ${Words.capitalize(summary.assessment().headline())}.</p>
 @template.protect.table(visit = visit, buckets = buckets)
 </section>
 @endif

@@ -23,7 +23,8 @@
 <div><h2>Credentials</h2><small>Stored encrypted and never shown again.</small></div>
 @endif
 @template.targets.credentials(type = type)
-<label class="check"><input type="checkbox" name="encryption" checked="${chosen.encryptsByDefault()}"> Encrypt data before it leaves the appliance</label>
+<label class="check"><input type="checkbox" name="encryption" checked> Encrypt data before it leaves the appliance</label>
+@if(type.equals("directory"))<label class="check"><input type="checkbox" name="off-site"> This folder is off-site: it would survive the loss of this site</label>@endif
 @if(chosen.options().contains("proxy"))
 <details><summary>Proxy and private CA</summary><div class="fields">
 <label class="full">HTTP proxy <input name="proxy" autocomplete="off" placeholder="environment, none, or http://host:port"></label>

@@ -3,7 +3,7 @@
 @param String key = null
 @if(key != null)
 <h2>Save the recovery key</h2>
-<p><strong>It is shown only once.</strong> If this appliance is lost, its encrypted objects and backups cannot be read without the key. Keep it on paper or in a vault, away from the appliance.</p>
+<p><strong>It is shown only once.</strong> If this appliance is lost, its encrypted objects and backups cannot be read without the key. Keep it on paper or in a vault, away from this site. Local copies stay and offloads wait until you confirm it.</p>
 <p class="secret warn"><code class="recovery-key">${key}</code></p>
 @endif
 <form class="fields" method="post" hx-post="/targets/recovery-key" hx-target="next .answer" hx-disabled-elt="find button">

@@ -19,6 +19,7 @@
 <section class="target">
 <div class="title"><h2>@template.part.swatch(places = targets.places(), target = name) ${name} <span class="badge ${row.isInService() ? "good" : "bad"}">${row.isInService() ? Words.capitalize(row.target().state()) : "Needs attention"}</span></h2><p class="key">${row.target().where()}</p></div>
 @template.part.alarms(alarms = row.alarms())
+@if(row.target().awaitsRecoveryKey())<p class="notice warn">Local copies stay and offloads wait until you <a href="/targets/recovery-key">confirm the key</a>.</p>@endif
 @if(row.isContested())
 <div class="deeds">
 <form hx-post="/targets/${name}/take-over" hx-target="next .answer" hx-disabled-elt="find button" hx-confirm="Continue with this copy? The other copy can then no longer write to ${name}, and what it has written stays unknown here. What was deleted here is deleted from the target, even if that copy needs it.">@template.part.deed(visit = visit, needs = "operator", label = "Take over", look = "danger")</form>
@@ -44,6 +45,7 @@
 <div><dt>Storage class</dt><dd>${row.target().storageClass()}</dd></div>
 @if(row.target().layout().equals("native"))<div><dt>Objects</dt><dd>each under its own name</dd></div>@elseif(row.target().packObjects() > 1)<div><dt>Packs</dt><dd>up to ${Words.size(row.target().packBytes())} and ${Words.count(row.target().packObjects(), "object")}</dd></div>@endif
 <div><dt>Owner</dt><dd>${row.target().owner()}</dd></div>
+<div><dt>Location</dt><dd>${row.target().offSite() ? "off-site" : "at this site"}</dd></div>
 <div><dt>Encryption</dt><dd>${row.target().encryption()}</dd></div>
 <div><dt>Compression</dt><dd>${row.target().compression()}@if(row.target().compressedBytes() < row.target().originalBytes()): ${Words.size(row.target().originalBytes())} compressed to ${Words.size(row.target().compressedBytes())} since the node started@endif</dd></div>
 <div><dt>Open to lifecycle rules of</dt><dd>${row.target().accounts().isEmpty() ? "no account" : row.target().accounts().contains("*") ? "all accounts" : "account " + String.join(", ", row.target().accounts())}</dd></div>
@@ -57,6 +59,7 @@
 <form hx-post="/targets/${name}/backup" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Back up metadata")</form>
 <button hx-get="/targets/${name}/branches" hx-target="next .answer">Backup branches</button>
 <form hx-post="/targets/${name}/audit" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Audit")</form>
+<form hx-post="/targets/${name}/location" hx-target="next .answer" hx-confirm="${row.target().offSite() ? "Would target " + name + " be lost with this site?" : "Would target " + name + " survive the loss of this site? Spillway cannot check that."}"><input type="hidden" name="off-site" value="${row.target().offSite() ? "off" : "on"}">@template.part.deed(visit = visit, needs = "operator", label = row.target().offSite() ? "Declare at this site" : "Declare off-site")</form>
 <form hx-post="/targets/${name}/remove" hx-target="next .answer" hx-confirm="Remove target ${name}? Metadata backups to it stop. This is refused while objects or policies use it.">@template.part.deed(visit = visit, needs = "operator", label = "Remove", look = "danger")</form>
 @if(hasKeys)<button data-dialog="credentials-${name}">Replace credentials</button>@endif
 </div>

@@ -88,6 +88,19 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         return new Policy(name, applies, replicate, strict, run, window, budget, minStay, brake, other, rules);
     }
 
+    /** Returns the first hold that keeps objects from this policy's protection without saying so. */
+    public Optional<Rule> findAmbiguousHold() {
+        return rules.stream().filter(rule -> protect.target().isPresent() && rule.then().equals(new Action.Hold()))
+                .findFirst();
+    }
+
+    /** Returns this policy with the target of each tiering rule replaced. */
+    public Policy withDestinations(UnaryOperator<String> destination) {
+        return with(rule -> rule.then() instanceof Action.Tier(String target, Duration keep)
+                ? new Rule(rule.name(), rule.when(), new Action.Tier(destination.apply(target), keep), rule.pressure())
+                : rule);
+    }
+
     /** Returns this policy with the named capacity rules active. */
     public Policy withActiveCapacityRules(Set<String> names) {
         return with(rule -> names.contains(rule.name()) ? rule.activated() : rule);

@@ -38,6 +38,11 @@ public record Rule(String name, Predicate when, Action then, @Nullable CapacityT
         return then instanceof Action.Hold;
     }
 
+    /** Whether this is a hold that also keeps its objects out of protection copies and backups. */
+    public boolean forbidsCopies() {
+        return then instanceof Action.Hold hold && !hold.copy().orElse(false);
+    }
+
     /**
      * A rule that retains never decides over an object: it acts beside the rule that does, and no rule expires what it
      * retains.
@@ -126,8 +131,17 @@ public record Rule(String name, Predicate when, Action then, @Nullable CapacityT
 
     /** What a rule does to the objects that it matches. Its text is for people. */
     public sealed interface Action {
-        /** Keeps every rule from moving the object; a user may still delete it. */
-        record Hold() implements Action {
+        /**
+         * Keeps every rule from moving the object; a user may still delete it.
+         *
+         * @param copy whether protection and backups may copy the object to a target; they may not if it is empty
+         */
+        record Hold(Optional<Boolean> copy) implements Action {
+            /** Holds without saying whether copies may leave the site. */
+            public Hold() {
+                this(Optional.empty());
+            }
+
             @Override
             public String toString() {
                 return "hold";

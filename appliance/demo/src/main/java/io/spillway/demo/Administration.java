@@ -18,13 +18,16 @@ import io.spillway.admin.ClusterAnswer;
 import io.spillway.admin.GroupsAnswer;
 import io.spillway.admin.LeftBehindAnswer;
 import io.spillway.admin.PlanAnswer;
+import io.spillway.admin.ProtectionAnswer;
 import io.spillway.admin.RunAnswer;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.WorkState;
+import io.spillway.admin.call.AccessCalls;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.PolicyCalls;
+import io.spillway.admin.call.ProtectionCalls;
 import io.spillway.admin.call.SiteCalls;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.admin.call.TransferCalls;
@@ -53,8 +56,14 @@ final class Administration implements AutoCloseable {
         }
     }
 
-    TargetAnswer addTarget(String name, DemoCloud cloud) throws UnreachableException, RefusedException {
-        return client.call(TargetCalls.add(cloud.toTargetRequest(name)));
+    /** Adds the first target, and confirms its recovery key. The tours that use this restore nothing. */
+    void addTarget(String name, DemoCloud cloud) throws UnreachableException, RefusedException {
+        TargetAnswer added = client.call(TargetCalls.add(cloud.toTargetRequest(name)));
+        client.execute(AccessCalls.checkWholeRecoveryKey(String.valueOf(added.recoveryKey())));
+    }
+
+    ProtectionAnswer protection(String bucket) throws UnreachableException, RefusedException {
+        return client.call(ProtectionCalls.show(bucket));
     }
 
     /** Plans the policy change and waits for the complete plan. */

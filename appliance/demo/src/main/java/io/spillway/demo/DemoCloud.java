@@ -17,6 +17,8 @@ import java.util.ServiceLoader;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.TargetAnswer;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.Listing;
@@ -144,6 +146,26 @@ final class DemoCloud {
         options.addAll(List.of("--type", type));
         settings.forEach(setting -> options.addAll(List.of("--" + setting.getKey(), setting.getValue())));
         return options.toArray();
+    }
+
+    /** Adds this target, which is encrypted, and keeps and checks the recovery key outside the node's data directory. */
+    void addAsTarget(Terminal terminal) throws DemoException, RefusedException {
+        Path key = terminal.folder().recoveryKey();
+        List<Object> words = new ArrayList<>(List.of(withOptions("target", "add", DemoPolicy.TARGET)));
+        if (isFolder()) {
+            words.add("--off-site");
+        }
+        words.addAll(List.of("--save-key", key));
+        TargetAnswer target = terminal.showAndRead(TargetAnswer.class, words.toArray());
+        if (!target.encryption().equals("on")) {
+            throw new DemoException("the target was added without encryption");
+        }
+        terminal.showQuietly("key", "recovery", "check", "--recovery-key", key);
+        terminal.narration()
+                .printParagraph(("The target is %s, with encryption on.%s The demo saved the recovery key in"
+                        + " %s; keep a real one away from the site.").formatted(target.where(),
+                                isFolder() ? " This folder stands for off-site storage." : "",
+                                terminal.commands().shortenPath(key)));
     }
 
     /** Returns the admin API request that adds this target. */

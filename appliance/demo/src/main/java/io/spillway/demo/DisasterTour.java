@@ -70,7 +70,7 @@ final class DisasterTour implements Tour {
     }
 
     private void setUp(ApplianceChild lyon) throws Exception {
-        terminalForSite(PARIS).printAndRun(withTarget("target", "add", DemoPolicy.TARGET));
+        DemoCloud.inFolder(folder).addAsTarget(terminalForSite(PARIS));
         terminalForSite(PARIS).writePolicy(DemoPolicy.olderThan(AGE).text());
         terminalForSite(PARIS).printAndRun("policy", "apply", folder.policy(), "--yes");
         narration.printCommand(commands.formatSpillwayCommand("site", "invite", "--data", folder.siteFolder(LYON)));
@@ -100,11 +100,12 @@ final class DisasterTour implements Tour {
 
     private ApplianceChild killAndRestoreSite(ApplianceChild lyon) throws Exception {
         lyon.kill(narration);
-        narration.printParagraph("The restore uses only the target and lyon's master key.");
+        narration.printParagraph("The restore uses only the target, the recovery key and lyon's master key.");
         Terminal terminal = new Terminal(narration, commands, folder);
         terminal.printDataVariable();
-        terminal.printAndRun(withTarget("backup", "restore", "--yes", "--master-key",
-                folder.siteFolder(LYON).resolve("master.key"), "--from", DemoPolicy.TARGET));
+        terminal.printAndRun(
+                withTarget("backup", "restore", "--yes", "--recovery-key", folder.recoveryKey(), "--master-key",
+                        folder.siteFolder(LYON).resolve("master.key"), "--from", DemoPolicy.TARGET));
         Launch launch = Launch.forFolder(folder);
         narration.printCommand(commands.formatSpillwayCommand(launch.arguments().toArray()));
         startedAppliances.add(ApplianceChild.start(children, launch));

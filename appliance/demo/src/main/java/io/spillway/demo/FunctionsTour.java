@@ -99,7 +99,7 @@ record FunctionsTour(Terminal terminal, SingleNode node, Path examples) implemen
                     then: { tier: %s }
                 """.formatted(BUCKET, DemoPolicy.TARGET);
         terminal.writePolicy(policy);
-        terminal.printAndRun(node.cloud().withOptions("target", "add", DemoPolicy.TARGET));
+        node.addEncryptedTarget();
         terminal.printAndRun("policy", "apply", terminal.folder().policy(), "--yes");
         terminal.printAndRun("policy", "run", "originals", "--wait");
         terminal.printAndRun("object", "search", BUCKET, "file");

@@ -1,17 +1,12 @@
 package io.spillway.demo;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-import io.spillway.admin.AdminClient;
 import io.spillway.admin.ProtectionAnswer;
-import io.spillway.admin.TargetAnswer;
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.demo.ApplianceChild.Launch;
 
@@ -56,22 +51,12 @@ final class SingleNode implements AutoCloseable {
         startedAppliances.add(ApplianceChild.start(children, launch));
     }
 
-    /** Adds the target with encryption, and saves the recovery key outside the node's data directory. */
     void addEncryptedTarget() throws Exception {
-        Object[] add = cloud.withOptions("target", "add", DemoPolicy.TARGET, "--encryption", "on");
-        TargetAnswer target = terminal.showAndRead(TargetAnswer.class, add);
-        if (!target.encryption().equals("on") || target.recoveryKey() == null) {
-            throw new DemoException("the target was added without encryption or without a recovery key");
-        }
-        Path file = Files.createFile(folder.recoveryKey(),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(file, target.recoveryKey() + "\n");
-        narration.printParagraph("The target is %s, with encryption on. The demo saved the recovery key in %s."
-                .formatted(target.where(), terminal.commands().shortenPath(file)));
+        cloud.addAsTarget(terminal);
     }
 
     ProtectionAnswer fetchProtectionStatus(String bucket) throws Exception {
-        return AdminClient.read(terminal.run("bucket", "protection", bucket, "--json"), ProtectionAnswer.class);
+        return appliance().administration().protection(bucket);
     }
 
     /** Waits until the bucket's protection meets a condition. The timeout restarts whenever the backlog shrinks. */

@@ -10,7 +10,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.spillway.admin.ClusterAnswer.RepairAnswer;
 import io.spillway.admin.RunAnswer;
-import io.spillway.admin.TargetAnswer;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.demo.Administration.MoveCount;
 import io.spillway.demo.ObjectReader.StoredObject;
@@ -93,7 +92,7 @@ final class ThreeNodes extends ClusterTour {
     /** Begins to move what is larger than 4 KiB, as if a month had passed. */
     private RunAnswer startTiering() throws Exception {
         Administration leader = nodes.getFirst().administration();
-        TargetAnswer _ = leader.addTarget(DemoPolicy.TARGET, DemoCloud.inFolder(folder));
+        leader.addTarget(DemoPolicy.TARGET, DemoCloud.inFolder(folder));
         leader.apply(leader.plan(POLICY.text()));
         return leader.startRun(DemoPolicy.NAME, Instant.now().plus(A_MONTH));
     }

@@ -1,15 +1,18 @@
 package io.spillway.appliance.admin;
 
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.micronaut.core.annotation.Nullable;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.Post;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
@@ -21,9 +24,12 @@ import io.spillway.admin.RecoveryAnswer.ShredAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.FileSystemId;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.Claim;
+import io.spillway.cluster.api.verdict.ProtectionClaims;
 import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.keys.AccountKeys;
@@ -42,6 +48,7 @@ import io.spillway.tiering.targets.admin.TargetAdministration.TargetDescription;
 @Controller("/v1")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class EncryptionController {
+    private final Clock clock;
     private final AccountKeys keys;
     private final KeyRotation keyRotation;
     private final TargetAdministration targets;
@@ -51,7 +58,8 @@ public class EncryptionController {
 
     EncryptionController(AccountKeys keys, KeyRotation keyRotation, TargetAdministration targets,
             BackupScheduler backups,
-            AdminServer.NodeDescription nodeDescription, Optional<SitePairs> sitePairs) {
+            AdminServer.NodeDescription nodeDescription, Optional<SitePairs> sitePairs, Clock clock) {
+        this.clock = clock;
         this.sitePairs = sitePairs;
         this.targets = targets;
         this.backups = backups;
@@ -73,7 +81,53 @@ public class EncryptionController {
                                 + " the last \"spillway key recovery rotate\", or with the first encrypted target. If"
                                 + " it is lost, make"
                                 + " another: spillway key recovery rotate"));
-        return new RecoveryAnswer(null, true, confirmed.problems());
+        return toConfirmedAnswer(confirmed);
+    }
+
+    /**
+     * Makes the operator's own {@code recoveryKey} the confirmed one, unless another is confirmed already. The
+     * appliance stores only its public half.
+     */
+    @Post("/recovery/supplies")
+    @Needs(Role.OPERATOR)
+    RecoveryAnswer supply(@Body SuppliedKey supplied) throws IOException, TierException {
+        return toConfirmedAnswer(
+                keyRotation.supply(Parameter.read(RecoveryKey::parse, Objects.toString(supplied.recoveryKey(), ""))));
+    }
+
+    /**
+     * Records that the {@code recoveryKey} that came with a {@code target} was written to a file, in the file system
+     * {@code device} of the kernel whose boot ID is {@code machine}.
+     */
+    @Post("/recovery/saves")
+    @Needs(Role.OPERATOR)
+    void save(@Body SavedKey saved) throws IOException, TierException {
+        if (saved.recoveryKey() == null || saved.target() == null || saved.machine() == null
+                || saved.device() == null) {
+            throw new TierException("name the recoveryKey, its target, and the machine and device of its file");
+        }
+        targets.recordSavedKey(RequestNamespace.qualify(saved.target()),
+                Parameter.read(RecoveryKey::parse, saved.recoveryKey()).publicHalf(),
+                new FileSystemId(saved.machine(), saved.device(), Boolean.TRUE.equals(saved.inMemory())));
+    }
+
+    /** Tells whether the appliance has a recovery key, and whether a stored copy of it was checked. */
+    @Get("/recovery")
+    @Needs(Role.VIEWER)
+    RecoveryAnswer.Status status() {
+        return new RecoveryAnswer.Status(keys.recovery().isPresent(), keys.isRecoveryKeyChecked());
+    }
+
+    private RecoveryAnswer toConfirmedAnswer(Changed<RecoveryPublicKey> confirmed) {
+        return new RecoveryAnswer(null, true, confirmed.problems(),
+                AssessmentAnswer.of(assess(ProtectionClaims.KEY_CONFIRMED, confirmed).require(
+                        ProtectionClaims.KEY_IS_CURRENT, keys.isRecoveryKeyChecked(),
+                        "the key was rotated meanwhile")));
+    }
+
+    private Assessment assess(Claim claim, Changed<?> change) {
+        return claim.assess(clock.instant()).examined(ProtectionClaims.TARGETS_UPDATED, targets.list().size(),
+                change.problems());
     }
 
     /** Creates a recovery key, which is returned only once. The old key works until the new one is confirmed. */
@@ -81,7 +135,8 @@ public class EncryptionController {
     @Needs(Role.OPERATOR)
     RecoveryAnswer renew() throws IOException {
         Changed<RecoveryKey> renewed = keyRotation.rotateRecoveryKey();
-        return new RecoveryAnswer(renewed.result().text(), false, renewed.problems());
+        return new RecoveryAnswer(renewed.result().text(), false, renewed.problems(),
+                AssessmentAnswer.of(assess(ProtectionClaims.KEY_ROTATED, renewed)));
     }
 
     /** Rotates the master key and starts new backups. */
@@ -140,6 +195,23 @@ public class EncryptionController {
         } catch (IOException e) {
             problems.add("site " + site.name() + " may still have the key: " + e.getMessage());
             return Optional.empty();
+        }
+    }
+
+    @Serdeable
+    record SuppliedKey(@Nullable String recoveryKey) {
+        @Override
+        public String toString() {
+            return "SuppliedKey";
+        }
+    }
+
+    @Serdeable
+    record SavedKey(@Nullable String recoveryKey, @Nullable String target, @Nullable String machine,
+            @Nullable Long device, @Nullable Boolean inMemory) {
+        @Override
+        public String toString() {
+            return "SavedKey[" + target + "]";
         }
     }
 

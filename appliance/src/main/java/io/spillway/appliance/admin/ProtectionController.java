@@ -30,7 +30,7 @@ import io.spillway.tier.protect.RollbackJobs;
 import org.jspecify.annotations.Nullable;
 
 /** Recovery points, and the history of overwrites and deletes. */
-@Controller("/v1/protection")
+@Controller("/v1")
 @ExecuteOn(TaskExecutors.BLOCKING)
 class ProtectionController {
     private static final Duration DAY = Duration.ofDays(1);
@@ -52,14 +52,21 @@ class ProtectionController {
     }
 
     /** The buckets that have a history or a target, and what each would lose with this site. */
-    @Get
+    @Get("/protection")
     @Needs(Role.VIEWER)
     List<ProtectionAnswer> list() throws ObjectStoreException {
         return report.list(RequestNamespace::contains);
     }
 
+    /** The buckets that have a history or a target, with one verdict on all of them. */
+    @Get("/protection-summary")
+    @Needs(Role.VIEWER)
+    ProtectionAnswer.Summary summary() throws ObjectStoreException {
+        return report.summary(RequestNamespace::contains);
+    }
+
     /** Returns the protection status of one bucket, even if it is unprotected. */
-    @Get("/{bucket}")
+    @Get("/protection/{bucket}")
     @Needs(Role.VIEWER)
     ProtectionAnswer show(String bucket) throws ObjectStoreException {
         return report.toAnswer(find(bucket));
@@ -70,7 +77,7 @@ class ProtectionController {
     }
 
     /** Overwrites and deletes by period and access key; by default those of the last day, in steps of ten minutes. */
-    @Get("/{bucket}/activity")
+    @Get("/protection/{bucket}/activity")
     @Needs(Role.VIEWER)
     List<ProtectionAnswer.Activity> activity(String bucket, @Nullable @QueryValue String from,
             @Nullable @QueryValue String step) throws ObjectStoreException {
@@ -89,7 +96,7 @@ class ProtectionController {
     }
 
     /** A page of the objects and folders that began with a prefix at a moment. */
-    @Get("/{bucket}/objects")
+    @Get("/protection/{bucket}/objects")
     @Needs(Role.VIEWER)
     ProtectionAnswer.Listing objects(String bucket, @Nullable @QueryValue String asOf,
             @Nullable @QueryValue String prefix,
@@ -116,7 +123,7 @@ class ProtectionController {
     }
 
     /** Ends the alarm about a wave of overwrites or deletes that were meant. The history stays. */
-    @Post("/{bucket}/dismiss")
+    @Post("/protection/{bucket}/dismiss")
     @Needs(Role.OPERATOR)
     ProtectionAnswer dismiss(String bucket) throws ObjectStoreException, JobRefusedException {
         ProtectionReport.Found found = find(bucket);
@@ -125,7 +132,7 @@ class ProtectionController {
     }
 
     /** Destroys what was overwritten or deleted before a time, also in deleted buckets of this name. */
-    @Post("/{bucket}/purge")
+    @Post("/protection/{bucket}/purge")
     @Needs(Role.OPERATOR)
     ProtectionAnswer purge(String bucket, @Body Purge purge) throws ObjectStoreException {
         Instant before = parseRequiredTime(purge.before(), "before");

@@ -45,6 +45,7 @@ import io.spillway.tier.targets.Targets;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.cost.price.PriceCatalog;
+import io.spillway.tiering.keys.TargetKeys;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.targets.LineSpeeds;
 import io.spillway.tiering.targets.OpenTargets;
@@ -113,6 +114,16 @@ public class TargetController {
         return toAnswer(targets.accounts(RequestNamespace.qualify(change.name() == null ? "" : change.name()),
                 toLocalAccountNames(change.add()),
                 toLocalAccountNames(change.remove())));
+    }
+
+    /** Declares whether a target would survive the loss of this site. A folder does not, unless it is declared to. */
+    @Post("/locations")
+    @Needs(Role.OPERATOR)
+    TargetAnswer declareLocation(@Body Location location) throws TierException {
+        if (location.name() == null || location.offSite() == null) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST, "give the target's name, and offSite: true or false");
+        }
+        return toAnswer(targets.declareOffSite(RequestNamespace.qualify(location.name()), location.offSite()));
     }
 
     /** Takes a target back from another node, and begins a backup of everything there. */
@@ -234,7 +245,9 @@ public class TargetController {
                 usage.calls().values().stream().mapToLong(CloudUsage.Calls::made).sum(),
                 usage.calls().values().stream().mapToLong(CloudUsage.Calls::failed).sum(),
                 usage.of(CloudOperation.PUT).bytes(), usage.of(CloudOperation.OPEN).bytes(), sent.before(),
-                sent.after(), target.details(), lines.find(target.record().name()).map(LineAnswers::of).orElse(null));
+                sent.after(), target.details(), lines.find(target.record().name()).map(LineAnswers::of).orElse(null),
+                target.location() == TargetKeys.Location.OFF_SITE,
+                target.record().settings().containsKey(TargetRequest.NODE_DISK), targets.awaitsRecoveryKey(target));
     }
 
     /**
@@ -264,6 +277,9 @@ public class TargetController {
     /** Accounts that may use a target from now on, and such that may no longer; {@code *} stands for all. */
     @Serdeable
     record ChangedAccounts(@Nullable String name, @Nullable List<String> add, @Nullable List<String> remove) {}
+
+    @Serdeable
+    record Location(@Nullable String name, @Nullable Boolean offSite) {}
 
     /** Which target is meant. */
     @Serdeable

@@ -3,8 +3,8 @@ package io.spillway.appliance.command;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Optional;
 
 import io.spillway.admin.AdminClient;
@@ -16,8 +16,9 @@ import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
-import io.spillway.cli.text.Paragraph;
+import io.spillway.cli.tiering.RecoveryKeyFile;
 import io.spillway.cli.tiering.TargetCommand;
+import io.spillway.cluster.api.verdict.ProtectionClaims;
 import io.spillway.keys.RecoveryKey;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,8 +33,8 @@ import picocli.CommandLine.Option;
 final class RecoveryCommand extends ConsoleCommand {
     @Command(description = {
             "Checks a recovery key. Prompts for the key, or reads it from standard input.",
-            "The key itself is not sent to the appliance. \"spillway status\" reminds you until this has"
-                    + " succeeded once."},
+            "The key itself is not sent to the appliance. Local copies stay until the key is confirmed. Freeing a share"
+                    + " and protection against the loss of the site need this check."},
             footer = {
                     "%nExamples:", "  spillway key recovery check",
                     "  spillway key recovery check --recovery-key /mnt/usb/key"})
@@ -42,9 +43,21 @@ final class RecoveryCommand extends ConsoleCommand {
                     description = "A file with the key, instead of asking for it.") Optional<Path> file,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         RecoveryKey key = file.isPresent() ? read(file.get()) : promptForKey();
-        return answer.show(appliance, AccessCalls.checkRecoveryKey(key.publicHalf().hex()),
-                confirmed -> "this is the recovery key of this node\n"
-                        + confirmed.left().stream().map(Paragraph::of).reduce("", String::concat));
+        try (AdminClient client = appliance.connect()) {
+            String answered = client.json(AccessCalls.checkRecoveryKey(key.publicHalf().hex()));
+            answer.print(answered, () -> "this is the recovery key of this node\n");
+            return answer.conclude(ProtectionClaims.KEY_CONFIRMED,
+                    AdminClient.read(answered, RecoveryAnswer.class).assessment());
+        }
+    }
+
+    @Command(description = {"Prints a new recovery key, without an appliance.",
+            "Supply it with \"target add --recovery-key\", or as \"recovery-key\" in a configuration folder."},
+            footer = {"%nExamples:", "  (umask 077; spillway key recovery generate > recovery-key)"})
+    int generate() {
+        out().println(RecoveryKey.create(new SecureRandom()).text());
+        out().flush();
+        return ExitCode.DONE;
     }
 
     @Command(description = {
@@ -56,32 +69,23 @@ final class RecoveryCommand extends ConsoleCommand {
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             confirmation.require(
-                    "The current recovery key stops working once you confirm the new one.");
+                    "The current recovery key stops working once you confirm the new one. Until then, local copies"
+                            + " stay and offloads wait.");
             String answered = client.json(AccessCalls.rotateRecoveryKey());
             RecoveryAnswer renewed = AdminClient.read(answered, RecoveryAnswer.class);
-            answer.print(answered, () -> TargetCommand.recoveryKeyText(String.valueOf(renewed.recoveryKey()))
-                    + renewed.left().stream().map(Paragraph::of).reduce("", String::concat));
-            return renewed.left().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
+            answer.print(answered, () -> TargetCommand.recoveryKeyText(String.valueOf(renewed.recoveryKey())));
+            return answer.conclude(ProtectionClaims.KEY_ROTATED, renewed.assessment());
         }
     }
 
     static RecoveryKey read(Path file) throws RefusedException {
-        if (!Files.isRegularFile(file)) {
-            // The argument may be the key itself, so the message must not quote it.
-            throw new RefusedException(
-                    "--recovery-key must name a file; write the key into a file, and name that");
-        }
-        try {
-            return parse(Files.readString(file));
-        } catch (IOException e) {
-            throw new RefusedException("--recovery-key " + file + " cannot be read: " + e);
-        }
+        return parse(RecoveryKeyFile.read(file));
     }
 
     private static RecoveryKey promptForKey() throws RefusedException, IOException {
         Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
         if (terminal.isEmpty()) {
-            return parse(new String(System.in.readNBytes(1000), StandardCharsets.UTF_8));
+            return parse(new String(System.in.readNBytes(RecoveryKeyFile.MAX_BYTES), StandardCharsets.UTF_8));
         }
         char[] typed = terminal.get().readPassword("Recovery key (it is not shown): ");
         return parse(typed == null ? "" : new String(typed));

@@ -32,6 +32,7 @@ import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.Loss;
 import io.spillway.tier.evidence.Readability;
 import io.spillway.tier.evidence.RestoreEvidence;
+import io.spillway.tier.release.CopyVerifier;
 import io.spillway.tier.run.FolderFacts;
 import io.spillway.tiering.keys.Rehearsals;
 import io.spillway.transfer.TransferException;
@@ -159,9 +160,12 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
                     () -> file.keepOnShare(Outcome.NOT_IN_TARGET, "its object was recalled or deleted meanwhile"));
         }
         try {
-            evidence.findDamagedPacks(bucket, byPack.keySet()).forEach(
-                    (pack, why) -> byPack.getOrDefault(pack, List.of())
-                            .forEach(file -> file.keepOnShare(Outcome.DAMAGED, why)));
+            RestoreEvidence.Findings found = evidence.verify(bucket, byPack.keySet());
+            byPack.keySet().removeAll(found.verified().keySet());
+            byPack.forEach((pack, kept) -> kept.forEach(file -> file.keepOnShare(Outcome.DAMAGED,
+                    found.damaged().getOrDefault(pack, "its pack was not verified"))));
+        } catch (CopyVerifier.NotTrustedException e) {
+            throw new TransferException.Unreachable("no file is removed while " + e.getMessage());
         } catch (IOException e) {
             throw new TransferException.Unreachable(
                     "no file is removed while " + e.getMessage() + "; see: spillway status");

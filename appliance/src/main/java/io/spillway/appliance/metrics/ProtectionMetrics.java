@@ -14,6 +14,7 @@ import java.util.stream.DoubleStream;
 
 import io.micrometer.core.instrument.Tags;
 import io.spillway.admin.ProtectionAnswer;
+import io.spillway.admin.ProtectionAnswer.State;
 import io.spillway.appliance.protect.ProtectionReport;
 
 /** What each protected bucket would lose with this site. */
@@ -38,6 +39,14 @@ final class ProtectionMetrics {
                         .ifPresent(age -> ages.put(tags, age)));
         gauges.set("protection.recovery.point.age.seconds",
                 "Age of a bucket's recovery point; +Inf if it has none, or it is withdrawn. On the leader.", ages);
+        Map<Tags, Number> verdicts = new HashMap<>();
+        labelled.forEach((tags, buckets) -> buckets.stream().filter(bucket -> bucket.state() != State.DELETED)
+                .mapToInt(bucket -> bucket.verdict().holds() ? 1 : 0).min()
+                .ifPresent(holds -> verdicts.put(tags, holds)));
+        gauges.set("protection.holds",
+                "1 if a bucket is shown to survive the loss of this site, else 0. On the leader.",
+                verdicts);
+
         Map<Tags, Number> evidence = new HashMap<>();
         labelled.forEach((tags, buckets) -> buckets.stream()
                 .flatMap(bucket -> Optional.ofNullable(bucket.evidence()).map(ProtectionAnswer.Evidence::verified)
@@ -66,7 +75,7 @@ final class ProtectionMetrics {
     }
 
     private static DoubleStream recoveryPointAge(ProtectionAnswer bucket, Instant now) {
-        if (List.of("unprotected", "replica", "view", "deleted").contains(bucket.state())) {
+        if (List.of(State.UNPROTECTED, State.REPLICA, State.VIEW, State.DELETED).contains(bucket.state())) {
             return DoubleStream.empty();
         }
         return DoubleStream.of(bucket.recoveryPoint() == null

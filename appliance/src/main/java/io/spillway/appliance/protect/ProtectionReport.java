@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.ProtectionAnswer;
+import io.spillway.admin.ProtectionAnswer.State;
 import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmSubject;
@@ -23,7 +25,9 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.datadirectory.DataDirectory;
+import io.spillway.keys.AccountKeys;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.RecoveryClaims;
 import io.spillway.tier.protect.ProtectionAlarms;
@@ -41,11 +45,13 @@ public final class ProtectionReport {
     private final History history;
     private final PolicyRegistry policies;
     private final Recalls recalls;
+    private final ProtectionAssessor assessor;
     private final Clock clock;
     private final boolean isReadOnlyView;
 
     ProtectionReport(TieringEngine engine, PolicyRegistry policies, Recalls recalls, Clock clock,
-            Optional<DataDirectory> directory) {
+            Optional<DataDirectory> directory, AccountKeys keys) {
+        this.assessor = new ProtectionAssessor(engine.readability().packs().targets(), policies, keys);
         this.isReadOnlyView = directory.map(DataDirectory::path).filter(ReadOnlyView::isAt).isPresent();
         this.engine = engine;
         this.history = engine.protector().history();
@@ -60,6 +66,13 @@ public final class ProtectionReport {
      */
     public List<ProtectionAnswer> list(Predicate<AccountName> accounts) throws ObjectStoreException {
         return rows(accounts).stream().map(Row::answer).toList();
+    }
+
+    /** Returns the list with the verdict on all its buckets. */
+    public ProtectionAnswer.Summary summary(Predicate<AccountName> accounts) throws ObjectStoreException {
+        List<ProtectionAnswer> buckets = list(accounts);
+        return new ProtectionAnswer.Summary(buckets,
+                AssessmentAnswer.of(ProtectionAssessor.assessAll(buckets, clock.instant())));
     }
 
     /** An answer, with the name that tells its namespace. */
@@ -86,8 +99,8 @@ public final class ProtectionReport {
 
     private static boolean isWorthListing(ProtectionAnswer answer) {
         return answer.history() == null
-                ? !answer.state().equals("deleted") && !answer.state().equals("unprotected")
-                : !answer.state().equals("deleted") || answer.history().kept().versions() > 0;
+                ? answer.state() != State.DELETED && answer.state() != State.UNPROTECTED
+                : answer.state() != State.DELETED || answer.history().kept().versions() > 0;
     }
 
     /** The bucket of this name, or else the one that was deleted last. */
@@ -132,10 +145,13 @@ public final class ProtectionReport {
                     .orElse(state.progress().recoveryPoint().filter(_ -> !deleted));
             String cause = claim.flatMap(RecoveryClaims.Claim::withdrawn).map("is not confirmed: "::concat)
                     .orElse(alarms.get(ProtectionAlarms.lagSubject(bucket.name())));
-            return new ProtectionAnswer(bucket.name().localName(), deleted
-                    ? "deleted"
-                    : state(state, point,
-                            cause != null),
+            State shown = deleted ? State.DELETED : state(bucket, state, point, cause != null);
+            Assessment assessment = claim
+                    .map(restore -> assessor.assess(bucket, restore,
+                            Optional.ofNullable(cause).filter(_ -> shown == State.BEHIND), now))
+                    .orElseGet(
+                            () -> ProtectionAssessor.assessWithoutTarget(shown, ProtectionAssessor.STILL_COPYING, now));
+            return new ProtectionAnswer(bucket.name().localName(), shown,
                     state.target().map(NamespaceName::local).orElse(null),
                     point.map(time -> time.isAfter(now) ? now : time).orElse(null), cause,
                     toAmountAnswer(totals.waiting()),
@@ -146,11 +162,12 @@ public final class ProtectionReport {
                             .map(wave -> new ProtectionAnswer.Wave(wave.before(), wave.by(),
                                     wave.overwrites(), wave.deletes()))
                             .orElse(null),
-                    claim.map(this::toEvidenceAnswer).orElse(null));
+                    claim.map(this::toEvidenceAnswer).orElse(null), AssessmentAnswer.of(assessment));
         } catch (ObjectStoreException e) {
-            return new ProtectionAnswer(bucket.name().localName(), "unknown", null, null, e.getMessage(), NONE, NONE,
-                    NONE,
-                    null, null);
+            return new ProtectionAnswer(bucket.name().localName(), State.UNKNOWN, null, null, e.getMessage(), NONE,
+                    NONE, NONE, null, null, null,
+                    AssessmentAnswer.of(ProtectionAssessor.assessWithoutTarget(State.UNKNOWN,
+                            String.valueOf(e.getMessage()), clock.instant())));
         }
     }
 
@@ -164,16 +181,22 @@ public final class ProtectionReport {
                 targets.stream().map(NamespaceName::local).toList(), claim.lostKeys(), claim.withdrawn().isPresent());
     }
 
-    private String state(History.State state, Optional<Instant> point, boolean hasAlarm) {
+    private State state(ContainerEntry bucket, History.State state, Optional<Instant> point, boolean hasAlarm) {
         if (isReadOnlyView) {
-            return "view";
+            return State.VIEW;
         }
         if (!state.writing() || state.target().isEmpty()) {
-            return state.writing() ? "unprotected" : "replica";
+            // A policy's target reaches its buckets about a second after the policy is applied.
+            return !state.writing() ? State.REPLICA : assessor.awaitsTarget(bucket) ? State.COPYING : State.UNPROTECTED;
         }
-        return point.equals(Optional.of(Instant.MAX))
-                ? "current"
-                : hasAlarm ? "behind" : point.isEmpty() ? "copying" : "trailing";
+        boolean current = point.equals(Optional.of(Instant.MAX));
+        if (!current && (hasAlarm || point.isEmpty())) {
+            return hasAlarm ? State.BEHIND : State.COPYING;
+        }
+        if (assessor.findAmbiguousHold(bucket).isPresent()) {
+            return State.PARTIAL;
+        }
+        return current ? State.CURRENT : State.TRAILING;
     }
 
     private ProtectionAnswer.History toHistoryAnswer(History.State state, History.Totals totals) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.admin.ProtectionAnswer;
+import io.spillway.admin.ProtectionAnswer.State;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -25,8 +26,6 @@ public final class ProtectionSurvey {
     private static final Duration FRESH_SURVEY_TIMEOUT = Duration.ofSeconds(1);
     /** The status is for one screen. */
     private static final int MAX_IN_STATUS = 10;
-    private static final List<String> WORST_FIRST = List.of("unknown", "behind", "copying", "trailing", "unprotected",
-            "current", "replica", "view", "deleted");
 
     private final ProtectionReport report;
     private final Clock clock;
@@ -40,7 +39,8 @@ public final class ProtectionSurvey {
         public StatusAnswer.Protection status(NamespaceName namespace, long buckets) {
             List<ProtectionAnswer> own = rows.stream().filter(row -> row.bucket().namespace().equals(namespace))
                     .map(ProtectionReport.Row::answer).toList();
-            long covered = own.stream().filter(one -> !List.of("unprotected", "deleted").contains(one.state())).count();
+            long covered = own.stream().filter(one -> !List.of(State.UNPROTECTED, State.DELETED).contains(one.state()))
+                    .count();
             return new StatusAnswer.Protection(checked, own.stream().limit(MAX_IN_STATUS).toList(),
                     Math.max(0, own.size() - MAX_IN_STATUS), Math.max(0, buckets - covered));
         }
@@ -79,7 +79,9 @@ public final class ProtectionSurvey {
         try {
             lastResult = Optional.of(new Result(now, report.rows(_ -> true).stream()
                     .sorted(Comparator.comparing(ProtectionReport.Row::answer, Comparator
-                            .<ProtectionAnswer>comparingInt(one -> WORST_FIRST.indexOf(one.state()))
+                            .<ProtectionAnswer, Boolean>comparing(
+                                    one -> one.state() == State.DELETED || one.verdict().holds())
+                            .thenComparing(ProtectionAnswer::state)
                             .thenComparingInt(one -> one.wave() == null ? 1 : 0)
                             .thenComparingLong(one -> -one.held().versions() - one.lost().versions())))
                     .toList()));

@@ -109,7 +109,8 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
             wanted.put(requireKnownKey(secret.getKey(), /* secret= */ true), requireValue(secret));
         }
         for (String key : description.keptSecrets()) {
-            if (!before.containsKey(requireKnownKey(key, /* secret= */ true))) {
+            if (!before.containsKey(requireKnownKey(key, /* secret= */ true))
+                    && !(kind.isNeverStored(key) && !before.isEmpty())) {
                 throw new InvalidSetting(key, "its variable is not set, and no value is stored; set the variable");
             }
         }

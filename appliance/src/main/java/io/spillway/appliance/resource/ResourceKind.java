@@ -30,6 +30,11 @@ interface ResourceKind {
         return Optional.ofNullable(keys().get(key));
     }
 
+    /** Whether the appliance keeps no value of this secret, so that a comparison needs none. */
+    default boolean isNeverStored(String secret) {
+        return false;
+    }
+
     List<String> names();
 
     /** The canonical settings, secrets included; empty if there is no such resource. */

@@ -1,6 +1,7 @@
 package io.spillway.appliance.resource;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.keys.RecoveryKey;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
@@ -33,17 +35,20 @@ import io.spillway.tiering.targets.TargetDiscovery;
 import io.spillway.tiering.targets.TargetProviders;
 import io.spillway.tiering.targets.TargetRateLimit;
 import io.spillway.tiering.targets.TargetRequest;
+import io.spillway.tiering.targets.admin.KeyRotation;
 import io.spillway.tiering.targets.admin.TargetAdministration;
 import jakarta.inject.Singleton;
 
 /** Targets, under the names of the options of {@code target add}. */
 @Singleton
 record TargetResources(TargetAdministration targets, TargetProviders providers, TieringEngine engine,
-        NodeIdentity identity) implements ResourceKind {
+        NodeIdentity identity, KeyRotation keyRotation) implements ResourceKind {
+    private static final String RECOVERY_KEY = "recovery-key";
     private static final Map<String, Use> ALLOWED_SETTINGS = ResourceKind
             .buildKeyTable(Map.of(Use.FIXED, "type path bucket prefix read-only", Use.KEPT,
-                    "endpoint region class proxy encryption compression layout pack-size pack-objects accounts",
-                    Use.OPTIONAL, "ca aws-profile aws-chain bandwidth zone calls budget", Use.SECRET, "credentials"));
+                    "endpoint region class proxy off-site encryption compression layout pack-size pack-objects accounts",
+                    Use.OPTIONAL, "ca aws-profile aws-chain bandwidth zone calls budget", Use.SECRET,
+                    "credentials " + RECOVERY_KEY));
 
     @Override
     public ResourceType type() {
@@ -53,6 +58,11 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
     @Override
     public Map<String, Use> keys() {
         return ALLOWED_SETTINGS;
+    }
+
+    @Override
+    public boolean isNeverStored(String secret) {
+        return secret.equals(RECOVERY_KEY);
     }
 
     @Override
@@ -90,7 +100,7 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
         stored.putAll(TargetRateLimit.of(Map.of()).withSettings(TargetRateLimit.extractSettings(request.settings()))
                 .settings());
         stored.put(TargetRequest.ENCRYPTION,
-                request.encryption(provider.encryptsByDefault() ? Encryption.ON : Encryption.OFF).toString());
+                request.encryption(Encryption.ON).toString());
         stored.put(TargetRequest.COMPRESSION, request.compression());
         for (String account : TargetRequest.accounts(stored)) {
             if (!Set.of("*", AccountName.DEFAULT.value()).contains(account)) {
@@ -102,13 +112,27 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
             requireNoOtherOwner(provider, options, stored, request);
         }
         Map<String, String> after = settings(request.type(), stored, request.credentials());
-        return new Checked(after, List.of(), () -> write(request, before.orElse(Map.of())));
+        Optional<RecoveryKey> supplied = Optional.ofNullable(wanted.get(RECOVERY_KEY)).map(RecoveryKey::parse)
+                .filter(key -> !keyRotation.isConfirmed(key));
+        if (supplied.isPresent()) {
+            keyRotation.requireAcceptable(supplied.get());
+            after.put(RECOVERY_KEY, "supplied");
+        }
+        return new Checked(after, List.of(), () -> {
+            List<String> notes = new ArrayList<>();
+            if (supplied.isPresent()) {
+                notes.addAll(keyRotation.supply(supplied.get()).problems());
+            }
+            notes.addAll(write(request, before.orElse(Map.of())));
+            return notes;
+        });
     }
 
     private static TargetRequest toTargetRequest(String name, Map<String, String> wanted) throws InvalidSetting {
         Map<String, String> settings = new HashMap<>(wanted);
-        settings.keySet().removeAll(Set.of("type", "credentials"));
-        for (String key : List.of(TargetRequest.ENCRYPTION, TargetRequest.COMPRESSION, TargetOptions.READ_ONLY,
+        settings.keySet().removeAll(Set.of("type", "credentials", RECOVERY_KEY));
+        for (String key : List.of(TargetRequest.ENCRYPTION, TargetRequest.COMPRESSION, TargetRequest.OFF_SITE,
+                TargetOptions.READ_ONLY,
                 "aws-chain")) {
             settings.replace(key, SettingValues.parseBoolean(wanted, key) ? "on" : "off");
         }
@@ -157,7 +181,8 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
         engine.retryTarget(request.name());
         return added.recoveryKey().map(key -> List.of(key.text(),
                 "This is the recovery key. It is shown only now, and no restore can read encrypted targets without it."
-                        + " Keep it away from this appliance and out of logs, then run: spillway key recovery check"))
+                        + " Keep it away from this appliance and out of logs, then run: spillway key recovery check."
+                        + " Until then, local copies stay and offloads wait."))
                 .orElse(List.of());
     }
 
@@ -174,6 +199,7 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
         settings.put(TargetOptions.LAYOUT, TargetRequest.text(TargetRequest.layout(stored)));
         settings.put(TargetRequest.ENCRYPTION, TargetRequest.encryption(stored).toString());
         settings.putIfAbsent(TargetRequest.COMPRESSION, "on");
+        settings.put(TargetRequest.OFF_SITE, TargetRequest.isOffSite(type, stored) ? "on" : "off");
         Set<String> accounts = TargetRequest.accounts(stored);
         settings.put(TargetRequest.ACCOUNTS, accounts.isEmpty() ? "none" : String.join(", ", accounts));
         settings.put("credentials", new TreeMap<>(credentials).entrySet().stream()

@@ -37,7 +37,8 @@ final class TrainingCommands {
                 List.of("version"), List.of("status"), List.of("status", "--json"),
                 List.of("key", "create", "--account", "default"),
                 List.of("target", "add", "cold", "--type", "directory", "--path", work.resolve("cold"),
-                        "--encryption", "on"),
+                        "--save-key", work.resolve("recovery-key")),
+                List.of("key", "recovery", "check", "--recovery-key", work.resolve("recovery-key")),
                 List.of("target", "list"), List.of("target", "probe", "cold"), List.of("policy", "check", policy),
                 List.of("policy", "plan", policy), List.of("policy", "simulate", policy),
                 // Without a policy the files are stored locally, and with one they go straight into packs.

@@ -25,6 +25,7 @@ import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.release.CopyVerifier;
 import io.spillway.tier.targets.Target;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Transfer.Notice;
@@ -40,6 +41,8 @@ public record EngineOffloadTargets(EngineDirectTargets direct, TieringEngine eng
     /** Each attempt walks the share from its checkpoint, so a wait of hours must not poll often. */
     private static final Duration LONG_PAUSE = Duration.ofSeconds(30);
     private static final Duration MOVE_POLL = Duration.ofSeconds(1);
+    /** An operator who has just confirmed the recovery key watches the offload go on. */
+    private static final Duration OPERATOR_POLL = Duration.ofSeconds(5);
 
     @Override
     public List<Notice> check(TransferRequest request, PolicyVersion version) throws TransferException {
@@ -66,6 +69,10 @@ public record EngineOffloadTargets(EngineDirectTargets direct, TieringEngine eng
         List<Notice> notices = new ArrayList<>();
         closedWindow(policy)
                 .ifPresent(reason -> notices.add(new Notice("The upload waits, because " + reason + ".", false)));
+        for (String target : targets) {
+            CopyVerifier.findObstacle(open(target))
+                    .ifPresent(reason -> notices.add(new Notice("The upload waits, because " + reason, false)));
+        }
         if (!direct.registry().sites().isEmpty()) {
             notices.add(new Notice(
                     "If this bucket is replicated and the second site does not share its target, each file is"
@@ -155,6 +162,10 @@ public record EngineOffloadTargets(EngineDirectTargets direct, TieringEngine eng
         String target = move.target().orElseThrow();
         requireOpen(policy);
         requireSuitable(policy, target);
+        Optional<String> obstacle = CopyVerifier.findObstacle(open(target));
+        if (obstacle.isPresent()) {
+            throw new TransferException.Deferred(obstacle.get(), OPERATOR_POLL);
+        }
         var pause = direct.uploads().targets().movePause(target);
         if (pause.isPresent()) {
             throw new TransferException.Deferred(pause.get().reason() + " until " + pause.get().until(), LONG_PAUSE);

@@ -74,7 +74,7 @@ class EvacuationRoutesTest {
         client = AdminClient.at(server.address(), TOKEN, Optional.empty());
         for (String target : List.of("cold", "deep")) {
             client.post("/v1/targets", Map.of("name", target, "type", "directory", "settings",
-                    Map.of("path", folder.resolve(target).toString())));
+                    Map.of("path", folder.resolve(target).toString(), "encryption", "off")));
         }
     }
 
@@ -149,7 +149,7 @@ class EvacuationRoutesTest {
     @Test
     void lifecycleRulesThatNameATargetWhichIsBeingEmptiedAreAnAlarm() throws Exception {
         client.post("/v1/targets", Map.of("name", "glacier", "type", "directory", "settings",
-                Map.of("path", folder.resolve("glacier").toString())));
+                Map.of("path", folder.resolve("glacier").toString(), "encryption", "off")));
         for (String bucket : List.of("logs", "raw")) {
             tier.createBucket(bucket);
             tier.setLifecycle(bucket, "<Rule><ID>old</ID><Filter/><Status>Enabled</Status><Transition><Days>30</Days>"

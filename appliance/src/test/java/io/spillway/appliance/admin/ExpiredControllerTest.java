@@ -14,6 +14,7 @@ import java.util.UUID;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.ExpiredAnswer.BroughtBack;
 import io.spillway.appliance.command.SpillwayCommand;
+import io.spillway.appliance.wiring.SuppliedKey;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
@@ -22,7 +23,6 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.datadirectory.NodeIdentity;
-import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,8 +40,7 @@ class ExpiredControllerTest {
             }
             node.put("raw-1", "lost", new byte[100_000]);
             node.put("raw-1", "whole", new byte[0]);
-            node.routes().targets().add(new TargetRequest("cold", "directory",
-                    Map.of("path", folder.resolve("target").toString()), Map.of()));
+            node.addFolderTarget("cold", folder.resolve("target"));
             expireAll(node);
             assertThat(node.routes().engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
@@ -80,7 +79,7 @@ class ExpiredControllerTest {
         StringWriter out = new StringWriter();
         int _ = SpillwayCommand.run(new PrintWriter(out), new PrintWriter(System.err), "restore", "--from", "cold",
                 "--type", "directory", "--path", folder.resolve("target").toString(), "--data",
-                folder.resolve("again/data").toString(), "--yes", "--json");
+                folder.resolve("again/data").toString(), "--recovery-key", SuppliedKey.FILE, "--yes", "--json");
         return AdminClient.read(out.toString(), Map.class);
     }
 }

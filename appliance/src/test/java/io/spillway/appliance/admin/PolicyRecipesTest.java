@@ -24,6 +24,7 @@ import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.tier.SetClock;
+import io.spillway.appliance.wiring.SuppliedKey;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cli.tiering.PolicyPlanCommand;
 import io.spillway.cluster.api.account.Secret;
@@ -76,6 +77,7 @@ class PolicyRecipesTest {
                         new AccessKeyGenerator(new SecureRandom()), tier.quotas(), clock, tier.routes(),
                         tier.metrics(new OneObjectView())));
         operator = AdminClient.at(server.address(), TOKEN, Optional.empty());
+        operator.execute(AccessCalls.supplyRecoveryKey(SuppliedKey.TEXT));
         operator.post("/v1/targets", Map.of("name", "cold", "type", "directory", "settings",
                 Map.of("path", folder.resolve("cold").toString())));
         tier.createBucket("raw");

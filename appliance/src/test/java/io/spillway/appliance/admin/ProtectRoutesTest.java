@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.ProtectionAnswer;
 import io.spillway.admin.call.ProtectionCalls;
+import io.spillway.admin.call.TargetCalls;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
@@ -28,6 +30,7 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.verdict.ProtectionClaims;
 import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.policy.Policy;
 import io.spillway.policy.check.CheckResult;
@@ -148,6 +151,40 @@ class ProtectRoutesTest {
     }
 
     @Test
+    void aStoredHoldStillKeepsItsObjectsAtTheSiteAndItsBucketDoesNotPass() throws Exception {
+        addTarget("cold");
+        operator.execute(TargetCalls.declareOffSite("cold", true));
+        tier.put("raw-1", "a", new byte[20_000]);
+        String text = policy("*")
+                + "protect: { target: cold }\nrules: [{ name: stay, when: 'true', then: { hold: %s } }]";
+        assertThatThrownBy(() -> plan(Map.of("text", text.formatted("{}"))))
+                .hasMessageContaining("does not say whether");
+
+        var _ = tier.routes().records().register("safe", text.formatted("{}"));
+        ProtectionAnswer stored = awaitProtection(bucket -> bucket.state() == ProtectionAnswer.State.PARTIAL);
+        assertThat(stored.held().versions()).isOne();
+        assertThat(stored.verdict().unmet()).containsExactly(ProtectionClaims.HELD);
+        assertThat(tier.routes().census().recent(Optional.empty()).of("cold").objects()).isZero();
+
+        apply(operator, plan(Map.of("text", text.formatted("{ copy: false }"))));
+        assertThat(awaitProtection(bucket -> bucket.verdict().holds()).verdict().headline()).contains("except", "held");
+
+        apply(operator, plan(Map.of("text", text.formatted("{ copy: true }"))));
+        assertThat(awaitProtection(bucket -> bucket.wouldLose().equals("nothing")).verdict().holds()).isTrue();
+    }
+
+    private ProtectionAnswer awaitProtection(Predicate<ProtectionAnswer> wanted) throws Exception {
+        Instant deadline = Instant.now().plus(Duration.ofMinutes(3));
+        ProtectionAnswer bucket;
+        do {
+            tier.routes().engine().protector().runRoundsNow();
+            bucket = author.call(ProtectionCalls.show("raw-1"));
+        } while (!wanted.test(bucket) && Instant.now().isBefore(deadline));
+        assertThat(bucket).matches(wanted);
+        return bucket;
+    }
+
+    @Test
     void onlyAnOperatorEndsTheCopies() throws Exception {
         addTarget("cold");
         apply(author, plan(text("*", "{ target: cold, history: 1d }")));
@@ -195,6 +232,7 @@ class ProtectRoutesTest {
     }
 
     private void addTarget(String name) throws Exception {
+        tier.supplyRecoveryKey();
         operator.post("/v1/targets",
                 Map.of("name", name, "type", "directory", "settings", Map.of("path", folder.resolve(name).toString())));
     }

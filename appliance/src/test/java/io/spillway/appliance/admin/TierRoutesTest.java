@@ -587,6 +587,7 @@ class TierRoutesTest {
 
     @Test
     void aPlanSaysWhatHasToBeRestoredFromAnArchiveFirst() throws Exception {
+        tier.supplyRecoveryKey();
         client.post("/v1/targets", target("cold", "target", "class", "DEEP_ARCHIVE"));
         tier.createBucket("raw-1");
         tier.put("raw-1", "film.mov", new byte[5000]);
@@ -928,6 +929,7 @@ class TierRoutesTest {
     }
 
     private TargetAnswer addCold() throws Exception {
+        tier.supplyRecoveryKey();
         return AdminClient.read(client.post("/v1/targets", target("cold", "target")), TargetAnswer.class);
     }
 

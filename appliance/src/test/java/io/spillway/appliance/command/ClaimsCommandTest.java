@@ -51,7 +51,7 @@ class ClaimsCommandTest extends DisasterScenario {
         login = http.send(HttpRequest.newBuilder(node.swift().orElseThrow())
                 .header("X-Auth-User", key.get("aws_access_key_id"))
                 .header("X-Auth-Key", key.get("aws_secret_access_key")).build(), BodyHandlers.discarding()).headers();
-        run(0, "target add cold --type directory --path " + folder.resolve("cold"));
+        run(0, "target add cold --encryption off --off-site --type directory --path " + folder.resolve("cold"));
         swift("PUT", "films", "");
         swift("PUT", "parts", "");
     }
@@ -104,7 +104,7 @@ class ClaimsCommandTest extends DisasterScenario {
         Instant before = moment();
         swift("DELETE", "films/k", "");
         swift("DELETE", "films", "");
-        run(0, "target add other --type directory --path " + folder.resolve("other"));
+        run(0, "target add other --encryption off --off-site --type directory --path " + folder.resolve("other"));
 
         String named = "history of the deleted bucket films has 1 version";
         assertThat(run(4, "target evacuate cold --to other --yes --wait")).contains(named);
@@ -144,7 +144,12 @@ class ClaimsCommandTest extends DisasterScenario {
     }
 
     private String protection() {
-        return run(0, "bucket protection films");
+        CommandRun said = CommandRun.of("bucket", "protection", "films", "--data", node.data());
+        String text = said.out().replaceAll("\\s+", " ");
+        assertThat(said.code()).as(text)
+                .isEqualTo(text.contains("would lose nothing")
+                        || text.contains("trailing would lose writes") && !text.contains("damaged") ? 0 : 4);
+        return text;
     }
 
     /** A millisecond in which nothing was written. */

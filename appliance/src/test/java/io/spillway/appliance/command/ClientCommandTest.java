@@ -174,17 +174,20 @@ class ClientCommandTest {
     void aTargetIsAddedAndListedWithoutSecrets() {
         Path place = folder.resolve("archive");
 
-        CommandRun added = CommandRun.of("target", "add", "archive", "--type", "directory", "--path", place, "--class",
+        CommandRun added = CommandRun.of("target", "add", "archive", "--encryption", "off", "--type", "directory",
+                "--path", place, "--class",
                 "ARCHIVE", "--data", data);
 
         assertThat(added.err()).isEmpty();
         assertThat(added.out().replaceAll("\\s+", " "))
-                .isEqualTo("target archive is " + place + "; its S3 storage class is ARCHIVE; encryption is off ");
+                .isEqualTo("target archive is " + place + "; its S3 storage class is ARCHIVE; encryption is off: names"
+                        + " and data are stored as plaintext from now on The folder is in the same file system as the node's data."
+                        + " If it should be a share or another disk, that was not mounted. ");
         String list = CommandRun.of("target", "list", "--data", data).out();
         assertThat(list).containsPattern("archive +this node ");
         assertThat(list.replaceAll("\\s+", " "))
                 .contains("archive: directory, " + place
-                        + "; readers see class ARCHIVE; open to lifecycle rules of account default; packs of up to 16 MiB"
+                        + ", at this site; readers see class ARCHIVE; open to lifecycle rules of account default; packs of up to 16 MiB"
                         + " and 4,096 objects; encryption off; compression on; in service");
         assertThat(list.lines()).allMatch(line -> line.length() <= 80);
         assertThat(CommandRun.of("status", "--data", data).out())
@@ -217,7 +220,8 @@ class ClientCommandTest {
         assertThat(CommandRun.of("status", "--data", data).out()).contains("ALARM  recovery key");
         CommandRun checked = CommandRun.of("recovery", "check", "--recovery-key", first, "--data", data);
 
-        assertThat(checked.out()).as(checked.err()).isEqualTo("this is the recovery key of this node\n");
+        assertThat(checked.out()).as(checked.err())
+                .isEqualTo("this is the recovery key of this node\nverdict: the recovery key is confirmed\n");
         assertThat(CommandRun.of("status", "--data", data).out()).doesNotContain("recovery key");
         assertThat(CommandRun.of("recovery", "renew", "--data", data).err()).contains("Nothing was done");
         Path second = keyOf(CommandRun.of("recovery", "renew", "--yes", "--json", "--data", data));
@@ -235,7 +239,8 @@ class ClientCommandTest {
 
     @Test
     void aProbeTellsEachStep() {
-        CommandRun.of("target", "add", "probed", "--type", "directory", "--path", folder.resolve("probed"), "--data",
+        CommandRun.of("target", "add", "probed", "--encryption", "off", "--type", "directory", "--path",
+                folder.resolve("probed"), "--data",
                 data);
 
         CommandRun probe = CommandRun.of("target", "probe", "probed", "--data", data);
@@ -262,7 +267,8 @@ class ClientCommandTest {
     void aPolicyRunsAndTellsByRule() throws Exception {
         tier.createBucket("films");
         tier.put("films", "a.mov", new byte[3000]);
-        CommandRun.of("target", "add", "films-cold", "--type", "directory", "--path", folder.resolve("films-cold"),
+        CommandRun.of("target", "add", "films-cold", "--encryption", "off", "--type", "directory", "--path",
+                folder.resolve("films-cold"),
                 "--data", data);
         Path file = Files.writeString(folder.resolve("films.yaml"), """
                 apiVersion: spillway/v1
@@ -320,7 +326,8 @@ class ClientCommandTest {
         tier.put("torn", "a.mov", new byte[30_000]);
         Path chunk = chunks().stream().filter(file -> !before.contains(file)).findFirst().orElseThrow();
         Files.write(chunk, new byte[]{1}, StandardOpenOption.WRITE);
-        CommandRun.of("target", "add", "torn-cold", "--type", "directory", "--path", folder.resolve("torn-cold"),
+        CommandRun.of("target", "add", "torn-cold", "--encryption", "off", "--type", "directory", "--path",
+                folder.resolve("torn-cold"),
                 "--data", data);
         Path file = Files.writeString(folder.resolve("torn.yaml"), """
                 apiVersion: spillway/v1

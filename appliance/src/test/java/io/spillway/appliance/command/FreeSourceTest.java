@@ -519,9 +519,10 @@ class FreeSourceTest {
         }
     }
 
-    private void saveRecoveryKey(String output) throws IOException {
+    private void saveRecoveryKey(String output) throws Exception {
         Files.writeString(folder.resolve("recovery"), Pattern.compile("([A-Z2-7]{4}-){13}[A-Z2-7]{4}").matcher(output)
                 .results().findFirst().orElseThrow().group());
+        succeed("key", "recovery", "check", "--recovery-key", folder.resolve("recovery"));
         receipt = null;
     }
 

@@ -13,6 +13,7 @@ import java.util.Optional;
 
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.wiring.Appliance;
+import io.spillway.appliance.wiring.SuppliedKey;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -51,7 +52,8 @@ class PolicyAuthorTest {
                         .set("import.folders=" + share).set("buckets=raw,other").build(),
                 "test", Map.of(), Clock.systemUTC(), Optional.empty());
         done("bucket import " + share + " raw --yes --wait");
-        done("target add cold --type directory --path " + folder.resolve("cold"));
+        done("target add cold --recovery-key " + SuppliedKey.FILE + " --type directory --path "
+                + folder.resolve("cold"));
     }
 
     @AfterEach

@@ -41,7 +41,7 @@ class RestoreCommandTest {
         live.createBucket("raw-1");
         live.put("raw-1", "only here", new byte[100_000]);
         live.routes().targets().add(new TargetRequest("cold", "directory",
-                Map.of("path", folder.resolve("target").toString()), Map.of()));
+                Map.of("path", folder.resolve("target").toString(), "encryption", "off"), Map.of()));
         assertThat(live.routes().engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
     }
 

@@ -72,7 +72,7 @@ class TieredObjectCommandsTest {
         tier.createBucket(name);
         tier.put(name, "a", new byte[30_000]);
         tier.put(name, "b", new byte[30_000]);
-        spillway("target", "add", name, "--type", "directory", "--path", folder.resolve(name));
+        spillway("target", "add", name, "--encryption", "off", "--type", "directory", "--path", folder.resolve(name));
         spillway("policy", "apply", Files.writeString(folder.resolve(name + ".yaml"), """
                 apiVersion: spillway/v1
                 policy: NAME
@@ -167,7 +167,8 @@ class TieredObjectCommandsTest {
     void anEvacuationTellsBeforeItDecrypts() throws Exception {
         spillway("target", "add", "safe", "--type", "directory", "--path", folder.resolve("safe"), "--encryption",
                 "on");
-        spillway("target", "add", "open", "--type", "directory", "--path", folder.resolve("open"));
+        spillway("target", "add", "open", "--encryption", "off", "--type", "directory", "--path",
+                folder.resolve("open"));
 
         assertThat(CommandRun.of("target", "evacuate", "safe", "--to", "open", "--data", folder).err()
                 .replaceAll("\\s+", " ")).contains("Target open is not encrypted");
@@ -178,7 +179,8 @@ class TieredObjectCommandsTest {
     @Test
     void anEvacuationSaysWhyItWaits() throws Exception {
         tiered("leaving");
-        spillway("target", "add", "next", "--type", "directory", "--path", folder.resolve("next"), "--budget",
+        spillway("target", "add", "next", "--encryption", "off", "--type", "directory", "--path",
+                folder.resolve("next"), "--budget",
                 "1 calls/month");
         assertThat(tier.routes().engine().backUp("next", _ -> {})).isPresent();
         assertThat(spillway("target", "evacuate", "leaving")).doesNotContain("waits");

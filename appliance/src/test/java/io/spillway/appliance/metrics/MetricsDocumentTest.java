@@ -30,7 +30,6 @@ import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.operation.S3Operation;
 import io.spillway.notifications.alert.AlertChannel;
 import io.spillway.policy.check.CheckResult;
-import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -67,8 +66,7 @@ class MetricsDocumentTest {
                 regions: { targets: { classes: { cold: { storage: 1000000, put: 0, get: 0 } } } }
                 """);
         try (TierOnDisk tier = TierOnDisk.open(folder); Metrics metrics = tier.metrics(new OneObjectView())) {
-            tier.routes().targets().add(new TargetRequest("cold", "directory",
-                    Map.of("path", folder.resolve("target").toString()), Map.of()));
+            tier.addFolderTarget("cold", folder.resolve("target"));
             tier.routes().webhooks().put(
                     new Webhook("hook", Optional.empty(), URI.create("https://localhost/"), true, Optional.empty()));
             tier.createBucket("raw-1");

@@ -22,8 +22,8 @@ class ProtectionMetricsTest {
     private static final List<ProtectionReport.Row> MANY = IntStream.range(0, 150).mapToObj(i -> {
         var one = new ProtectionAnswer.Amount(1, 10);
         return new ProtectionReport.Row(new ContainerName("bucket-" + i), new ProtectionAnswer("bucket-" + i,
-                i == 0 ? "copying" : "trailing", "cold", i == 0 ? null : NOW.minusSeconds(i), null, one, one, one, null,
-                null));
+                i == 0 ? ProtectionAnswer.State.COPYING : ProtectionAnswer.State.TRAILING, "cold",
+                i == 0 ? null : NOW.minusSeconds(i), null, one, one, one, null, null, null, null));
     }).toList();
 
     @Test

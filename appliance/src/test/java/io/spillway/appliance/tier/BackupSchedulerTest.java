@@ -6,13 +6,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.tiering.backup.BackupRun;
 import io.spillway.tiering.backup.BackupScheduler;
-import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,8 +27,7 @@ class BackupSchedulerTest {
         try (TierOnDisk node = TierOnDisk.open(folder)) {
             node.createBucket("one");
             for (String target : List.of("near", "far")) {
-                var _ = node.routes().targets().add(new TargetRequest(target, "directory",
-                        Map.of("path", folder.resolve(target).toString()), Map.of()));
+                node.addFolderTarget(target, folder.resolve(target));
             }
             Files.delete(lock);
             assertThat(new ProcessBuilder("mkfifo", lock.toString()).start().waitFor()).isZero();

@@ -69,8 +69,7 @@ class BucketLifecyclesTest {
     }
 
     private void fill(String... buckets) throws Exception {
-        tier().targets().add(new TargetRequest("glacier", "directory",
-                Map.of("path", folder.resolve("target").toString()), Map.of()));
+        node.addFolderTarget("glacier", folder.resolve("target"));
         for (String bucket : buckets) {
             node.createBucket(bucket);
             node.put(bucket, "large", new byte[200_000]);
@@ -81,6 +80,7 @@ class BucketLifecyclesTest {
     /** Folders and services other than AWS have it from the operator only. */
     @Test
     void aTargetIsFoundByTheClassThatItWasGiven() throws Exception {
+        node.supplyRecoveryKey();
         tier().targets().add(new TargetRequest("shelf", "directory",
                 Map.of("path", folder.resolve("target").toString(), "class", "GLACIER_IR"), Map.of()));
         assertThat(tier().policies().targetOf(NamespaceName.DEFAULT, "GLACIER_IR")).contains("shelf");

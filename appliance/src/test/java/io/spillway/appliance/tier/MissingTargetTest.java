@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -22,7 +21,6 @@ import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.tier.targets.Targets.Evacuation;
 import io.spillway.tiering.TierException;
-import io.spillway.tiering.targets.TargetRequest;
 import io.spillway.tiering.targets.admin.TargetAdministration;
 import io.spillway.tiering.targets.admin.TargetReferences;
 import org.junit.jupiter.api.AfterEach;
@@ -68,8 +66,7 @@ class MissingTargetTest {
 
     private void addTargets(String... names) throws Exception {
         for (String name : names) {
-            var _ = node.routes().targets().add(new TargetRequest(name, "directory",
-                    Map.of("path", folder.resolve(name).toString()), Map.of()));
+            node.addFolderTarget(name, folder.resolve(name));
         }
     }
 

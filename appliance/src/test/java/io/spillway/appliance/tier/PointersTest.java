@@ -220,7 +220,8 @@ class PointersTest {
     void open() throws Exception {
         a = new Site(folder.resolve("a"));
         b = new Site(folder.resolve("b"));
-        addTarget(a, Map.of("encryption", "on"));
+        a.node.supplyRecoveryKey();
+        addTarget(a, Map.of());
     }
 
     @AfterEach

@@ -10,7 +10,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.appliance.wiring.TierOnDisk;
@@ -28,7 +27,6 @@ import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.policy.Policy;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.tiering.cost.promise.Promises;
-import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -229,8 +227,7 @@ class PolicyWeekTest {
     }
 
     private void addCold() throws Exception {
-        tier().targets().add(new TargetRequest("cold", "directory",
-                Map.of("path", folder.resolve("target").toString()), Map.of()));
+        node.addFolderTarget("cold", folder.resolve("target"));
     }
 
     private void apply(String name, String run, String when) throws Exception {

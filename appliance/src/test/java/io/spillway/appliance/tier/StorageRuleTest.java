@@ -5,7 +5,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
@@ -23,7 +22,6 @@ import io.spillway.policy.Policy;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.tiering.status.ObjectHistory;
-import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -86,8 +84,7 @@ class StorageRuleTest {
     }
 
     private void moveOut() throws Exception {
-        tier().targets().add(new TargetRequest("cold", "directory",
-                Map.of("path", folder.resolve("target").toString()), Map.of()));
+        node.addFolderTarget("cold", folder.resolve("target"));
         node.put("raw", "old", content);
         apply("- { name: out, when: object.size > 5, then: { tier: cold } }\n");
         run();

@@ -23,7 +23,6 @@ import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.statistics.Statistics;
 import io.spillway.statistics.UsageLedger;
-import io.spillway.tiering.TierException;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.targets.TargetBudget;
 import io.spillway.tiering.targets.TargetRateLimit;
@@ -193,7 +192,8 @@ class TargetBudgetTest {
         }
     }
 
-    private void add(TierOnDisk node, Map<String, String> more) throws TierException {
+    private void add(TierOnDisk node, Map<String, String> more) throws Exception {
+        node.supplyRecoveryKey();
         Map<String, String> settings = new HashMap<>(more);
         settings.put("path", folder.resolve("target").toString());
         var _ = node.routes().targets().add(new TargetRequest("cold", "directory", settings, Map.of()));

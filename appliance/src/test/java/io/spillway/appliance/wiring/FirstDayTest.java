@@ -86,7 +86,8 @@ class FirstDayTest {
     @Tag("slow")
     void anOutageTellsTheOperatorItsEffectAndClientsNoLocation() throws Exception {
         bucket(admin, "films", "p/a.txt", "p/b.mov", "p/c.mov");
-        run(0, "target add cold --type directory --path " + folder.resolve("private-place"));
+        run(0, "target add cold --recovery-key " + SuppliedKey.FILE + " --type directory --path "
+                + folder.resolve("private-place"));
         run(0, "policy apply --yes " + policy("films", "cold"));
         run(0, "policy run films --wait");
         assertThat(admin.call(S3Calls.list(Map.of("bucket", "films", "sizes", "quick"))).sizes())
@@ -173,7 +174,8 @@ class FirstDayTest {
     @Test
     void anEnteredPriceReachesTheBillAndTheConfigurationFolder() throws Exception {
         bucket(admin, "priced", "a.mov");
-        String add = "target add shelf --type directory --path " + folder.resolve("shelf");
+        String add = "target add shelf --recovery-key " + SuppliedKey.FILE + " --type directory --path "
+                + folder.resolve("shelf");
         run(0, add);
         String simulate = "policy simulate " + policy("priced", "shelf");
         assertThat(run(0, simulate)).contains("no prices are known");

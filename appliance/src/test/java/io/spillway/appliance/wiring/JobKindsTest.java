@@ -25,6 +25,7 @@ import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.upkeep.ChunkScrubber;
 import io.spillway.cluster.upkeep.UpkeepJobs;
 import io.spillway.functions.trigger.Batches;
+import io.spillway.keys.RecoveryKey;
 import io.spillway.line.pace.Ticker;
 import io.spillway.tier.audit.AuditJobs;
 import io.spillway.tier.recall.RecallSelection;
@@ -59,6 +60,7 @@ class JobKindsTest {
         site.put("a", 20_000);
         tier = site.node.routes();
         bucket = tier.recalls().bucket(PHOTOS);
+        var _ = tier.encryption().supply(RecoveryKey.parse(SuppliedKey.TEXT));
         tier.targets().add(
                 new TargetRequest("cold", "directory", Map.of("path", folder.resolve("cold").toString()), Map.of()));
     }

@@ -187,7 +187,8 @@ class JobOutcomesTest {
     /** A writer to a folder opens its lock first, and a pipe blocks it there. */
     @Test
     void aPausedBackupKeepsNoOldProgramWaiting() throws Exception {
-        run("target add slow --type directory --path " + folder.resolve("slow"));
+        run("target add slow --recovery-key " + SuppliedKey.FILE + " --type directory --path "
+                + folder.resolve("slow"));
         Path lock = folder.resolve("slow/.spillway/lock");
         Files.delete(lock);
         assertThat(new ProcessBuilder("mkfifo", lock.toString()).start().waitFor()).isZero();
@@ -249,7 +250,8 @@ class JobOutcomesTest {
         for (String key : List.of("a1", "a2")) {
             admin.execute(S3Calls.send("PUT", name, key, "", FILM));
         }
-        run("target add " + name + " --type directory --path " + folder.resolve(name));
+        run("target add " + name + " --recovery-key " + SuppliedKey.FILE + " --type directory --path "
+                + folder.resolve(name));
         return Files.writeString(folder.resolve(name + ".yaml"), """
                 apiVersion: spillway/v1
                 policy: %1$s

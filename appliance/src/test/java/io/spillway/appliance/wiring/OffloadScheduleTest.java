@@ -16,7 +16,6 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.policy.check.CheckResult;
-import io.spillway.tiering.targets.TargetRequest;
 import io.spillway.transfer.Finding;
 import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.TransferRequest.Folder;
@@ -46,8 +45,7 @@ class OffloadScheduleTest {
         share = Files.createDirectory(folder.toRealPath().resolve("share"));
         addOldFile("first");
         node = TierOnDisk.open(folder.resolve("node"));
-        node.routes().targets().add(
-                new TargetRequest("cold", "directory", Map.of("path", folder.resolve("cold").toString()), Map.of()));
+        node.addFolderTarget("cold", folder.resolve("cold"));
         applyPolicy(365);
         jobs = node.routes().transfers().jobs();
         jobs.start();

@@ -85,6 +85,7 @@ import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeyRotation;
 import io.spillway.keys.MasterKeySource;
+import io.spillway.keys.RecoveryKey;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.Webhooks;
 import io.spillway.notifications.alert.Alerts;
@@ -109,6 +110,7 @@ import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.ObjectHistory;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.targets.LineSpeeds;
+import io.spillway.tiering.targets.TargetRequest;
 import io.spillway.tiering.targets.admin.EvacuationJobs;
 import io.spillway.tiering.targets.admin.Evacuations;
 import io.spillway.tiering.targets.admin.KeyRotation;
@@ -217,6 +219,17 @@ public final class TierOnDisk implements AutoCloseable {
     /** The same as another account sees it. Close one of them only. */
     public TierOnDisk as(AccountName other) {
         return new TierOnDisk(other, parts, cluster, beans, keys, master, clock, directory);
+    }
+
+    /** Adds a folder target with the default settings, under a recovery key that is confirmed. */
+    public void addFolderTarget(String name, Path folder) throws Exception {
+        supplyRecoveryKey();
+        var _ = routes().targets()
+                .add(new TargetRequest(name, "directory", Map.of("path", folder.toString()), Map.of()));
+    }
+
+    public void supplyRecoveryKey() throws Exception {
+        var _ = routes().encryption().supply(RecoveryKey.parse(SuppliedKey.TEXT));
     }
 
     /** The keys that its directory holds. */

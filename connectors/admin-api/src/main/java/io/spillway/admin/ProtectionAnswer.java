@@ -3,38 +3,78 @@ package io.spillway.admin;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.Check;
+import io.spillway.cluster.api.verdict.ProtectionClaims;
+import io.spillway.cluster.api.verdict.Result;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a bucket would lose if this site were lost now, and how far back it can be rolled.
  *
- * @param state {@code current}: nothing; {@code trailing}: the writes since the recovery point; {@code behind}: the
- *     same, with a {@code cause}, or the recovery point is withdrawn; {@code copying}: there is no recovery point yet;
- *     {@code unprotected}: no target protects it; {@code replica}; {@code view}, in a read-only restore;
- *     {@code deleted}; or {@code unknown}, if the bucket cannot be read
  * @param recoveryPoint every write that was acknowledged before it can be restored, unless it is held or lost
  * @param cause why it is behind
  * @param waiting versions that have yet to reach the target
  * @param held versions that a hold keeps on the premises
  * @param lost versions that a restore would not bring: they were lost before they reached the target, or there
  * @param evidence on which the recovery point rests; absent unless this site protects the bucket to a target
+ * @param assessment whether the bucket would survive the loss of this site
  */
 @Serdeable
-public record ProtectionAnswer(String bucket, String state, @Nullable String target, @Nullable Instant recoveryPoint,
+public record ProtectionAnswer(String bucket, State state, @Nullable String target, @Nullable Instant recoveryPoint,
         @Nullable String cause, Amount waiting, Amount held, Amount lost, @Nullable History history,
-        @Nullable Wave wave, @Nullable Evidence evidence) {
+        @Nullable Wave wave, @Nullable Evidence evidence, @Nullable AssessmentAnswer assessment) {
 
-    /** The constructor of format 25. */
-    public ProtectionAnswer(String bucket, String state, @Nullable String target, @Nullable Instant recoveryPoint,
-            @Nullable String cause, Amount waiting, Amount held, Amount lost, @Nullable History history,
-            @Nullable Wave wave) {
-        this(bucket, state, target, recoveryPoint, cause, waiting, held, lost, history, wave, null);
+    /** How far the copies of a bucket have come, the worst first. */
+    @Serdeable
+    public enum State {
+        /** The bucket cannot be read. */
+        @JsonProperty("unknown")
+        UNKNOWN,
+        /** The recovery point lags for a {@code cause}, or is withdrawn. */
+        @JsonProperty("behind")
+        BEHIND,
+        /** A hold keeps objects from the target, and its rule does not say that it should. */
+        @JsonProperty("partial")
+        PARTIAL,
+        /** There is no recovery point yet. */
+        @JsonProperty("copying")
+        COPYING,
+        /** The writes since the recovery point are on their way. */
+        @JsonProperty("trailing")
+        TRAILING,
+        /** No target protects the bucket. */
+        @JsonProperty("unprotected")
+        UNPROTECTED,
+        /** The target has every write. */
+        @JsonProperty("current")
+        CURRENT,
+        /** This site is the secondary. */
+        @JsonProperty("replica")
+        REPLICA,
+        /** This is a read-only restore. */
+        @JsonProperty("view")
+        VIEW,
+        /** Only the history is left. */
+        @JsonProperty("deleted")
+        DELETED;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
+
+    /** The listed buckets, and the verdict on all of them. */
+    @Serdeable
+    public record Summary(List<ProtectionAnswer> buckets, AssessmentAnswer assessment) {}
 
     /**
      * What the targets have shown, and when.
@@ -100,25 +140,41 @@ public record ProtectionAnswer(String bucket, String state, @Nullable String tar
     public record Entry(String key, @Nullable String version, long bytes, @Nullable Instant modified,
             boolean changed) {}
 
+    /** Returns the verdict that the appliance has sent. */
+    public Assessment verdict() {
+        return AssessmentAnswer.read(ProtectionClaims.BUCKET_PROTECTED, assessment);
+    }
+
+    private boolean hasFailed(Check check) {
+        return verdict().result(check) instanceof Result.Failed;
+    }
+
     /** Summarizes what the bucket would lose if this site were lost now. */
     public String wouldLose() {
         if (evidence != null && evidence.withdrawn) {
+            return "possibly everything";
+        }
+        if (evidence != null && hasFailed(ProtectionClaims.OFF_SITE)) {
+            return "all that is in no off-site target";
+        }
+        if (evidence != null && (hasFailed(ProtectionClaims.RECOVERY_KEY) || hasFailed(ProtectionClaims.SOLE_WRITER))) {
             return "possibly everything";
         }
         String besides = Stream.of(held.versions == 0 ? "" : Plural.count(held.versions, "held object"),
                 lost.versions == 0 ? "" : Plural.count(lost.versions, "damaged version"))
                 .filter(part -> !part.isEmpty()).collect(Collectors.joining(" and "));
         String writes = switch (state) {
-            case "current" -> besides.isEmpty() ? "nothing" : "";
-            case "trailing", "behind" -> recoveryPoint == null
+            case PARTIAL -> held.versions == 0 ? "what its policy holds" : "";
+            case CURRENT -> besides.isEmpty() ? "nothing" : "";
+            case TRAILING, BEHIND -> recoveryPoint == null
                     ? "all that is not tiered"
                     : "writes since " + recoveryPoint.truncatedTo(ChronoUnit.SECONDS);
-            case "copying" -> "all that is not yet copied";
-            case "replica" -> "nothing that the primary has";
-            case "view" -> "nothing: this is a read-only view";
-            case "deleted" -> "its history";
-            case "unprotected" -> "all that is not tiered";
-            default -> "unknown";
+            case COPYING -> "all that is not yet copied";
+            case REPLICA -> "nothing that the primary has";
+            case VIEW -> "nothing: this is a read-only view";
+            case DELETED -> "its history";
+            case UNPROTECTED -> "all that is not tiered";
+            case UNKNOWN -> "unknown";
         };
         return Stream.of(writes, besides).filter(part -> !part.isEmpty()).collect(Collectors.joining(", and "));
     }

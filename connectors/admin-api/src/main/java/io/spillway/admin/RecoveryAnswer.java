@@ -14,7 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param left failed target updates, which the next backup to each target completes
  */
 @Serdeable
-public record RecoveryAnswer(@Nullable String recoveryKey, boolean confirmed, List<String> left) {
+public record RecoveryAnswer(@Nullable String recoveryKey, boolean confirmed, List<String> left,
+        @Nullable AssessmentAnswer assessment) {
+    /** @param checked whether an operator has shown a stored copy of the key, or has supplied it */
+    @Serdeable
+    public record Status(boolean exists, boolean checked) {}
+
     /**
      * A master key that was renewed.
      *

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * @param compressedBytes their stored size
  * @param details how it is reached, and how uploads are verified
  * @param line the network measurement; null if there is none
+ * @param offSite whether it counts as surviving the loss of this site
+ * @param onNodeDisk whether it is a folder that shared a file system with the node's data when it was added
+ * @param awaitsRecoveryKey whether local copies stay and offloads wait until the recovery key is confirmed
  */
 @Serdeable
 public record TargetAnswer(String name, String type, String where, String storageClass, String fingerprint,
@@ -32,7 +35,15 @@ public record TargetAnswer(String name, String type, String where, String storag
         @Nullable String recoveryKey,
         @Nullable String pace, List<String> budget, @Nullable Instant restsUntil, long calls, long failedCalls,
         long bytesStored, long bytesRead, long originalBytes, long compressedBytes, @Nullable List<String> details,
-        @Nullable LineAnswer line) {
+        @Nullable LineAnswer line, boolean offSite, boolean onNodeDisk, boolean awaitsRecoveryKey) {
+    /** Returns this answer without the recovery key, which a client has written to a file. */
+    public TargetAnswer afterKeyWasSaved(boolean stillAwaitsKey) {
+        return new TargetAnswer(name, type, where, storageClass, fingerprint, ownerEpoch, owner, state, layout,
+                packBytes, packObjects, encryption, compression, accounts, null, pace, budget, restsUntil, calls,
+                failedCalls, bytesStored, bytesRead, originalBytes, compressedBytes, details, line, offSite, onNodeDisk,
+                stillAwaitsKey);
+    }
+
     /** Returns the connection details, which earlier releases omit. */
     @Override
     public List<String> details() {

@@ -71,6 +71,7 @@ public final class AccountKeys {
     /** The namespace whose other site the recovery key came from; empty if it was made here. */
     private volatile String adoptedIn = "";
     private volatile SupersededKeys superseded = SupersededKeys.NONE;
+    private volatile SavedCopy savedCopy = SavedCopy.NONE;
     private final KeyReplicator replicator;
     private volatile Optional<Peers.Service<KeyCalls>> rootKeyService = Optional.empty();
 
@@ -109,6 +110,11 @@ public final class AccountKeys {
      */
     public record RecoveryKeyState(RecoveryPublicKey publicHalf, Secret signing, Instant made,
             Optional<Instant> confirmed) {}
+
+    /** Where the file is to which a client wrote the current recovery key when it was made. */
+    public enum SavedCopy {
+        NONE, WITH_NODE, APART
+    }
 
     private AccountKeys(Path data, MasterKey master, KeyReplicator replicator, SecureRandom random,
             InstantSource clock) {
@@ -167,6 +173,7 @@ public final class AccountKeys {
             retired = now.retired;
             superseded = now.superseded;
             adoptedIn = now.adoptedIn;
+            savedCopy = now.savedCopy;
             damaged.clear();
             damaged.addAll(now.damaged);
         } catch (IOException e) {
@@ -207,6 +214,7 @@ public final class AccountKeys {
             RecoveryPublicKey half = new RecoveryPublicKey(lines.getProperty("public", ""));
             retired = words(lines.getProperty(RETIRED, ""));
             adoptedIn = lines.getProperty("adopted", "");
+            savedCopy = SavedCopy.valueOf(lines.getProperty("saved", SavedCopy.NONE.name()));
             recovery = Optional.of(new RecoveryKeyState(half, decrypt(lines.getProperty("signing", ""), RECOVERY + " "
                     + half),
                     Instant.parse(lines.getProperty("made", "")),
@@ -240,6 +248,20 @@ public final class AccountKeys {
     /** Returns the public recovery key and its confirmation; empty until the first encrypted target is added. */
     public Optional<RecoveryKeyState> recovery() {
         return recovery;
+    }
+
+    public SavedCopy savedCopy() {
+        return savedCopy;
+    }
+
+    /** Returns whether an operator has shown a copy of the current recovery key. */
+    public boolean isRecoveryKeyChecked() {
+        return recovery.flatMap(RecoveryKeyState::confirmed).isPresent();
+    }
+
+    /** Returns whether any data of the account may be encrypted, here or in a target. */
+    public boolean hasKeysOf(AccountName account) {
+        return keys.values().stream().anyMatch(storedKey -> storedKey.account().equals(account.value()));
     }
 
     /** Whether a copy in a target is wrapped for a recovery key that the current one has replaced. */
@@ -328,6 +350,34 @@ public final class AccountKeys {
         return right.isPresent();
     }
 
+    /** Records that the recovery key was written to a file. Returns false if the given key is not the current one. */
+    public synchronized boolean recordSavedCopy(RecoveryPublicKey given, SavedCopy place) throws IOException {
+        Optional<RecoveryKeyState> right = recovery.filter(pair -> pair.publicHalf().equals(given));
+        if (right.isPresent()) {
+            saveRecoveryKey(right.get(), adoptedIn, place);
+        }
+        return right.isPresent();
+    }
+
+    /** Returns whether {@link #supplyRecoveryKey} would take this key. */
+    public boolean acceptsRecoveryKey(RecoveryKey given) {
+        return recovery.filter(pair -> pair.confirmed().isPresent() && !pair.publicHalf().equals(given.publicHalf()))
+                .isEmpty();
+    }
+
+    /**
+     * Makes an operator's own key the confirmed recovery key. It replaces a key that nobody has confirmed.
+     *
+     * @return false if another key is confirmed already
+     */
+    public synchronized boolean supplyRecoveryKey(RecoveryKey given) throws IOException {
+        boolean accepted = acceptsRecoveryKey(given);
+        if (accepted && !confirmRecoveryKey(given.publicHalf())) {
+            saveRecoveryKey(given, Optional.of(clock.instant()));
+        }
+        return accepted;
+    }
+
     private void saveRecoveryKey(RecoveryKey key, Optional<Instant> confirmed) throws IOException {
         saveRecoveryKey(new RecoveryKeyState(key.publicHalf(),
                 new Secret(HexFormat.of().formatHex(key.signingSecret())), clock.instant(),
@@ -339,6 +389,11 @@ public final class AccountKeys {
     }
 
     private void saveRecoveryKey(RecoveryKeyState pair, String adopted) throws IOException {
+        boolean same = recovery.filter(former -> former.publicHalf().equals(pair.publicHalf())).isPresent();
+        saveRecoveryKey(pair, adopted, same ? savedCopy : SavedCopy.NONE);
+    }
+
+    private void saveRecoveryKey(RecoveryKeyState pair, String adopted, SavedCopy saved) throws IOException {
         List<String> replaced = Stream
                 .concat(retired.stream(), recovery.stream().map(former -> former.publicHalf().hex()))
                 .filter(half -> !half.equals(pair.publicHalf().hex())).toList();
@@ -354,11 +409,13 @@ public final class AccountKeys {
                         %s""".formatted(pair.publicHalf(),
                         encrypt(pair.signing(), RECOVERY + " " + pair.publicHalf()),
                         pair.made(), String.join(" ", replaced), adopted,
-                        pair.confirmed().map(at -> "confirmed=" + at + "\n").orElse("")));
+                        pair.confirmed().map(at -> "confirmed=" + at + "\n")
+                                .orElse(saved == SavedCopy.NONE ? "" : "saved=" + saved.name() + "\n")));
         replicator.run();
         recovery = Optional.of(pair);
         retired = replaced;
         adoptedIn = adopted;
+        savedCopy = saved;
     }
 
     private void makeFolder() throws IOException {

@@ -36,6 +36,8 @@ public final class RecoveryKey {
     private static final int CHECK_BYTES = 3;
     private static final String BASE32_ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private static final int GROUP_LENGTH = 4;
+    /** The time of parsing grows with the square of the length. */
+    private static final int MAX_PARSED_LETTERS = 4096;
     private static final String MASTER_DERIVATION_LABEL = "spillway recovery of master key 1";
     private static final BigInteger BASE_POINT = BigInteger.valueOf(9);
 
@@ -68,6 +70,9 @@ public final class RecoveryKey {
      */
     public static RecoveryKey parse(String written) {
         String letters = written.replaceAll("[\\s-]", "").toUpperCase(Locale.ROOT);
+        if (letters.length() > MAX_PARSED_LETTERS) {
+            throw new IllegalArgumentException("a recovery key has 14 groups of 4 letters; this is far longer");
+        }
         BigInteger number = BigInteger.ZERO;
         for (int at = 0; at < letters.length(); at++) {
             int value = BASE32_ALPHABET.indexOf(letters.charAt(at));

@@ -56,10 +56,10 @@ public class ProtectionPages {
     @Get
     HttpResponse<String> list(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.currentVisit(request);
-        List<ProtectionAnswer> buckets = List.of(visit.call(ProtectionCalls.list()));
+        ProtectionAnswer.Summary summary = visit.call(ProtectionCalls.summary());
         StatusAnswer.Protection all = visit.call(ClusterCalls.status()).protection();
         return Visit.renderHtml(
-                out -> JteprotectionGenerated.render(out, null, visit, buckets, all == null ? "" : all.exposed()));
+                out -> JteprotectionGenerated.render(out, null, visit, summary, all == null ? "" : all.exposed()));
     }
 
     @Get("/{bucket}")
@@ -143,7 +143,7 @@ public class ProtectionPages {
             throws UnreachableException, RefusedException {
         Visit visit = visitInBucketNamespace(request, bucket);
         ProtectionAnswer left = visit.call(ProtectionCalls.purge(bucket, parseTime(form.getOrDefault("before", ""))));
-        return Visit.redirectTo(left.state().equals("deleted") ? "/protection" : link(visit, bucket));
+        return Visit.redirectTo(left.state() == ProtectionAnswer.State.DELETED ? "/protection" : link(visit, bucket));
     }
 
     private static Visit visitInBucketNamespace(HttpRequest<?> request, String bucket) throws RefusedException {

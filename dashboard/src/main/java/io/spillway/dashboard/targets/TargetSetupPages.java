@@ -73,9 +73,19 @@ public class TargetSetupPages {
                         .map(TargetForm.Field::name),
                         Stream.of("proxy", "ca")).toArray(String[]::new)));
         settings.put("encryption", form.containsKey("encryption") ? "on" : "off");
+        if (form.containsKey("off-site")) {
+            settings.put("off-site", "on");
+        }
         TargetAnswer added = save(visit, name, settings, form);
         return Visit.renderHtml(out -> JteaddedGenerated.render(out, null, visit, added)).header("HX-Retarget",
                 "#setup");
+    }
+
+    @Post("/{name}/location")
+    HttpResponse<String> declareLocation(HttpRequest<?> request, @PathVariable String name,
+            @Body Map<String, String> form) throws UnreachableException, RefusedException {
+        PageAccess.currentVisit(request).execute(TargetCalls.declareOffSite(name, "on".equals(form.get("off-site"))));
+        return Visit.reloadPage();
     }
 
     @Post("/{name}/credentials")

@@ -36,8 +36,11 @@ record ProtectedNode(Testbed bed, Appliance appliance) implements AutoCloseable 
     /** Returns the recovery key, once everything is in the target. */
     String protectTo(List<String> place) throws IOException, InterruptedException {
         String added = bed.spillway(appliance,
-                Stream.concat(Stream.of("target", "add", TARGET, "--encryption", "on", "--json"), place.stream())
+                Stream.concat(Stream.of("target", "add", TARGET, "--off-site", "--json"), place.stream())
                         .toArray(String[]::new));
+        Path key = Files.writeString(Files.createTempFile(appliance.data().getParent(), "key-", ""),
+                field("recoveryKey", added));
+        bed.spillway(appliance, "key", "recovery", "check", "--recovery-key", key.toString());
         protect("target: %s, every: %ds, history: 7d".formatted(TARGET, PROTECTION_INTERVAL.toSeconds()));
         // Each status request counts the backlog, so poll rarely.
         awaitCurrent(Duration.ofSeconds(2));

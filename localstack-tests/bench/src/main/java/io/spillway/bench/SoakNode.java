@@ -57,7 +57,8 @@ record SoakNode(Appliance appliance, Launcher commands, Path folder, SteppedCloc
     void configure(String policy) throws IOException, InterruptedException {
         String data = "--data=" + appliance.data();
         commands.run(List.of("target", "add", "cold", "--type", "directory", "--path",
-                Files.createDirectory(target()).toString(), "--encryption", "on", "--json", data));
+                Files.createDirectory(target()).toString(), "--save-key", folder.resolve("recovery-key").toString(),
+                data));
         commands.run(List.of("policy", "apply", Files.writeString(folder.resolve("policy.yaml"), policy).toString(),
                 "--yes", data));
     }

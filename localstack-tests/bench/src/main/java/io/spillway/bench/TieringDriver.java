@@ -25,6 +25,8 @@ final class TieringDriver {
     private static final Pattern DUE = Pattern.compile("\"due\":([0-9]+)");
 
     private static final String TARGET = "cold";
+    /** Local copies are released only under a confirmed key. A benchmark has nothing to keep secret. */
+    private static final String RECOVERY_KEY = "UHLA-6KBF-YBTU-6HTP-WDBS-5KRN-2EUS-WN7U-FQXI-V3HO-SBCH-QXBB-7YUI-FVAS";
 
     private final Launcher launcher;
     private final Path data;
@@ -54,7 +56,10 @@ final class TieringDriver {
     static TieringDriver of(Launcher launcher, Path data, Path folder, List<String> targetOptions)
             throws IOException, InterruptedException {
         TieringDriver tier = new TieringDriver(launcher, data, folder);
-        tier.run(Stream.concat(Stream.of("target", "add", TARGET), targetOptions.stream()).toList());
+        Path key = Files.writeString(Files.createTempFile(folder, "recovery-key-", ""), RECOVERY_KEY);
+        tier.run(Stream
+                .concat(Stream.of("target", "add", TARGET, "--recovery-key", key.toString()), targetOptions.stream())
+                .toList());
         return tier;
     }
 

@@ -15,6 +15,7 @@ import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.command.SuppliedKey;
 import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,8 +70,10 @@ class JobsIT {
             cli.done("namespace create lab");
             assertThat(cli.refused("job show --namespace lab", copy)).contains("there is no job");
 
-            cli.done("target add cold --type directory --path", folder.resolve("cold"));
-            cli.done("target add other --type directory --path", folder.resolve("other"));
+            cli.done("target add cold --recovery-key " + SuppliedKey.FILE + " --type directory --path",
+                    folder.resolve("cold"));
+            cli.done("target add other --recovery-key " + SuppliedKey.FILE + " --type directory --path",
+                    folder.resolve("other"));
             cli.done("policy apply --yes", Files.writeString(folder.resolve("all.yaml"), """
                     apiVersion: spillway/v1
                     policy: all

@@ -116,7 +116,7 @@ class ErasureCodingIT {
             bucket.put("whole", body("whole", 1_500_000));
             assertThat(codes(data, "parts")).hasSize(6).containsOnly("4+2");
 
-            spillway(data, "target", "add", "cold", "--type", "directory", "--path", cold);
+            spillway(data, "target", "add", "cold", "--encryption", "off", "--type", "directory", "--path", cold);
             runRule(data, "tier: cold");
             for (String key : objects.keySet()) {
                 assertThat(codes(data, key)).isEmpty();

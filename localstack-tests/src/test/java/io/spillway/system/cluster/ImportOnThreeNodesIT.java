@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.command.SuppliedKey;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +38,8 @@ class ImportOnThreeNodesIT {
             int leader = nodes.leader(0);
             int other = (leader + 1) % 3;
             if (verb.equals("offload")) {
-                nodes.spillway(other, "target", "add", "cold", "--type", "directory", "--path",
+                nodes.spillway(other, "target", "add", "cold", "--recovery-key", SuppliedKey.FILE, "--type",
+                        "directory", "--path",
                         folder.resolve("cold").toString(), "--pack-objects", "1");
                 nodes.spillway(other, "policy", "apply", "--yes", Files.writeString(folder.resolve("policy.yaml"), """
                         apiVersion: spillway/v1

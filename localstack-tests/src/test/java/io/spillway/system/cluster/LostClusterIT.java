@@ -132,7 +132,8 @@ class LostClusterIT {
         try (Bucket bucket = nodes.bucket(0, "data")) {
             bucket.put("last", new byte[10]);
         }
-        nodes.spillway(0, "target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold").toString());
+        nodes.spillway(0, "target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
+                folder.resolve("cold").toString());
         nodes.node(0).kill();
         assertThat(CommandProcess.run("cluster", "recover", "--yes", "--data", data).err())
                 .contains("other members are running");
@@ -180,7 +181,8 @@ class LostClusterIT {
     @Test
     void aRestoreUsesTheVolumesOfAllNodes() throws Exception {
         Path cold = folder.resolve("cold");
-        nodes.spillway(0, "target", "add", "cold", "--type", "directory", "--path", cold.toString());
+        nodes.spillway(0, "target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
+                cold.toString());
         nodes.spillway(0, "backup", "--to", "cold");
         Path unmounted = Files.move(cold, folder.resolve("unmounted"));
         Poll.awaitThat("an alarm", TIMEOUT,

@@ -17,6 +17,7 @@ import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.command.SuppliedKey;
 import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,8 @@ class OperatorMessagesIT {
             byte[] large = new byte[100_000];
             new Random(1).nextBytes(large);
             bucket.put("large", large);
-            cli.done("target add cold --type directory --path", folder.resolve("private-place"));
+            cli.done("target add cold --recovery-key " + SuppliedKey.FILE + " --type directory --path",
+                    folder.resolve("private-place"));
             cli.done("policy apply --yes", Files.writeString(folder.resolve("all.yaml"), """
                     apiVersion: spillway/v1
                     policy: all

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.appliance.Snapshots;
+import io.spillway.system.command.SuppliedKey;
 import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +33,8 @@ class RevertedMemberIT {
                 nodes.addEmbedded();
             }
             var spillway = CommandLine.of(nodes.data(0));
-            spillway.done("target add cold --type directory --path", folder.resolve("cold"));
+            spillway.done("target add cold --recovery-key " + SuppliedKey.FILE + " --type directory --path",
+                    folder.resolve("cold"));
             spillway.done("backup create --to cold");
             Path count = nodes.data(2).resolve("directory.generation");
             Poll.awaitThat("a generation", TIMEOUT, () -> Files.exists(count));

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.command.SuppliedKey;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,7 +66,8 @@ class SalvageIT {
                 "encryption.always=yes");
                 Bucket lost = nodes.bucket(0, "photos");
                 Bucket salvaged = nodes.bucket(3, "photos-salvaged")) {
-            nodes.spillway(0, "target", "add", "cold", "--type", "directory", "--encryption", "on", "--path",
+            nodes.spillway(0, "target", "add", "cold", "--recovery-key", SuppliedKey.FILE, "--type", "directory",
+                    "--encryption", "on", "--path",
                     Files.createDirectory(folder.resolve("cold")).toString());
             lost.create();
             for (int i = 0; i < 150; i++) {

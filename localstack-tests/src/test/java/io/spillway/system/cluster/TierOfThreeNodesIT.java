@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.command.SuppliedKey;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +51,8 @@ class TierOfThreeNodesIT {
     }
 
     private void tier(Path data, Path target) throws Exception {
-        done(data, "target", "add", "cold", "--type", "directory", "--path", target);
+        done(data, "target", "add", "cold", "--recovery-key", SuppliedKey.FILE, "--type", "directory", "--path",
+                target);
         done(data, "policy", "apply", Files.writeString(folder.resolve("policy.yaml"), """
                 apiVersion: spillway/v1
                 policy: archive

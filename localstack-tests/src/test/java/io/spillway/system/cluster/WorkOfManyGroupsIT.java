@@ -103,7 +103,8 @@ class WorkOfManyGroupsIT {
         ask("function", "deploy", "../functions/examples/wasm/tagger.wasm", "--name", "tagger", "--on", "created:raw-1",
                 "--on", "created:raw-2");
         Files.writeString(folder.resolve("recovery-key"), ask("target", "add", "cold", "--type", "directory", "--path",
-                folder.resolve("cold"), "--encryption", "on").get("recoveryKey").asText());
+                folder.resolve("cold"), "--off-site").get("recoveryKey").asText());
+        ask("key", "recovery", "check", "--recovery-key", folder.resolve("recovery-key"));
         ask("target", "pace", "cold", "--bandwidth", "2MiB/s");
         ask("policy", "apply", Files.writeString(folder.resolve("policy.yaml"), """
                 apiVersion: spillway/v1

@@ -75,7 +75,8 @@ class PrivateFilesIT {
                 bucket.put("small", new byte[100]);
                 bucket.put("large", new byte[100_000]);
             }
-            command("target", "add", "cold", "--type", "directory", "--path", folder.resolve("made/target"), "--data",
+            command("target", "add", "cold", "--recovery-key", SuppliedKey.FILE, "--type", "directory", "--path",
+                    folder.resolve("made/target"), "--data",
                     data);
             command("backup", "--to", "cold", "--data", data);
         } finally {

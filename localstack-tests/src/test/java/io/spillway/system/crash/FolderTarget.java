@@ -16,7 +16,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** A folder as a target, and what stands in it as docs/internals/formats/directory-target.md has it. */
 record FolderTarget(String name, Path folder) {
     void add(Path data) throws Exception {
-        CommandProcess added = CommandProcess.run("target", "add", name, "--type", "directory", "--path", folder,
+        CommandProcess added = CommandProcess.run("target", "add", name, "--encryption", "off", "--type", "directory",
+                "--path", folder,
                 "--data", data);
         assertThat(added.code()).as(added.toString()).isZero();
     }

@@ -46,6 +46,10 @@ class EncryptionKeysIT {
             recoveryKey = site.ask("target", "add", "cold", "--type", "directory", "--path", target, "--encryption",
                     targetEncryption).findPath("recoveryKey");
             assertThat(site.run("status").out()).containsIgnoringWhitespaces("spillway key recovery rotate");
+            if (recoveryKey.isTextual()) {
+                site.ask("key", "recovery", "check", "--recovery-key",
+                        Files.writeString(folder.resolve("paper"), recoveryKey.asText()));
+            }
             site.tierAll(folder);
             assertThat(site.head("customer", CUSTOMER).storageClassAsString()).isNotNull();
             site.ask("master-key", "renew");
@@ -163,7 +167,8 @@ class EncryptionKeysIT {
         try (Site site = new Site(launch).withBucket()) {
             refused(400, "InvalidArgument", () -> site.put("without-tls", 1, CUSTOMER));
             site.put("tiered", 300_000, PLAIN);
-            site.ask("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+            site.ask("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
+                    folder.resolve("cold"));
             site.tierAll(folder);
             site.put("inline", 100, PLAIN);
             String upload = site.begin("parts", Map.of("x-amz-meta-colour", "red", "x-amz-tagging", "a=b"));
@@ -202,7 +207,8 @@ class EncryptionKeysIT {
         Launch launch = Launch.on(folder.resolve("data"));
         try (Site site = new Site(launch).withBucket()) {
             site.put("copied", 300_000, PLAIN);
-            site.ask("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+            site.ask("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
+                    folder.resolve("cold"));
             site.ask("policy", "apply", "--yes", Files.writeString(folder.resolve("safe.yaml"), """
                     apiVersion: spillway/v1
                     policy: safe
@@ -229,7 +235,7 @@ class EncryptionKeysIT {
         Path plain = folder.resolve("plain");
         try (Site site = new Site(Site.on(folder.resolve("old"))).withBucket()) {
             site.putAll();
-            site.ask("target", "add", "plain", "--type", "directory", "--path", plain);
+            site.ask("target", "add", "plain", "--encryption", "off", "--type", "directory", "--path", plain);
             site.ask("backup", "--to", "plain");
             site.ask("target", "add", "sealed", "--type", "directory", "--path", folder.resolve("sealed"),
                     "--encryption", "on");
@@ -248,7 +254,7 @@ class EncryptionKeysIT {
         Path paper = folder.resolve("paper");
         try (Site site = Site.embedded(folder.resolve("old")).withBucket()) {
             Files.writeString(paper, site.ask("key", "recovery", "rotate", "--yes").get("recoveryKey").asText());
-            site.ask("target", "add", "plain", "--type", "directory", "--path", plain);
+            site.ask("target", "add", "plain", "--encryption", "off", "--type", "directory", "--path", plain);
             site.ask("backup", "--to", "plain");
         }
         CommandProcess restored = CommandProcess.within("restore", "--yes", "--from", "plain", "--type", "directory",

@@ -104,7 +104,8 @@ class VaultIT {
             Files.write(share.resolve("imported"), Site.text(100));
             site.ask("import", share, BUCKET, "--wait");
             site.put("secret", 300_000, S3);
-            site.ask("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+            site.ask("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
+                    folder.resolve("cold"));
             site.tierAll(folder);
             post("transit/keys/master/rotate", Map.of());
             site.ask("master-key", "renew");
@@ -136,6 +137,7 @@ class VaultIT {
             site.put("secret", 100, S3);
             Files.writeString(paper, site.ask("target", "add", "cold", "--type", "directory", "--path",
                     folder.resolve("cold"), "--encryption", "on").findPath("recoveryKey").asText());
+            site.ask("key", "recovery", "check", "--recovery-key", paper);
             site.tierAll(folder);
             Poll.awaitThat("a backup", Site.SOON, () -> site.run("backup", "--to", "cold").code() == 0);
         }

@@ -68,7 +68,7 @@ class FunctionRecoveryIT {
             deploy(appliance, old, cli);
             cli.done("function deploy --name hi", CommandLine.example("hello"));
             cli.done("master-key renew");
-            cli.done("target add cold --type directory --path", cold);
+            cli.done("target add cold --encryption off --type directory --path", cold);
             Poll.awaitThat("a backup", SOON, () -> cli.run("backup --to cold").code() == 0);
         }
         Path data = folder.resolve("restored");

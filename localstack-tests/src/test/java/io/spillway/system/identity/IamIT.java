@@ -68,7 +68,9 @@ class IamIT {
             IdentityScripts.run("leak.py", node, data);
             before = CommandProcess.within("identity", "list", "--data", data).out();
             assertThat(CommandProcess
-                    .within("target", "add", "cold", "--type", "directory", "--path", cold, "--data", data).code())
+                    .within("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path", cold,
+                            "--data", data)
+                    .code())
                     .isZero();
             assertThat(CommandProcess.within("backup", "--to", "cold", "--data", data).code()).isZero();
         }

@@ -36,7 +36,8 @@ final class TieringJob {
                 policy=$(mktemp --suffix .yaml)
                 echo '{apiVersion: spillway/v1, policy: archive, applies: {containers: [kept]},
                   rules: [{name: old, when: object.age > days(30), then: {tier: cold}}]}' >"$policy"
-                spillway target add cold --type directory --path %s
+                spillway target add cold --type directory --path %s --save-key "$policy.key"
+                spillway key recovery check --recovery-key "$policy.key"
                 spillway policy apply "$policy" --yes
                 spillway policy run archive --at +31d --wait
                 spillway policy run archive --at +33d --wait

@@ -34,7 +34,7 @@ class FirstDayPagesIT {
             Files.setLastModifiedTime(Files.write(project.resolve("b.mov"), new byte[9 << 20]),
                     FileTime.from(Instant.now().minus(Duration.ofDays(200))));
             cli.done("bucket import --wait --yes", project.getParent(), "films");
-            cli.done("target add cold --type directory --encryption on --path", folder.resolve("cold"));
+            cli.done("target add cold --type directory --path", folder.resolve("cold"));
             Page page = console.page();
             var ui = new BrowserPages(console);
             console.logIn(appliance);

@@ -13,6 +13,7 @@ import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.command.SuppliedKey;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,7 +80,8 @@ class FunctionPagesIT {
                 var bucket = new Bucket(appliance.s3(), ApplianceCredentials.of(data), "notes")) {
             bucket.create();
             bucket.put("<b>a", new byte[100_000]);
-            run(data, "target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+            run(data, "target", "add", "cold", "--recovery-key", SuppliedKey.FILE, "--type", "directory", "--path",
+                    folder.resolve("cold"));
             run(data, "policy", "apply", "--yes", Files.writeString(folder.resolve("all.yaml"), """
                     apiVersion: spillway/v1
                     policy: all

@@ -7,6 +7,7 @@ import java.util.Map;
 
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.command.SuppliedKey;
 import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,8 @@ class NamespacePagesIT {
             console.press("Select lab");
             CommandLine cli = CommandLine.of(data);
             cli.done("key create --account research --namespace lab");
-            cli.done("target add cold --namespace lab --type directory --path", folder.resolve("cold"));
+            cli.done("target add cold --recovery-key " + SuppliedKey.FILE + " --namespace lab --type directory --path",
+                    folder.resolve("cold"));
             console.go("/objects");
             page.locator("form:has([name=account])")
                     .evaluate("form => { form.bucket.value = 'photos'; form.requestSubmit(); }");

@@ -21,6 +21,7 @@ import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.cluster.Nodes;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.command.SuppliedKey;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -274,7 +275,8 @@ class ObjectPagesIT {
             bucket.create();
             List.of("2025/a.mov", "2025/b.mov", "trailer.mov").forEach(key -> bucket.put(key, new byte[1 << 20]));
         }
-        spillway("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+        spillway("target", "add", "cold", "--recovery-key", SuppliedKey.FILE, "--type", "directory", "--path",
+                folder.resolve("cold"));
         spillway("policy", "apply", Files.writeString(folder.resolve("archive.yaml"), """
                 apiVersion: spillway/v1
                 policy: archive

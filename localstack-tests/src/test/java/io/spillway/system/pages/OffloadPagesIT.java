@@ -58,7 +58,8 @@ class OffloadPagesIT {
         appliance = ApplianceProcess.start(Files.getAttribute(folder, "unix:uid").equals(0)
                 ? launch.startedBy("setpriv", "--bounding-set=-dac_override,-dac_read_search")
                 : launch);
-        command("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+        command("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
+                folder.resolve("cold"));
         console.logIn(appliance);
 
         survey();

@@ -17,6 +17,7 @@ import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.command.SuppliedKey;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,7 +83,8 @@ class OverviewPagesIT {
         try (ApplianceProcess appliance = ApplianceProcess.start(ApplianceProcess.Launch.on(folder.resolve("data")));
                 Console console = Console.open()) {
             Page page = console.page();
-            spillway("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+            spillway("target", "add", "cold", "--recovery-key", SuppliedKey.FILE, "--type", "directory", "--path",
+                    folder.resolve("cold"));
             console.logIn(appliance);
             Files.move(folder.resolve("cold"), folder.resolve("away"));
             spillway("target", "probe", "cold");
@@ -95,7 +97,8 @@ class OverviewPagesIT {
     }
 
     private void work(ApplianceProcess appliance) throws Exception {
-        spillway("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+        spillway("target", "add", "cold", "--recovery-key", SuppliedKey.FILE, "--type", "directory", "--path",
+                folder.resolve("cold"));
         Path policy = Files.writeString(folder.resolve("archive.yaml"), """
                 apiVersion: spillway/v1
                 policy: archive

@@ -23,6 +23,7 @@ import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.command.SuppliedKey;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -99,8 +100,10 @@ class PagesIT {
                 films.put(key, key.repeat(20_000).getBytes(StandardCharsets.UTF_8));
             }
         }
-        assertThat(CommandProcess.within("target", "add", "cold", "--type", "directory", "--path",
-                folder.resolve("cold"), "--data", data).code()).isZero();
+        assertThat(CommandProcess
+                .within("target", "add", "cold", "--recovery-key", SuppliedKey.FILE, "--type", "directory", "--path",
+                        folder.resolve("cold"), "--data", data)
+                .code()).isZero();
     }
 
     @AfterAll

@@ -14,6 +14,7 @@ import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.command.SuppliedKey;
 import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,8 @@ class ProtectionPagesIT {
             List<String> keys = Stream.concat(Stream.of(ODD, "last"), IntStream.range(0, 20).mapToObj(i -> "2026/" + i))
                     .toList();
             keys.forEach(key -> bucket.put(key, new byte[]{1}));
-            cli.done("target add cold --type directory --path", folder.resolve("cold"));
+            cli.done("target add cold --recovery-key " + SuppliedKey.FILE + " --off-site --type directory --path",
+                    folder.resolve("cold"));
             cli.done("policy apply --yes", Files.writeString(folder.resolve("policy.yaml"), """
                     apiVersion: spillway/v1
                     policy: protect

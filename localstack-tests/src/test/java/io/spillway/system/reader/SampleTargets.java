@@ -59,6 +59,7 @@ final class SampleTargets implements AutoCloseable {
         Files.writeString(folder.resolve("recovery-key"),
                 Pattern.compile("([A-Z2-7]{4}[- ]){13}[A-Z2-7]{4}").matcher(shown).results().findFirst().orElseThrow()
                         .group());
+        run("key", "recovery", "check", "--recovery-key", folder.resolve("recovery-key"));
         writeEveryKind("plain");
         writeEveryKind("encrypted");
         writeVersions();

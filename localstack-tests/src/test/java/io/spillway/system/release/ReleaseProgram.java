@@ -321,6 +321,10 @@ final class ReleaseProgram {
                         "--encryption", "on");
                 Files.writeString(folder.resolve("recovery-key"), added.get("recoveryKey").asText());
                 command("recovery check", "data", "--recovery-key", "recovery-key");
+            } else if (lib.equals(PackagedAppliance.lib())) {
+                // These are the upgrade steps for a folder that stays plaintext and protects buckets: see CHANGELOG.md.
+                command("target add", "data", target, "--type", "directory", "--path", HERE + target, "--encryption",
+                        "off", "--off-site");
             } else {
                 command("target add", "data", target, "--type", "directory", "--path", HERE + target);
             }

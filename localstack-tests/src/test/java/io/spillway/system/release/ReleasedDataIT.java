@@ -161,7 +161,8 @@ class ReleasedDataIT {
                 assertThat(s3.getObjectAsBytes(request -> request.bucket(target).key("sliced")).asByteArray())
                         .isEqualTo(ReleaseProgram.bytes(600_000, "sliced".hashCode()));
             }
-            ask("data", "target", "add", "next", "--type", "directory", "--path", folder.resolve("next").toString());
+            ask("data", "target", "add", "next", "--encryption", "off", "--type", "directory", "--path",
+                    folder.resolve("next").toString());
             ask("data", "target", "evacuate", ReleaseProgram.PLAIN, "--to", "next", "--yes", "--wait");
             assertThat(
                     s3.getObjectAsBytes(request -> request.bucket(ReleaseProgram.PLAIN).key("chunked")).asByteArray())

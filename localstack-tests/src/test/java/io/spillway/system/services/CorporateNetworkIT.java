@@ -30,6 +30,7 @@ import io.spillway.cloud.api.network.TunnelProxy;
 import io.spillway.cluster.api.FreePorts;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.command.SuppliedKey;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -223,7 +224,8 @@ final class CorporateNetworkIT {
 
         CommandProcess imported = spillway("import", "s3://old", "new", "--endpoint", "https://source.outside.test",
                 "--credentials", keys, "--wait");
-        CommandProcess added = spillway("target", "add", "cold", "--type", "s3", "--bucket", "cold", "--endpoint",
+        CommandProcess added = spillway("target", "add", "cold", "--recovery-key", SuppliedKey.FILE, "--type", "s3",
+                "--bucket", "cold", "--endpoint",
                 "https://target.outside.test", "--credentials", keys);
 
         assertThat(REQUESTS).as(imported.err() + added.err()).anyMatch(request -> request.startsWith("source/old"))

@@ -32,6 +32,7 @@ import io.spillway.cloud.s3.S3Target;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.command.SuppliedKey;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -99,7 +100,8 @@ final class TargetAccessIT {
 
     private static CommandProcess add(String name, ModelledService service, Object... more) {
         return spillway(
-                Stream.concat(Stream.of("target", "add", name, "--type", "s3", "--bucket", ModelledService.BUCKET,
+                Stream.concat(Stream.of("target", "add", name, "--recovery-key", SuppliedKey.FILE, "--type", "s3",
+                        "--bucket", ModelledService.BUCKET,
                         "--prefix", name, "--endpoint", service.endpoint()), Stream.of(more)).toArray());
     }
 
@@ -243,7 +245,8 @@ final class TargetAccessIT {
         });
         service.start();
         try (TunnelProxy proxy = new TunnelProxy(service.getAddress().getPort())) {
-            List<Object> add = new ArrayList<>(List.of("target", "add", "b2", "--type", "b2", "--bucket", "my-archive",
+            List<Object> add = new ArrayList<>(List.of("target", "add", "b2", "--recovery-key", SuppliedKey.FILE,
+                    "--type", "b2", "--bucket", "my-archive",
                     "--endpoint", "https://127.0.0.1:" + service.getAddress().getPort(), "--credentials", keys,
                     "--proxy", proxy.url()));
             assertThat(refused(spillway(add.toArray()))).contains("--ca FILE");

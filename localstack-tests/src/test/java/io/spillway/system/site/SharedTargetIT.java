@@ -24,6 +24,7 @@ import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.command.SuppliedKey;
 import io.spillway.system.localstack.Gate;
 import io.spillway.system.localstack.LocalStack;
 import io.spillway.system.localstack.WithLocalStack;
@@ -58,7 +59,7 @@ class SharedTargetIT {
         ApplianceProcess b = ApplianceProcess.start(second);
         try {
             Object[] target = {"target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold")};
-            ask(first, with(target, "--encryption", "on"));
+            ask(first, with(target, "--recovery-key", SuppliedKey.FILE));
             ask(second, with(target, "--read-only"));
             String invitation = ask(second, "site", "invite").get("token").asText();
             ask(first, "site", "add", "b", "--endpoint", b.s3(), "--invitation", invitation);
@@ -127,7 +128,7 @@ class SharedTargetIT {
             gate.letOnlyRead("READER");
             Object[] target = {"target", "add", "cold", "--type", "s3", "--bucket", cold, "--region", "us-east-1",
                     "--endpoint", gate.endpoint(), "--credentials"};
-            ask(first, with(target, credentials("WRITER")));
+            ask(first, with(target, credentials("WRITER"), "--recovery-key", SuppliedKey.FILE));
             ask(second, with(target, credentials("READER"), "--read-only"));
             String invitation = ask(second, "site", "invite").get("token").asText();
             ask(first, "site", "add", "b", "--endpoint", b.s3(), "--invitation", invitation);

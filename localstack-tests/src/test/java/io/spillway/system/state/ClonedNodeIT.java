@@ -76,8 +76,10 @@ class ClonedNodeIT {
     @BeforeEach
     void tierAnObjectAndTakeASnapshot() throws Exception {
         try (Node production = new Node("production")) {
-            production.spillway.done("target add cold --type directory --path", folder.resolve("cold"));
-            production.spillway.done("target add spare --type directory --path", folder.resolve("spare"));
+            production.spillway.done("target add cold --encryption off --type directory --path",
+                    folder.resolve("cold"));
+            production.spillway.done("target add spare --encryption off --type directory --path",
+                    folder.resolve("spare"));
             production.spillway.done("policy apply --yes", Files.writeString(folder.resolve("all.yaml"), """
                     apiVersion: spillway/v1
                     policy: all
@@ -126,7 +128,7 @@ class ClonedNodeIT {
 
             clone.spillway.done("target detach --yes");
             clone.spillway.done("object recall docs/early --yes --wait --limit 2m");
-            clone.spillway.done("target add own --type directory --path", folder.resolve("own"));
+            clone.spillway.done("target add own --encryption off --type directory --path", folder.resolve("own"));
             clone.spillway.done("backup create --to own");
             clone.bucket.delete("early");
             assertThat(clone.alarms()).doesNotContain("timeline of");

@@ -32,7 +32,7 @@ class EveryStateIT extends SiteScenario {
         site.cli.done("key create --account partner --scanner");
         site.cli.done("account quota partner --objects 777");
         site.cli.done("function deploy --name mask --on get:hot-notes", CommandLine.example("redact"));
-        site.cli.done("target add cold --type directory --path", folder.resolve("cold"));
+        site.cli.done("target add cold --encryption off --type directory --path", folder.resolve("cold"));
         site.cli.done("target prices set cold --storage 0.0123");
         site.apply("archive", "hot-films", "tier: cold");
         site.apply("resting", "hot-notes", "expire: {}");

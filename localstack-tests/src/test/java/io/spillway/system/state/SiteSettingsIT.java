@@ -10,6 +10,7 @@ import java.util.List;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.command.SuppliedKey;
 import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -35,7 +36,8 @@ class SiteSettingsIT extends SiteScenario {
             s3.createBucket(request -> request.bucket(bucket));
             a.cli.done("import --wait --yes", files, bucket);
         }
-        a.cli.done("target add cold --type directory --path", folder.resolve("cold"));
+        a.cli.done("target add cold --recovery-key " + SuppliedKey.FILE + " --type directory --path",
+                folder.resolve("cold"));
         a.apply("archive", "exempt", "tier: cold");
         a.cli.done("policy run archive --wait");
         a.pair(b, "*");
@@ -95,10 +97,12 @@ class SiteSettingsIT extends SiteScenario {
         // Programs for earlier releases configure the secondary under names that it now has already.
         put(a.s3(), "forgotten", "a", "text");
         a.apply("legal", "files, forgotten", "hold: {}", "replicate: b");
-        a.cli.done("target add near --type directory --path", folder.resolve("near-a"));
+        a.cli.done("target add near --recovery-key " + SuppliedKey.FILE + " --type directory --path",
+                folder.resolve("near-a"));
         String theirs = a.newAdminKey("anna");
         a.sync();
-        b.cli.done("target add near --type directory --path", folder.resolve("near-b"));
+        b.cli.done("target add near --recovery-key " + SuppliedKey.FILE + " --type directory --path",
+                folder.resolve("near-b"));
         b.apply("own", "files", "tier: near");
         String own = b.newAdminKey("anna");
         assertThat(a.failedDrill()).contains("policies/legal", "holds", "bucket forgotten has no policy");

@@ -193,6 +193,9 @@ final class Deployment {
         for (Target target : targets) {
             site.run(target.namespace(), "%s %s --encryption %s".formatted(command, target.name(),
                     has(Feature.ENCRYPTED_TARGETS) ? "on" : "off"), target.options().toArray());
+            if (site.lib.equals(PackagedAppliance.lib()) && !command.contains("--read-only")) {
+                site.run(target.namespace(), "target off-site", target.name());
+            }
         }
     }
 

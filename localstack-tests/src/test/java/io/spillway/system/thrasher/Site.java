@@ -197,8 +197,9 @@ final class Site implements AutoCloseable {
         return Unavailable.await("spillway %s %s at %s".formatted(words, List.of(more), this),
                 () -> attempt(namespace, words, more), command -> {
                     assertThat(command.code()).as(command.err()).isNotEqualTo(2);
-                    // With 4, "lost" says that its list is not empty.
-                    return command.code() == 0 || command.code() == 4 && words.equals("lost");
+                    // With 4, these two still answer in full: something is lost, or a bucket is at risk.
+                    return command.code() == 0
+                            || command.code() == 4 && List.of("lost", "bucket protection").contains(words);
                 }).out();
     }
 

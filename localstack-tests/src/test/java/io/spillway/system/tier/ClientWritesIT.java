@@ -71,7 +71,8 @@ class ClientWritesIT extends TierScenario {
     @Tag("faults")
     void aWriteToATargetThatIsBeingEvacuatedStoresNothing() throws Exception {
         addTarget();
-        done(spillway("target", "add", "next", "--type", "directory", "--path", folder.resolve("next")));
+        done(spillway("target", "add", "next", "--encryption", "off", "--type", "directory", "--path",
+                folder.resolve("next")));
         done(spillway("target", "evacuate", "cold", "--to", "next", "--yes"));
 
         assertThatThrownBy(() -> client.putObject(request -> request.bucket(BUCKET).key("late").storageClass("cold"),

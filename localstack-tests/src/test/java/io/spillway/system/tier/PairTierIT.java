@@ -68,7 +68,7 @@ class PairTierIT extends TierScenario {
         put.put("film.mov", random(20 * MIB + 12_345, 100));
         put.forEach(this::put);
         addTarget();
-        done(spillway("target", "add", "near", "--type", "directory", "--path", place("near")));
+        done(spillway("target", "add", "near", "--encryption", "off", "--type", "directory", "--path", place("near")));
         done(spillway("policy", "apply", policy("{ tier: [near, cold] }"), "--yes"));
         done(spillway("policy", "run", "archive", "--at", inAMonth(), "--wait"));
         Poll.awaitThat("removal of the local chunks", PATIENCE, () -> quietly(this::localChunks) == 0);
@@ -96,7 +96,8 @@ class PairTierIT extends TierScenario {
         assertThat(spillway("target", "pace", "cold+near", "--bandwidth", "5MiB/s").err())
                 .contains("cold+near is a pair of targets", "name cold or near");
         assertThat(spillway("target", "audit", "cold+near").err()).contains("is a pair of targets");
-        assertThat(spillway("target", "add", "a+b", "--type", "directory", "--path", place("x")).err())
+        assertThat(spillway("target", "add", "a+b", "--encryption", "off", "--type", "directory", "--path", place("x"))
+                .err())
                 .contains("cannot name a target");
 
         away("near");
@@ -143,7 +144,8 @@ class PairTierIT extends TierScenario {
     void oneOfTheCopiesMovesToAnotherTarget() throws Exception {
         tierToBoth();
         List<Path> packs = packsIn("cold");
-        done(spillway("target", "add", "third", "--type", "directory", "--path", place("third"), "--pack-size",
+        done(spillway("target", "add", "third", "--encryption", "off", "--type", "directory", "--path", place("third"),
+                "--pack-size",
                 "1MiB"));
         CommandProcess moved = spillway("target", "evacuate", "near", "--to", "third", "--yes", "--wait");
         done(moved);

@@ -84,7 +84,7 @@ class PairWithBucketIT extends TierScenario {
         put.forEach(this::put);
         addTarget();
         Path near = folder.resolve("near");
-        done(spillway("target", "add", "near", "--type", "directory", "--path", near));
+        done(spillway("target", "add", "near", "--encryption", "off", "--type", "directory", "--path", near));
         done(spillway("policy", "apply", policy("{ tier: [near, cold] }"), "--yes"));
         done(spillway("policy", "run", "archive", "--at", inAMonth(), "--wait"));
         Poll.awaitThat("removal of the local chunks", PATIENCE, () -> quietly(this::localChunks) == 0);

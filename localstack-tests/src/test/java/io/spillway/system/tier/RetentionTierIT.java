@@ -242,7 +242,8 @@ final class RetentionTierIT {
 
         @Test
         void planAndDoctorWarnOfATargetWithoutObjectLock() throws Exception {
-            done(spillway("target", "add", "cold", "--type", "directory", "--path", folder.resolve("shelf")));
+            done(spillway("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
+                    folder.resolve("shelf")));
             putRetained(ObjectLockMode.COMPLIANCE);
             assertThat(spillway("doctor", "--json").out()).doesNotContain("object lock");
             assertThat(plan()).contains("bucket raw-records has object lock", "target cold, which has no object lock");

@@ -113,7 +113,8 @@ class S3ArchiveIT extends TierScenario {
         addTarget();
         tierAll();
         assertThat(packs()).hasSize(2);
-        done(spillway("target", "add", "shelf", "--type", "directory", "--path", folder.resolve("shelf")));
+        done(spillway("target", "add", "shelf", "--encryption", "off", "--type", "directory", "--path",
+                folder.resolve("shelf")));
 
         CommandProcess unasked = spillway("target", "evacuate", "cold", "--to", "shelf");
         assertThat(unasked.code()).isEqualTo(1);

@@ -129,7 +129,14 @@ abstract class TierScenario {
     CommandProcess spillway(Object... words) throws Exception {
         List<Object> all = new ArrayList<>(List.of(words));
         all.addAll(List.of("--data", data));
-        return CommandProcess.within(all.toArray());
+        CommandProcess command = CommandProcess.within(all.toArray());
+        if (all.subList(0, 2).equals(List.of("target", "add"))) {
+            if (keepRecoveryKey(command)) {
+                assertThat(spillway("key", "recovery", "check", "--recovery-key", folder.resolve(RECOVERY_KEY)).out())
+                        .contains("this is the recovery key");
+            }
+        }
+        return command;
     }
 
     /** Runs a command on a terminal, and answers its questions. */
@@ -160,17 +167,17 @@ abstract class TierScenario {
         words.addAll(place());
         words.addAll(List.of(more));
         words.add("--json");
-        CommandProcess added = spillway(words.toArray());
-        done(added);
-        keepRecoveryKey(added);
+        done(spillway(words.toArray()));
     }
 
-    /** Notes the recovery key that a command has shown, if it has. */
-    void keepRecoveryKey(CommandProcess command) throws Exception {
-        Matcher key = Pattern.compile("\"recoveryKey\":\"([A-Z2-7-]+)\"").matcher(command.out());
-        if (key.find()) {
-            Files.writeString(folder.resolve(RECOVERY_KEY), key.group(1).toLowerCase(Locale.ROOT) + "\n");
+    /** Stores the recovery key that a command has shown, and returns whether it has shown one. */
+    boolean keepRecoveryKey(CommandProcess command) throws Exception {
+        Matcher key = Pattern.compile("([A-Z2-7]{4}-){13}[A-Z2-7]{4}").matcher(command.out());
+        if (!key.find()) {
+            return false;
         }
+        Files.writeString(folder.resolve(RECOVERY_KEY), key.group().toLowerCase(Locale.ROOT) + "\n");
+        return true;
     }
 
     Path policy(String then) throws Exception {

@@ -104,7 +104,8 @@ class TroubledTargetIT extends TierScenario {
     @Tag("faults")
     void aTargetThatHangsSlowsNoOtherDown() throws Exception {
         client.createBucket(create -> create.bucket("near-1"));
-        done(spillway("target", "add", "near", "--type", "directory", "--path", folder.resolve("near")));
+        done(spillway("target", "add", "near", "--encryption", "off", "--type", "directory", "--path",
+                folder.resolve("near")));
         addTarget();
         done(spillway("policy", "apply", Files.writeString(folder.resolve("near.yaml"), """
                 apiVersion: spillway/v1

@@ -61,7 +61,8 @@ class DirectImportIT {
     }
 
     private static void addTarget(String name) {
-        operator.ask("target", "add", name, "--type", "directory", "--path", home.resolve(name), "--pack-objects", 300,
+        operator.ask("target", "add", name, "--encryption", "off", "--type", "directory", "--path", home.resolve(name),
+                "--pack-objects", 300,
                 "--compression", "on");
     }
 

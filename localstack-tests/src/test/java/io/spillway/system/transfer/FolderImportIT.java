@@ -73,7 +73,8 @@ class FolderImportIT {
                 "export.folders=" + home.resolve("restored"));
         operator = new Operator(launch.data());
         connect();
-        operator.ask("target", "add", "cold", "--type", "directory", "--path", home.resolve("cold"));
+        operator.ask("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
+                home.resolve("cold"));
     }
 
     private static void connect() throws Exception {
@@ -318,7 +319,8 @@ class FolderImportIT {
                 launch.data().resolve("credentials"), "--wait"};
         try (RunningAppliance _ = EmbeddedAppliance.start(first)) {
             Operator before = new Operator(first.data());
-            before.ask("target", "add", "safe", "--type", "directory", "--path", out.resolve("safe"));
+            before.ask("target", "add", "safe", "--encryption", "off", "--type", "directory", "--path",
+                    out.resolve("safe"));
             before.ask("import", share, "from-share", "--wait");
             before.ask(fromS3);
             before.ask("backup", "--to", "safe");

@@ -81,7 +81,7 @@ class FreeSourceInTroubleIT {
     void aMirrorThatIsAwayDelaysTheDeletionAndADamagedOneReturnsTheFile() throws Exception {
         Path mirror = folder.resolve("mirror");
         try (var _ = start(operator)) {
-            operator.ask("target", "add", "mirror", "--type", "directory", "--path", mirror);
+            operator.ask("target", "add", "mirror", "--encryption", "off", "--type", "directory", "--path", mirror);
             offloadTo("[cold, mirror]");
             Path pack = FileTrees.walk(mirror).stream().filter(Files::isRegularFile)
                     .filter(file -> file.toString().contains(".pack")).findFirst().orElseThrow();
@@ -231,7 +231,7 @@ class FreeSourceInTroubleIT {
     }
 
     private void offloadTo(String targets) throws IOException {
-        operator.ask(withLocation("target", "add", "cold"));
+        operator.ask(withLocation("target", "add", "cold", "--encryption", "off"));
         operator.apply("archive", "{ name: old, when: object.age > days(730), then: { tier: " + targets + " } }");
         operator.ask("bucket", "offload", share, "archive", "--wait", "--yes");
         receipt = new ObjectMapper().readTree(new Operator(folder.resolve("rehearsal"))

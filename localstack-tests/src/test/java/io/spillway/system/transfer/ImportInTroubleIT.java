@@ -49,7 +49,8 @@ class ImportInTroubleIT {
                 Poll.awaitThat("the alarm", Duration.ofMinutes(1),
                         () -> operator.ask("status").toString().contains("transfer " + id));
 
-                operator.ask("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+                operator.ask("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
+                        folder.resolve("cold"));
                 operator.apply("large",
                         "{ name: old, when: object.age > days(730), then: { tier: cold, keep: { local: 7d } } }");
 

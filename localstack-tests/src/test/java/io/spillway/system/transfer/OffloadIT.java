@@ -15,6 +15,7 @@ import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.command.SuppliedKey;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,8 @@ class OffloadIT {
         appliance = EmbeddedAppliance.start(launch);
         operator = new Operator(launch.data());
         s3 = Operator.s3(appliance.s3(), ApplianceCredentials.of(launch.data()));
-        operator.ask("target", "add", "cold", "--type", "directory", "--path", home.resolve("cold"), "--compression",
+        operator.ask("target", "add", "cold", "--recovery-key", SuppliedKey.FILE, "--type", "directory", "--path",
+                home.resolve("cold"), "--compression",
                 "on", "--encryption", "on");
     }
 

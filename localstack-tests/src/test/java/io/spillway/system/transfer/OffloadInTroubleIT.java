@@ -16,6 +16,7 @@ import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.command.SuppliedKey;
 import io.spillway.system.disk.LoopDisk;
 import io.spillway.system.localstack.LocalStack;
 import io.spillway.system.localstack.WithLocalStack;
@@ -54,7 +55,8 @@ class OffloadInTroubleIT {
     }
 
     private void addTargetAndPolicy(Operator operator) throws IOException {
-        operator.ask("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+        operator.ask("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
+                folder.resolve("cold"));
         operator.apply("archive", OLD);
     }
 
@@ -180,7 +182,8 @@ class OffloadInTroubleIT {
                 S3Client provider = Operator.s3(cloud.endpoint(), () -> AwsBasicCredentials.create("test", "test"))) {
             provider.createBucket(request -> request.bucket(remote));
             Map.of("cold", "STANDARD", "deep", "DEEP_ARCHIVE")
-                    .forEach((name, storageClass) -> operator.ask("target", "add", name,
+                    .forEach((name, storageClass) -> operator.ask("target", "add", name, "--recovery-key",
+                            SuppliedKey.FILE,
                             "--type", "s3", "--bucket", remote, "--prefix", name, "--endpoint", cloud.endpoint(),
                             "--region", "us-east-1",
                             "--credentials", keys, "--class", storageClass, "--encryption",

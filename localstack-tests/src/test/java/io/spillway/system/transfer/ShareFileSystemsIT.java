@@ -46,7 +46,8 @@ class ShareFileSystemsIT {
         operator = new Operator(folder.resolve("data"));
         InstantSource time = () -> Instant.now().plus(ahead);
         appliance = EmbeddedAppliance.start(Launch.on(operator.data()), time.withZone(ZoneOffset.UTC));
-        operator.ask("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+        operator.ask("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
+                folder.resolve("cold"));
         operator.apply("archive", "{ name: old, when: object.age > days(730), then: { tier: cold } }");
     }
 

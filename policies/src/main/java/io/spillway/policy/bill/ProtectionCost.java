@@ -93,7 +93,7 @@ final class ProtectionCost {
                         there.bytes() > 0
                                 ? ", with the " + formatSize(Math.round(there.bytes())) + " there already"
                                 : "",
-                        policy.rules().stream().anyMatch(Rule::isHold)
+                        policy.rules().stream().anyMatch(Rule::forbidsCopies)
                                 ? ". Held objects are not copied"
                                 : "");
     }

@@ -33,6 +33,8 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
     private static final String PAIR_REMEDY = "write \"tier: NAME\", or two names for a copy in each, as in \"tier:"
             + " [NEAR, FAR]\"";
 
+    static final String HOLD_REMEDY = "write \"hold: { copy: true }\" for objects that stay local and are protected, or"
+            + " \"hold: { copy: false }\" for objects that must not leave the site";
     /** The name of another site. */
     static final Pattern SITE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
 
@@ -76,7 +78,7 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
             return Optional.empty();
         }
         return switch (written.getFirst()) {
-            case "hold" -> readWithoutSettings(then, "hold", new Action.Hold());
+            case "hold" -> readHold(then);
             case "recall" -> readWithoutSettings(then, "recall", new Action.Recall());
             case "expire" -> readExpire(then);
             case "store" -> readStore(then);
@@ -94,6 +96,21 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
             }
             return empty;
         }).map(_ -> action);
+    }
+
+    private Optional<Action> readHold(Fields then) {
+        return then.optional("hold").flatMap(node -> Fields.of("\"hold\"", node, Set.of("copy"), Set.of(), problems))
+                .flatMap(hold -> hold.has("copy")
+                        ? hold.requiredText("copy", HOLD_REMEDY).flatMap(this::readCopy)
+                        : Optional.of(new Action.Hold()));
+    }
+
+    private Optional<Action> readCopy(Yaml.Scalar written) {
+        if (written.text().equalsIgnoreCase("true") || written.text().equalsIgnoreCase("false")) {
+            return Optional.of(new Action.Hold(Optional.of(Boolean.valueOf(written.text()))));
+        }
+        problems.add(written.at(), "\"" + written.text() + "\" is neither true nor false", HOLD_REMEDY);
+        return Optional.empty();
     }
 
     /** The replica that an expiry requires must outlive the object, so only another site qualifies. */

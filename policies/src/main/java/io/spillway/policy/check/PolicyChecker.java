@@ -52,12 +52,12 @@ public final class PolicyChecker {
      * @param knownTargets the targets that rules may tier to
      */
     public CheckResult check(String text, Set<String> knownTargets, TargetPrices prices) {
-        return check(text, Optional.of(knownTargets), Optional.empty(), prices);
+        return checkNew(text, Optional.of(knownTargets), Optional.empty(), prices);
     }
 
     /** Checks a policy against the known targets and storage policies. */
     public CheckResult check(String text, KnownNames known, TargetPrices prices) {
-        return check(text, Optional.of(known.targets()), Optional.of(known.storagePolicies()), prices);
+        return checkNew(text, Optional.of(known.targets()), Optional.of(known.storagePolicies()), prices);
     }
 
     /** The names to which rules may move objects. */
@@ -80,7 +80,22 @@ public final class PolicyChecker {
 
     /** Checks a policy, accepting any target name. */
     public CheckResult check(String text, TargetPrices prices) {
-        return check(text, Optional.empty(), Optional.empty(), prices);
+        return checkNew(text, Optional.empty(), Optional.empty(), prices);
+    }
+
+    /** Also refuses what earlier releases accepted, and what a stored policy may therefore go on saying. */
+    private CheckResult checkNew(String text, Optional<Set<String>> knownTargets,
+            Optional<Set<String>> knownStoragePolicies, TargetPrices prices) {
+        CheckResult result = check(text, knownTargets, knownStoragePolicies, prices);
+        if (result instanceof CheckResult.Accepted(Policy policy) && policy.findAmbiguousHold().isPresent()) {
+            Problems problems = new Problems();
+            problems.add(readTop(text, (fields, _) -> Optional.of(fields.at("protect"))).orElseThrow(),
+                    "rule \"" + policy.findAmbiguousHold().orElseThrow().name()
+                            + "\" holds objects, and does not say whether \"protect\" may copy them",
+                    ActionReader.HOLD_REMEDY);
+            return new CheckResult.Rejected(problems.inOrder(text));
+        }
+        return result;
     }
 
     private CheckResult check(String text, Optional<Set<String>> knownTargets,
@@ -107,7 +122,7 @@ public final class PolicyChecker {
      * @param name under which the policy is in force
      */
     public LoadedPolicy reread(String name, String text, KnownNames known, TargetPrices prices) {
-        return switch (check(text, known, prices)) {
+        return switch (check(text, Optional.of(known.targets()), Optional.of(known.storagePolicies()), prices)) {
             case CheckResult.Accepted(Policy policy) -> new LoadedPolicy.Valid(policy);
             case CheckResult.Rejected(List<Problem> problems) ->
                 new LoadedPolicy.Frozen(Policy.holdAll(name, scopeOf(text), readTop(text, PolicyChecker::readSite),

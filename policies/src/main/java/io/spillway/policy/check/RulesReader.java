@@ -98,6 +98,12 @@ final class RulesReader {
         if (name.isPresent() && then.isPresent() && when.isPresent()
                 && when.get() instanceof Compiled.Ready(Predicate predicate)) {
             Rule rule = new Rule(name.get(), predicate, then.get());
+            if (then.get().equals(new Action.Hold(Optional.of(false)))
+                    && predicate.folderDepths().findAny().isPresent()) {
+                problems.add(written.orElseThrow().at(),
+                        "a hold that asks about a folder cannot keep copies at the site",
+                        "write \"hold: { copy: true }\", or choose the objects by their keys or tags");
+            }
             rejectUnreachable(rule, written.orElseThrow().at());
             rules.add(rule);
         }

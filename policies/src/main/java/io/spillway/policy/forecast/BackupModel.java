@@ -88,7 +88,7 @@ final class BackupModel {
         this.timeline = conditions.upkeep().flatMap(Conditions.Upkeep::heartbeat)
                 .map(_ -> Traffic.uploading(1, 0, 0).plus(Traffic.metadataRequests(2, 0))).orElse(Traffic.NONE);
         this.protecting = policy.protect().target();
-        this.holds = policy.rules().stream().anyMatch(Rule::isHold);
+        this.holds = policy.rules().stream().anyMatch(Rule::forbidsCopies);
         this.agenda = agenda;
         this.log = log;
         this.buckets = buckets;

@@ -162,7 +162,7 @@ public final class Replay {
     /** Queues the protecting copy of a cohort that lacks one, and returns the cohort in its parts. */
     private List<Cohort> protect(Cohort cohort, String target) {
         if (cohort.bytes == 0 || cohort.share.isPresent() || cohort.moving
-                || ruleOf(cohort).filter(Rule::isHold).isPresent()) {
+                || ruleOf(cohort).filter(Rule::forbidsCopies).isPresent()) {
             return List.of(cohort);
         }
         cohort.backlog |= tick == 0;

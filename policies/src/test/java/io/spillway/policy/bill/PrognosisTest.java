@@ -131,7 +131,7 @@ class PrognosisTest {
         String rules = MOVE
                 + """
 
-                        - { name: held, when: object.locked, then: { hold: {} } }
+                        - { name: held, when: object.locked, then: { hold: { copy: false } } }
                         - { name: lock, when: 'true', then: { retain: { mode: governance, until: object.created + days(251) } } }""";
 
         assertThat(Stream.of(rules, "protect: { target: cold }" + rules).map(body -> bill(body, 4, FAST, Instant.MIN)

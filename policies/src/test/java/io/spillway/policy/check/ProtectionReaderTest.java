@@ -35,6 +35,25 @@ class ProtectionReaderTest {
                         true));
     }
 
+    @Test
+    void aHoldBesideATargetSaysWhetherItsObjectsAreCopied() {
+        String rules = "\nrules: [{ name: stay, when: '%s', then: { hold: %s } }]";
+        String bare = "{ target: cold }" + rules.formatted("true", "{}");
+
+        assertThat(((CheckResult.Rejected) check(bare)).problems()).singleElement()
+                .satisfies(problem -> assertThat(problem.remedy()).contains("copy: true", "copy: false"));
+        assertThat(check("{ history: 7d }" + rules.formatted("true", "{}"))).isInstanceOf(CheckResult.Accepted.class);
+        for (boolean copy : new boolean[]{true, false}) {
+            var accepted = (CheckResult.Accepted) check(
+                    "{ target: cold }" + rules.formatted("true", "{ copy: " + copy + " }"));
+            assertThat(accepted.policy().rules().getFirst().forbidsCopies()).isEqualTo(!copy);
+        }
+        var stored = CHECKER.reread("p", HEAD + "protect: " + bare,
+                new PolicyChecker.KnownNames(Set.of("cold"), Set.of()), TargetPrices.NONE);
+        assertThat(stored).isInstanceOf(PolicyChecker.LoadedPolicy.Valid.class);
+        assertThat(stored.policy().rules().getFirst().forbidsCopies()).isTrue();
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {}                                       | has neither "target" nor "history"  | alone is enough

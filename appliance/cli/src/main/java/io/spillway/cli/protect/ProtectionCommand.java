@@ -5,17 +5,22 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.Call;
 import io.spillway.admin.ProtectionAnswer;
 import io.spillway.admin.call.ProtectionCalls;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cli.common.Waiting;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.text.PrintableWriter;
+import io.spillway.cluster.api.verdict.ProtectionClaims;
 import io.spillway.policy.DurationText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,22 +40,44 @@ public final class ProtectionCommand extends ConsoleCommand implements Callable<
     @Mixin
     private AnswerOptions answer = new AnswerOptions();
 
+    @Mixin
+    private Waiting waiting = new Waiting();
+
     @Override
     public Integer call() throws Exception {
-        return bucket.isPresent()
-                ? answer.show(appliance, ProtectionCalls.show(bucket.get()), ProtectionCommand::details)
-                : answer.show(appliance, ProtectionCalls.list(), all -> all.length == 0
-                        ? Paragraph.of(
-                                "No bucket is protected: losing this site would lose all that is not tiered or"
-                                        + " replicated."
-                                        + " Add to a policy: protect: { target: NAME, history: 7d }")
-                        : table(List.of(all)));
+        try (AdminClient client = appliance.connect()) {
+            if (bucket.isPresent()) {
+                ProtectionAnswer one = fetch(client, ProtectionCalls.show(bucket.get()), List::of);
+                answer.print(AdminClient.write(one), () -> details(one));
+                return answer.conclude(ProtectionClaims.BUCKET_PROTECTED, one.assessment());
+            }
+            ProtectionAnswer.Summary all = fetch(client, ProtectionCalls.summary(), ProtectionAnswer.Summary::buckets);
+            answer.print(AdminClient.write(all.buckets().toArray(ProtectionAnswer[]::new)),
+                    () -> all.buckets().isEmpty()
+                            ? Paragraph
+                                    .of("No bucket is protected: losing this site would lose all that is not tiered or"
+                                            + " replicated. Add to a policy: protect: { target: NAME, history: 7d }")
+                            : table(all.buckets()));
+            return answer.conclude(ProtectionClaims.ALL_PROTECTED, all.assessment());
+        }
+    }
+
+    /** With {@code --wait}, waits until no bucket lacks its first recovery point. */
+    private <T> T fetch(AdminClient client, Call<T> call, Function<T, List<ProtectionAnswer>> buckets)
+            throws Exception {
+        return Waiting.until(
+                now -> !waiting.isRequested()
+                        || buckets.apply(now).stream().noneMatch(one -> one.state() == ProtectionAnswer.State.COPYING),
+                waiting.deadlineNanos(), client.call(call), () -> client.call(call),
+                now -> new DataSize(buckets.apply(now).stream().mapToLong(one -> one.waiting().bytes()).sum())
+                        + " left to copy",
+                err());
     }
 
     public static String table(List<ProtectionAnswer> buckets) {
         TextTable table = new TextTable("BUCKET", "STATE", "HISTORY", "VERIFIED", "LOSING THIS SITE LOSES");
         for (ProtectionAnswer bucket : buckets) {
-            table.add(bucket.bucket(), bucket.state(),
+            table.add(bucket.bucket(), bucket.state().toString(),
                     bucket.history() == null ? "-" : new DataSize(bucket.history().kept().bytes()).toString(),
                     age(bucket), bucket.wouldLose());
         }

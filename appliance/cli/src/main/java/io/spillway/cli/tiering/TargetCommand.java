@@ -43,7 +43,8 @@ public final class TargetCommand extends ConsoleCommand {
     @Command(description = {"Claims a bucket or folder for this appliance and adds it as a target.",
             "Run it again with the same location to change the credentials or class, without a restart."},
             footer = {
-                    "%nExamples:", "  spillway target add archive --type directory --path /mnt/archive",
+                    "%nExamples:", "  spillway target add archive --type directory --path /mnt/archive \\",
+                    "      --save-key recovery-key",
                     "  spillway target add cold --type s3 --bucket my-archive --region eu-west-3 \\",
                     "      --credentials ~/.aws/archive-credentials --class STANDARD_IA",
                     "  spillway target add role --type s3 --bucket my-archive --aws-chain",
@@ -58,7 +59,7 @@ public final class TargetCommand extends ConsoleCommand {
                     "  spillway target add cold --type directory --path /mnt/archive --read-only"})
     int add(@Parameters(paramLabel = "NAME",
             description = "The name that rules use: 1 to 63 of a-z 0-9 -.") String name,
-            @Mixin TargetOptions target, @Mixin PaceOptions pace,
+            @Mixin TargetOptions target, @Mixin RecoveryKeyOptions recoveryKey, @Mixin PaceOptions pace,
             @Option(names = "--accounts", paramLabel = "NAMES",
                     description = "Accounts whose S3 lifecycle rules may move objects there, separated by"
                             + " commas (default:"
@@ -79,19 +80,55 @@ public final class TargetCommand extends ConsoleCommand {
             more.put("read-only", "on");
         }
         accounts.ifPresent(names -> more.put("accounts", names));
-        return answer.show(appliance, TargetCalls.add(target.request(name, more)), added -> readOnly
-                ? "target %s is %s, and is read-only here%n".formatted(added.name(), added.where())
-                : "target %s is %s; its S3 storage class is %s; %sencryption is %s%n".formatted(
-                        added.name(),
-                        added.where(), added.storageClass(),
-                        added.layout().equals("native")
-                                ? "each object is stored under its own name; "
-                                : "",
-                        added.encryption().equals("on") || added.type().equals("directory")
-                                ? added.encryption()
-                                : "off: names and data are stored as plaintext from now on")
-                        + details(added)
-                        + (added.recoveryKey() == null ? "" : recoveryKeyText(added.recoveryKey())));
+        Map<String, Object> request = target.request(name, more);
+        try (AdminClient client = appliance.connect()) {
+            RecoveryKeyOptions.Added added = recoveryKey.add(client, request, target.folder());
+            answer.print(AdminClient.write(added.target()), () -> readOnly
+                    ? "target %s is %s, and is read-only here%n".formatted(added.target().name(),
+                            added.target().where())
+                    : describeAdded(added.target()) + added.aboutKey() + keyNotice(added.target()));
+        }
+        return ExitCode.DONE;
+    }
+
+    private static String describeAdded(TargetAnswer added) {
+        return "target %s is %s; its S3 storage class is %s; %sencryption is %s%n".formatted(added.name(),
+                added.where(),
+                added.storageClass(),
+                added.layout().equals("native") ? "each object is stored under its own name; " : "",
+                added.encryption().equals("on") ? "on" : "off: names and data are stored as plaintext from now on")
+                + details(added) + diskNotice(added);
+    }
+
+    private static String diskNotice(TargetAnswer target) {
+        return target.onNodeDisk()
+                ? Paragraph.of("The folder is in the same file system as the node's data. If it should be a share or"
+                        + " another disk, that was not mounted.")
+                : "";
+    }
+
+    private static String keyNotice(TargetAnswer target) {
+        return target.awaitsRecoveryKey()
+                ? Paragraph
+                        .of(target.name() + ": local copies stay and offloads wait until you have stored the recovery"
+                                + " key away from this site, and have run:")
+                        + "  spillway key recovery check\n"
+                : "";
+    }
+
+    @Command(name = "off-site", description = {"Declares that a target would survive the loss of this site.",
+            "Only such a target lets a bucket pass as protected. A bucket is off-site by default, and a folder is not."},
+            footer = {"%nExamples:", "  spillway target off-site remote-nas", "  spillway target off-site minio --no"})
+    int offSite(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
+            @Option(names = "--no", description = "Declare that it would be lost with this site.") boolean no,
+            @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+        return answer.show(appliance, TargetCalls.declareOffSite(name, !no),
+                target -> "target %s counts as %s%n".formatted(target.name(), location(target))
+                        + (no ? "" : diskNotice(target)) + keyNotice(target));
+    }
+
+    private static String location(TargetAnswer target) {
+        return target.offSite() ? "off-site" : "at this site";
     }
 
     @Command(description = {"Lists the targets with their state and request counts since startup.",
@@ -114,16 +151,18 @@ public final class TargetCommand extends ConsoleCommand {
         StringBuilder text = new StringBuilder(table.toString()).append('\n');
         for (TargetAnswer target : targets) {
             text.append(
-                    Paragraph.of("%s: %s, %s; readers see class %s; open to lifecycle rules of %s; %s; %s%s".formatted(
-                            target.name(), target.type(), target.where(), target.storageClass(),
-                            formatAllowedAccounts(target),
-                            target.layout().equals("native")
-                                    ? "layout native, encryption off"
-                                    : "%s; encryption %s; compression %s%s".formatted(packs(target),
-                                            target.encryption(), target.compression(),
-                                            formatCompressionSavings(target)),
-                            target.state(), target.pace() == null ? "" : "; at most " + target.pace())));
-            text.append(details(target));
+                    Paragraph.of(
+                            "%s: %s, %s, %s; readers see class %s; open to lifecycle rules of %s; %s; %s%s".formatted(
+                                    target.name(), target.type(), target.where(), location(target),
+                                    target.storageClass(),
+                                    formatAllowedAccounts(target),
+                                    target.layout().equals("native")
+                                            ? "layout native, encryption off"
+                                            : "%s; encryption %s; compression %s%s".formatted(packs(target),
+                                                    target.encryption(), target.compression(),
+                                                    formatCompressionSavings(target)),
+                                    target.state(), target.pace() == null ? "" : "; at most " + target.pace())));
+            text.append(details(target)).append(keyNotice(target));
             if (target.line() != null) {
                 text.append(Paragraph.of(target.name() + ": " + target.line()));
             }

@@ -79,8 +79,13 @@ public final class TargetOptions {
     private Optional<String> shownClass = Optional.empty();
 
     @Option(names = "--encryption", paramLabel = "on|off",
-            description = "Whether new data is encrypted (default: on for a cloud, off for directory).")
+            description = "Whether new data is encrypted (default: on for a new target).")
     private Optional<String> encryption = Optional.empty();
+
+    @Option(names = "--off-site",
+            description = "Declare that this folder would survive the loss of the site. A bucket counts as off-site"
+                    + " without it.")
+    private boolean offSite;
 
     @Option(names = "--compression", paramLabel = "on|off",
             description = "Whether new data is compressed, where that makes it smaller (default: on).")
@@ -106,7 +111,8 @@ public final class TargetOptions {
     public static final class ForReading implements IModelTransformer {
         @Override
         public CommandSpec transform(CommandSpec command) {
-            for (String name : List.of("--class", "--encryption", "--compression", "--pack-size", "--pack-objects",
+            for (String name : List.of("--class", "--off-site", "--encryption", "--compression", "--pack-size",
+                    "--pack-objects",
                     "--layout")) {
                 var option = command.findOption(name);
                 command.remove(option).addOption(option.toBuilder().hidden(true).build());
@@ -120,6 +126,10 @@ public final class TargetOptions {
         Map<String, String> all = settings();
         all.putAll(more);
         return Map.of("name", name, "type", type, "settings", all, "credentials", credentials());
+    }
+
+    Optional<Path> folder() {
+        return path.map(given -> given.toAbsolutePath().normalize());
     }
 
     public String type() {
@@ -151,6 +161,9 @@ public final class TargetOptions {
         Map<String, String> settings = new HashMap<>();
         if (ca.isPresent()) {
             settings.put("ca", ca.get().equals("none") ? "none" : certificates(ca.get()));
+        }
+        if (offSite) {
+            settings.put("off-site", "on");
         }
         if (awsChain) {
             settings.put("aws-chain", "on");

@@ -12,6 +12,7 @@ import io.spillway.admin.KeyAnswer.NewKeyAnswer;
 import io.spillway.admin.KeyTraceAnswer;
 import io.spillway.admin.RecoveryAnswer;
 import io.spillway.admin.RecoveryAnswer.MasterKeyAnswer;
+import io.spillway.cluster.api.name.FileSystemId;
 
 /** The calls for access keys, admin keys and encryption keys. */
 public final class AccessCalls {
@@ -83,6 +84,19 @@ public final class AccessCalls {
 
     public static Call<RecoveryAnswer> checkWholeRecoveryKey(String recoveryKey) {
         return Call.post(RecoveryAnswer.class, "/v1/recovery/checks").with(Map.of("recoveryKey", recoveryKey));
+    }
+
+    public static Call<RecoveryAnswer.Status> recoveryKeyStatus() {
+        return Call.get(RecoveryAnswer.Status.class, "/v1/recovery");
+    }
+
+    public static Call<RecoveryAnswer> supplyRecoveryKey(String recoveryKey) {
+        return Call.post(RecoveryAnswer.class, "/v1/recovery/supplies").with(Map.of("recoveryKey", recoveryKey));
+    }
+
+    public static Call<Void> recordSavedRecoveryKey(String recoveryKey, String target, FileSystemId file) {
+        return Call.post(Void.class, "/v1/recovery/saves").with(Map.of("recoveryKey", recoveryKey, "target", target,
+                "machine", file.machine(), "device", file.device(), "inMemory", file.inMemory()));
     }
 
     public static Call<RecoveryAnswer> rotateRecoveryKey() {

@@ -16,6 +16,10 @@ public final class ProtectionCalls {
         return Call.get(ProtectionAnswer[].class, "/v1/protection");
     }
 
+    public static Call<ProtectionAnswer.Summary> summary() {
+        return Call.get(ProtectionAnswer.Summary.class, "/v1/protection-summary");
+    }
+
     public static Call<ProtectionAnswer> show(String bucket) {
         return Call.get(ProtectionAnswer.class, "/v1/protection/%s", bucket);
     }

@@ -39,6 +39,10 @@ public final class TargetCalls {
                 .with(Map.of("name", name, "add", add, "remove", remove));
     }
 
+    public static Call<TargetAnswer> declareOffSite(String name, boolean offSite) {
+        return Call.post(TargetAnswer.class, "/v1/targets/locations").with(Map.of("name", name, "offSite", offSite));
+    }
+
     public static Call<TargetAnswer> takeOver(String name) {
         return Call.post(TargetAnswer.class, "/v1/targets/take-overs").with(Map.of("name", name));
     }

@@ -68,7 +68,14 @@ public final class DirectoryTargetProvider implements TargetProvider {
 
     @Override
     public Map<String, String> settings(TargetOptions request) throws InvalidTargetException {
-        return settings(request, DirectoryCloudStore::initializeTarget);
+        return settings(request, path -> {
+            Optional<Path> unmounted = MountPoints.SYSTEM.findUnmounted(resolveLinks(path));
+            if (unmounted.isPresent()) {
+                throw new IOException("nothing is mounted on " + unmounted.get() + ", which /etc/fstab or a mount unit"
+                        + " lists; mount it, or the target would fill the disk beneath it");
+            }
+            return DirectoryCloudStore.initializeTarget(path);
+        });
     }
 
     /** Writes nothing, so that an empty mount point never becomes a target in place of the unmounted one. */
@@ -205,12 +212,6 @@ public final class DirectoryTargetProvider implements TargetProvider {
             Predicate<CloudKey> holdsObjectData) {
         DirectoryTarget target = target(settings);
         return new WatchedFolderStore(new DirectoryCloudStore(target), TargetFolder.watch(target.root()));
-    }
-
-    /** Local folders are as well protected as the volumes, so they are unencrypted by default. */
-    @Override
-    public boolean encryptsByDefault() {
-        return false;
     }
 
     @Override

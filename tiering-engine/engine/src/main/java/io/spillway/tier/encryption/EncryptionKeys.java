@@ -76,6 +76,16 @@ public interface EncryptionKeys {
         };
     }
 
+    /** Whether new objects and backups are encrypted. */
+    default boolean encrypts() {
+        return false;
+    }
+
+    /** Returns how well the recovery key is kept, without which no restore reads what is encrypted here. */
+    default KeyCustody custody() {
+        return KeyCustody.UNCONFIRMED;
+    }
+
     /** Whether the account of this key was shredded here. */
     default boolean isDestroyed(String id) {
         return false;

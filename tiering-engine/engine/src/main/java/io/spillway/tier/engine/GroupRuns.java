@@ -158,7 +158,7 @@ final class GroupRuns {
                 spending.allowance(request.policy().policy()),
                 new Expirer(ports.directory().expiry(), ports.copies(),
                         ports.policies()::newest, ports.directory().time(), braked, request.policy()),
-                course, copies).run();
+                course, copies, ports.policies()::destination).run();
         AlarmSubject goal = PressureRelief.shortfallAlarmSubject(request.policy().policy().name());
         pressed.describeShortfall(report).ifPresentOrElse(why -> alarms.raise(goal, why),
                 () -> alarms.clear(goal));

@@ -33,8 +33,10 @@ import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.SiteReplicaVerifier;
+import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.policy.Policy;
 import io.spillway.policy.scope.Glob;
@@ -79,6 +81,7 @@ import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.recall.RecallRequests;
 import io.spillway.tier.recall.RecallWalk;
 import io.spillway.tier.recall.RequestedRecalls;
+import io.spillway.tier.release.CopyVerifier;
 import io.spillway.tier.release.Releaser;
 import io.spillway.tier.retention.HistoryLocks;
 import io.spillway.tier.retention.RetentionKeeper;
@@ -138,6 +141,8 @@ public final class TieringEngine implements AutoCloseable {
     private final GroupRuns runs;
     private final Protector protector;
     private final DirectUploads directUploads;
+    private final CopyVerifier verifier;
+    private final Committer committer;
     private final Semaphore wakeSignal = new Semaphore(0);
     private final AtomicReference<Optional<Epoch>> epoch = new AtomicReference<>(Optional.empty());
     private volatile boolean closed;
@@ -207,15 +212,16 @@ public final class TieringEngine implements AutoCloseable {
         var protectedBuckets = new ProtectedBuckets(ports.policies(), directory.candidates(), ports.targets(), peers);
         locks = new HistoryLocks(protectedBuckets, directory.objects(), directory.backups(), backups, breaker,
                 alarms, clock);
-        var releaser = new Releaser(journal, ports.targets(), breaker,
-                gate, backups, ports.store().chunks(), former, retention,
-                alarms, clock, failpoints);
-
         relief = new PressureRelief(directory.candidates(), directory.transitions(), ports.store().pool(),
                 directory.stateStore(), directory.time());
         spending = new Spending(directory.stateStore(), ports.policies(), clock);
         backupCheck = new BackupCheck(backups, directory.backups(), ports.targets(), breaker, alarms,
                 directory.stateStore(), node.cluster(), clock);
+        var importBackups = new ImportBackups(backups, ports.targets(), directory.candidates(), directory.stateStore(),
+                alarms, tools.clock());
+        verifier = new CopyVerifier(backups, retention, importBackups, backupCheck, clock);
+        var releaser = new Releaser(journal, ports.targets(), breaker, gate, verifier, ports.store().chunks(), former,
+                alarms, failpoints);
         collector = new RemoteCollector(ports.ledDirectory().garbage(), backups,
                 new PackRewrites(moves, moves.committer()::compactionDue, restores, ports.policies()::price,
                         settings.collect().grace(), alarms),
@@ -254,8 +260,8 @@ public final class TieringEngine implements AutoCloseable {
                 settings.parallelMoves(), tools.movers(), wakeSignal::release);
         engines = new GroupEngines(ports, alarms, breaker, journal, backups, relief, watch, restores, jobs, notices,
                 transitions, wakeSignal::release, clock);
-        directUploads = new DirectUploads(moves, new ImportBackups(backups, ports.targets(), directory.candidates(),
-                directory.stateStore(), alarms, tools.clock()), ports.targets());
+        directUploads = new DirectUploads(moves, verifier, importBackups, ports.targets());
+        committer = moves.committer();
         protector = new Protector(new ProtectionPorts(directory.history(), directory.queue(), directory.candidates(),
                 ports.ledDirectory().candidates(), directory.transitions(), directory.backups(), directory.stateStore(),
                 directory.levels(),
@@ -595,7 +601,7 @@ public final class TieringEngine implements AutoCloseable {
     }
 
     public RestoreEvidence newRestoreEvidence() {
-        return new RestoreEvidence(readability.packs(), backups, backupCheck, auditor::noteCorruptPack);
+        return new RestoreEvidence(readability.packs(), verifier, backupCheck, auditor::noteCorruptPack);
     }
 
     public RecoveryClaims claims() {
@@ -604,6 +610,15 @@ public final class TieringEngine implements AutoCloseable {
 
     public DirectUploads directUploads() {
         return directUploads;
+    }
+
+    /** Returns the intent with the time from which its former copy may really go. */
+    public Intent withGrace(Intent intent) {
+        return intent.state() instanceof TransitionState.Committed committed
+                ? new Intent(intent.id(), intent.container(), intent.generation(), intent.cause(), intent.movement(),
+                        intent.planned(), new TransitionState.Committed(committed.remote(), committed.evidence(),
+                                committer.releaseDue(intent, committed), committed.former()))
+                : intent;
     }
 
     public Protector protector() {

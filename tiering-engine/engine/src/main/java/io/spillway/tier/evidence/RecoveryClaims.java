@@ -177,10 +177,13 @@ public final class RecoveryClaims {
                                         + MAX_AGE.toHours() + " hours; run: spillway target audit " + name));
     }
 
-    /** Why a restore could not rely on a target. One target of a pair is enough. */
+    /** Why a restore could not rely on a target. One target of a pair is enough, but it must be the off-site one. */
     private Optional<String> describeOutage(String place) {
         Optional<String> why = Optional.of("target " + place + " is not configured; add it again");
         for (Target member : packs.memberTargets(place)) {
+            if (packs.targets().isAtSite(member.name()) && !packs.targets().isAtSite(place)) {
+                continue;
+            }
             why = describeOutage(member);
             if (why.isEmpty()) {
                 break;

@@ -2,7 +2,7 @@ package io.spillway.tier.evidence;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +20,10 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.backup.BackupCheck;
-import io.spillway.tier.backup.BackupMaker;
-import io.spillway.tier.proof.RemoteVerifier;
+import io.spillway.tier.release.CopyVerifier;
+import io.spillway.tier.release.CopyVerifier.BackedUpTarget;
+import io.spillway.tier.release.CopyVerifier.NotTrustedException;
+import io.spillway.tier.release.CopyVerifier.VerifiedCopy;
 import io.spillway.tier.targets.Target;
 
 /**
@@ -32,16 +34,14 @@ public final class RestoreEvidence {
     private static final int PARALLEL_CHECKS = 16;
     /** Only neighbouring keys share packs, so a small cache saves nearly all repeated checks. */
     private static final int MAX_CACHED_PACKS = 10_000;
-    private static final Duration MAX_COMMIT_DELAY = Duration.ofHours(1);
+
     private static final Duration PACK_CHECK_LIFETIME = Duration.ofMinutes(1);
 
     private final PackEvidence packs;
-    private final BackupMaker backups;
+    private final CopyVerifier.Freeing verifier;
     private final BackupCheck check;
     private final CorruptionListener listener;
-    /** Holds, for each target, when the backup began that this pass relies on. */
-    private final Map<String, Instant> backedUp = new HashMap<>();
-    private final Cache<RemoteObject, Boolean> confirmedPacks = Caffeine.newBuilder().maximumSize(MAX_CACHED_PACKS)
+    private final Cache<RemoteObject, VerifiedCopy> confirmedPacks = Caffeine.newBuilder().maximumSize(MAX_CACHED_PACKS)
             .expireAfterWrite(PACK_CHECK_LIFETIME).executor(Runnable::run).build();
 
     /** Stores a finding, which raises the audit's alarm. */
@@ -49,56 +49,61 @@ public final class RestoreEvidence {
         void onCorruptPack(ContainerRef bucket, Held pack) throws ObjectStoreException;
     }
 
-    public RestoreEvidence(PackEvidence packs, BackupMaker backups, BackupCheck check, CorruptionListener listener) {
+    public RestoreEvidence(PackEvidence packs, CopyVerifier verifier, BackupCheck check, CorruptionListener listener) {
         this.listener = listener;
         this.packs = packs;
-        this.backups = backups;
+        this.verifier = verifier.beginFreeing();
         this.check = check;
     }
 
+    /** @param damaged why each pack that is missing or damaged cannot be relied on */
+    public record Findings(Map<Held, VerifiedCopy> verified, Map<Held, String> damaged) {}
+
     /**
-     * Verifies the targets' owner, keys and backups, replaces a backup that is outdated, and verifies each pack.
+     * Gets the verifier's proof for each pack that is not known to be damaged, and reports new damage.
      *
-     * @return why each pack that is missing or damaged cannot be relied on
-     * @throws IOException if a target or its backups cannot be relied on now
+     * @throws IOException if a target, its backups or the recovery key cannot be relied on now
      */
-    public Map<Held, String> findDamagedPacks(ContainerRef bucket, Set<Held> needed)
-            throws IOException, ObjectStoreException {
-        Map<Held, String> damaged = new HashMap<>();
+    public Findings verify(ContainerRef bucket, Set<Held> needed) throws IOException, ObjectStoreException {
+        var found = new Findings(new HashMap<>(), new HashMap<>());
         Function<Held, Optional<Loss>> known = packs.knownLossLookup();
-        needed.forEach(pack -> known.apply(pack).ifPresent(loss -> damaged.put(pack, "its pack " + loss.describe())));
+        needed.forEach(
+                pack -> known.apply(pack).ifPresent(loss -> found.damaged.put(pack, "its pack " + loss.describe())));
         for (var group : needed.stream().collect(Collectors.groupingBy(pack -> pack.object().target())).entrySet()) {
             Target target = packs.targets().find(group.getKey())
                     .orElseThrow(() -> new IOException("target " + group.getKey() + " cannot be opened"));
             try {
-                target.ownership().verify();
-                requireBackup(bucket, target, group.getValue());
-                for (var failure : group.getValue().stream().gather(Gatherers.mapConcurrent(PARALLEL_CHECKS,
-                        pack -> verify(target, pack).map(e -> Map.entry(pack, e)))).flatMap(Optional::stream)
-                        .toList()) {
-                    CloudException cause = failure.getValue();
+                verify(bucket, target, group.getValue(), found);
+            } catch (CloudException e) {
+                throw new IOException("target " + target.name() + " fails: " + e.getMessage(), e);
+            }
+        }
+        return found;
+    }
+
+    private void verify(ContainerRef bucket, Target target, List<Held> needed, Findings found)
+            throws CloudException, IOException, ObjectStoreException {
+        BackedUpTarget ready = verifier.prepare(bucket, target, needed.stream().map(Held::object).toList(),
+                Collections.max(needed.stream().map(pack -> pack.first().at()).toList()));
+        for (PackResult result : needed.stream()
+                .gather(Gatherers.mapConcurrent(PARALLEL_CHECKS, pack -> verify(ready, pack))).toList()) {
+            switch (result) {
+                case Confirmed(Held pack, VerifiedCopy copy) -> {
+                    if (!found.damaged.containsKey(pack)) {
+                        found.verified.put(pack, copy);
+                    }
+                }
+                case NotTrusted(NotTrustedException cause) -> throw cause;
+                case Failed(Held pack, CloudException cause) -> {
                     if (!(cause instanceof CloudException.NotFound || cause instanceof CloudException.Corrupt
                             || cause instanceof CloudException.PreconditionFailed
                             || cause instanceof CloudException.Archived)) {
                         throw cause;
                     }
-                    if (damaged.put(failure.getKey(), String.valueOf(cause.getMessage())) == null) {
-                        reportDamage(bucket, target, failure.getKey(), cause);
+                    if (found.damaged.put(pack, String.valueOf(cause.getMessage())) == null) {
+                        reportDamage(bucket, target, pack, cause);
                     }
                 }
-                requireSoleOwner(target);
-            } catch (CloudException e) {
-                throw new IOException("target " + target.name() + " fails: " + e.getMessage(), e);
-            }
-        }
-        return damaged;
-    }
-
-    /** A copy of the appliance that may still lose the target to another copy may lose its backups with it. */
-    private static void requireSoleOwner(Target target) throws IOException {
-        for (Target member : target.members()) {
-            if (member.ownership().holdsDeletions()) {
-                throw new IOException("another copy of this appliance may be using target " + member.name());
             }
         }
     }
@@ -115,42 +120,26 @@ public final class RestoreEvidence {
         }
     }
 
-    private void requireBackup(ContainerRef bucket, Target target, List<Held> needed)
-            throws CloudException, IOException, ObjectStoreException {
-        Instant now = packs.clock().instant();
-        Instant last = backedUp.get(target.name());
-        if (last == null || Duration.between(last, now).abs().compareTo(BackupCheck.CHECK_INTERVAL) > 0
-                || needed.stream().anyMatch(pack -> !pack.first().at().isBefore(last))) {
-            var _ = backups.backUp(bucket, target);
-            var _ = backups.backUpNamespace(target);
-            for (Target member : target.members()) {
-                check.verifyBucket(member, bucket);
-            }
-            backedUp.put(target.name(), now);
-        } else if (needed.stream().anyMatch(pack -> pack.first().at().isAfter(last.minus(MAX_COMMIT_DELAY)))) {
-            // This pack may have been committed after the backup. An unchanged bucket is not sent again.
-            var _ = backups.backUp(bucket, target);
-        }
-        for (Target member : target.members()) {
-            BackupCheck.Verdict verdict = check.verdict(member);
-            Optional<String> fault = verdict.faultOf(bucket).or(verdict::unreachable);
-            if (fault.isPresent() || !verdict.checkedAt(bucket).equals(verdict.at())) {
-                throw new IOException(fault.orElse("the backup in target " + member.name() + " could not be checked"));
-            }
-        }
-    }
+    private sealed interface PackResult {}
 
-    private Optional<CloudException> verify(Target target, Held pack) {
-        RemoteObject object = pack.object();
+    private record Confirmed(Held pack, VerifiedCopy copy) implements PackResult {}
+
+    private record Failed(Held pack, CloudException cause) implements PackResult {}
+
+    private record NotTrusted(NotTrustedException cause) implements PackResult {}
+
+    private PackResult verify(BackedUpTarget ready, Held pack) {
         try {
-            if (confirmedPacks.getIfPresent(object) == null) {
-                var _ = RemoteVerifier.reverify(target, object, pack.first(), packs.clock().instant());
-                RemoteVerifier.requireLastByte(target, target.exactRef(object), object.length());
-                confirmedPacks.put(object, true);
+            VerifiedCopy copy = confirmedPacks.getIfPresent(pack.object());
+            if (copy == null) {
+                copy = ready.verify(pack.object(), pack.first());
+                confirmedPacks.put(pack.object(), copy);
             }
-            return Optional.empty();
+            return new Confirmed(pack, copy);
         } catch (CloudException e) {
-            return Optional.of(e);
+            return new Failed(pack, e);
+        } catch (NotTrustedException e) {
+            return new NotTrusted(e);
         }
     }
 }

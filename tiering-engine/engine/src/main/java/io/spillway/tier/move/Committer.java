@@ -18,6 +18,7 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Abandonable;
 import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
@@ -92,6 +93,18 @@ public record Committer(IntentJournal journal, PolicyGate gate, MoveSettings set
     private Instant releaseDue(Intent intent) {
         return nowPlus(((Movement.Tier) intent.movement()).keepLocal()
                 .plus(gate.isUrgent(intent) ? Duration.ZERO : settings.releaseGrace()));
+    }
+
+    /**
+     * Returns when a committed move may release its former copy. The directory commits the move of a protected version
+     * by itself, since the target has it already, and knows nothing of the grace.
+     */
+    public Instant releaseDue(Intent intent, TransitionState.Committed committed) {
+        Instant withoutGrace = intent.planned().plus(((Movement.Tier) intent.movement()).keepLocal());
+        Instant withGrace = withoutGrace.plus(settings.releaseGrace());
+        // A restore's move has no local copy to keep.
+        return withGrace.isAfter(committed.releaseDue()) && !intent.cause().isRequest(Intent.Cause.ByRequest.RESTORE)
+                && !gate.isUrgent(intent) ? withGrace : committed.releaseDue();
     }
 
     /** Returns when a pack that gets dead bytes now must be rewritten. */

@@ -19,12 +19,11 @@ import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.TransitionState.Attempt;
-import io.spillway.cluster.api.transition.TransitionState.Evidence;
-import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.backup.ImportBackups;
 import io.spillway.tier.pack.PackIdentity;
 import io.spillway.tier.pack.PackLayout;
-import io.spillway.tier.proof.RemoteVerifier;
+import io.spillway.tier.release.CopyVerifier;
+import io.spillway.tier.release.CopyVerifier.VerifiedCopy;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.Targets;
 import org.jspecify.annotations.Nullable;
@@ -33,14 +32,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The pipeline's end for imports, which write files straight into packs. No local copy waits for a release, so a pack
- * passes the release's checks before its commit, and the import backs up its bucket before it reports success.
+ * needs the verifier's proof before its commit, and the import backs up its bucket before it reports success.
  */
-public record DirectUploads(MovePipeline pipeline, ImportBackups backups, Targets targets) {
+public record DirectUploads(MovePipeline pipeline, CopyVerifier verifier, ImportBackups backups, Targets targets) {
     private static final Logger LOG = LoggerFactory.getLogger(DirectUploads.class);
 
     /** Returns the size of a pack, or nothing if the target takes none from imports now. */
     public Optional<PackLimits> packLimits(String target) {
-        return pipeline.admission().admitImport(target, 0).map(_ -> pipeline.admission().packLimits(target))
+        return admitImport(target, 0).map(_ -> pipeline.admission().packLimits(target))
                 .filter(limits -> limits.objects() > 1);
     }
 
@@ -51,9 +50,14 @@ public record DirectUploads(MovePipeline pipeline, ImportBackups backups, Target
      */
     public Optional<DirectPack> open(ContainerEntry bucket, String target, long bytes, Cause cause,
             BooleanSupplier stillWanted) {
-        return pipeline.admission().admitImport(target, bytes)
+        return admitImport(target, bytes)
                 .map(found -> new OpenPack(new Delivery(bucket, found, cause, stillWanted), bytes,
                         /* hasFallback= */ true));
+    }
+
+    private Optional<Target> admitImport(String target, long bytes) {
+        return pipeline.admission().admitImport(target, bytes)
+                .filter(found -> CopyVerifier.findObstacle(found).isEmpty());
     }
 
     public PackLimits offloadPackLimits(String target) {
@@ -125,16 +129,16 @@ public record DirectUploads(MovePipeline pipeline, ImportBackups backups, Target
                 admission.verifyOwnership(target);
                 Uploader.UploadedPack pack = sender.send(uploader.attempts().forSharedPack(new IntentId(first.value()),
                         bucket.account(), target, Optional.empty()));
-                RemoteObject remote = pack.upload().remote();
-                Evidence evidence = RemoteVerifier.reverify(target, remote, pack.upload().evidence(), uploader.now());
-                RemoteVerifier.requireLastByte(target, target.exactRef(remote), remote.length());
-                target.ownership().verify();
-                admission.recordUpload(target);
-                backups.beginCommit(bucket.ref(), target);
+                VerifiedCopy copy = verifier.verifyImport(bucket.ref(), target, pack.upload().remote(),
+                        pack.upload().evidence());
                 committing = true;
+                admission.recordUpload(target);
                 requireAllowed();
-                return new DirectPack.Uploaded(new DirectPack.Receipt(pack.upload().note(), remote, evidence, objects,
-                        pipeline.committer().compactionDue(), cause, target.storageClass()), pack.entries());
+                return new DirectPack.Uploaded(new DirectPack.Receipt(pack.upload().note(), copy.remote(),
+                        copy.evidence(), objects, pipeline.committer().compactionDue(), cause, target.storageClass()),
+                        pack.entries());
+            } catch (CopyVerifier.NotTrustedException e) {
+                throw unavailable(target.name(), e.getMessage());
             } catch (CloudException e) {
                 admission.recordFailure(target, objects, e);
                 throw unavailable(target.name(), e.getMessage());

@@ -1,8 +1,6 @@
 package io.spillway.tier.release;
 
 import java.io.IOException;
-import java.time.Clock;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,18 +21,16 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.TransitionState.Committed;
-import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.line.Lane;
-import io.spillway.tier.backup.Backup;
-import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.proof.PreviousLocationCheck;
-import io.spillway.tier.proof.RemoteVerifier;
-import io.spillway.tier.retention.RetentionKeeper;
+import io.spillway.tier.release.CopyVerifier.BackedUpTarget;
+import io.spillway.tier.release.CopyVerifier.NotTrustedException;
+import io.spillway.tier.release.CopyVerifier.VerifiedCopy;
 import io.spillway.tier.run.PolicyGate;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.TargetCircuitBreaker;
@@ -52,27 +48,23 @@ public final class Releaser {
     private final Targets targets;
     private final TargetCircuitBreaker breaker;
     private final PolicyGate gate;
-    private final BackupMaker backups;
+    private final CopyVerifier verifier;
     private final LocalChunks chunks;
     private final PreviousLocationCheck formerCopies;
-    private final RetentionKeeper retention;
     private final AlarmBook alarms;
-    private final Clock clock;
     private final Failpoints failpoints;
 
     public Releaser(IntentJournal journal, Targets targets, TargetCircuitBreaker breaker, PolicyGate gate,
-            BackupMaker backups, LocalChunks chunks, PreviousLocationCheck formerCopies, RetentionKeeper retention,
-            AlarmBook alarms, Clock clock, Failpoints failpoints) {
+            CopyVerifier verifier, LocalChunks chunks, PreviousLocationCheck formerCopies, AlarmBook alarms,
+            Failpoints failpoints) {
         this.journal = journal;
         this.targets = targets;
         this.breaker = breaker;
         this.gate = gate;
-        this.backups = backups;
+        this.verifier = verifier;
         this.chunks = chunks;
         this.formerCopies = formerCopies;
-        this.retention = retention;
         this.alarms = alarms;
-        this.clock = clock;
         this.failpoints = failpoints;
     }
 
@@ -89,18 +81,16 @@ public final class Releaser {
             return waiting;
         }
         try {
-            // Never leave our only copy in a target that another cluster has taken over.
-            target.get().ownership().verify();
-            Optional<Backup> backup = backups.backUp(container, target.get(), due,
-                    retention.backupWeight(container, target.get()));
-            if (backup.isPresent()) {
-                retention.lockBeforeRelease(container, target.get(), groupByPack(due));
-            }
+            Optional<BackedUpTarget> ready = verifier.prepareRelease(container, target.get(), due, groupByPack(due));
             // Releases deferred to the next backup do not count as waiting.
-            return backup.isEmpty()
+            return ready.isEmpty()
                     ? ReleaseCount.NONE
-                    : releaseConcurrently(target.get(), due, heartbeat)
-                            .plus(new ReleaseCount(0, 0, 0, backup.get() instanceof Backup.Sent ? 1 : 0));
+                    : releaseConcurrently(target.get(), ready.get(), due, heartbeat)
+                            .plus(new ReleaseCount(0, 0, 0, ready.get().sentBackup() ? 1 : 0));
+        } catch (NotTrustedException e) {
+            // An alarm tells the operator what to do. Like a grace period, this holds up no policy run.
+            LOG.debug("The local copies of bucket {} stay: {}", container, e.getMessage());
+            return ReleaseCount.NONE;
         } catch (CloudException e) {
             breaker.recordFailure(target.get(), e);
             return waiting;
@@ -112,7 +102,8 @@ public final class Releaser {
     }
 
     /** Releases packs concurrently, because each waits for the target and the log. */
-    private ReleaseCount releaseConcurrently(Target target, List<Intent> due, Runnable heartbeat) {
+    private ReleaseCount releaseConcurrently(Target target, BackedUpTarget ready, List<Intent> due,
+            Runnable heartbeat) {
         ReleaseCount count = ReleaseCount.NONE;
         boolean isCloud = target.members().stream().allMatch(member -> member.store().line().isPresent());
         try (var threads = Executors.newFixedThreadPool(isCloud
@@ -123,8 +114,8 @@ public final class Releaser {
             List<Future<ReleaseCount>> outcomes = groupByPack(due).values().stream()
                     .map(pack -> threads.submit(() -> {
                         ReleaseCount released = pack.size() == 1
-                                ? releaseOne(target, pack.getFirst())
-                                : releasePack(target, pack);
+                                ? releaseOne(target, ready, pack.getFirst())
+                                : releasePack(target, ready, pack);
                         if (released.released() > 0) {
                             heartbeat.run();
                         }
@@ -160,7 +151,7 @@ public final class Releaser {
     }
 
     /** Releases the objects of one pack with a single verification. */
-    private ReleaseCount releasePack(Target target, List<Intent> pack) {
+    private ReleaseCount releasePack(Target target, BackedUpTarget ready, List<Intent> pack) {
         ReleaseCount count = ReleaseCount.NONE;
         List<Intent> releasable = new ArrayList<>();
         try {
@@ -168,12 +159,12 @@ public final class Releaser {
             boolean mayStay = gate.mayKeepLocal(pack);
             for (Intent intent : pack) {
                 if (mayStay && gate.findKeepLocalReason(intent).isPresent()) {
-                    count = count.plus(releaseOne(target, intent));
+                    count = count.plus(releaseOne(target, ready, intent));
                 } else {
                     releasable.add(intent);
                 }
             }
-            return releasable.isEmpty() ? count : count.plus(verifyAndRelease(target, releasable));
+            return releasable.isEmpty() ? count : count.plus(verifyAndRelease(target, ready, releasable));
         } catch (CloudException e) {
             breaker.recordFailure(target, e);
         } catch (ObjectStoreException e) {
@@ -182,7 +173,7 @@ public final class Releaser {
         return count.plus(new ReleaseCount(0, 0, releasable.size(), 0));
     }
 
-    private ReleaseCount releaseOne(Target target, Intent intent) {
+    private ReleaseCount releaseOne(Target target, BackedUpTarget ready, Intent intent) {
         var waiting = new ReleaseCount(0, 0, 1, 0);
         if (!(intent.state() instanceof Committed committed)) {
             return ReleaseCount.NONE;
@@ -195,7 +186,7 @@ public final class Releaser {
             // If there are no whole local bytes, the target has the only good copy, and the next run recalls it.
             if (stay.isEmpty() || committed.former().isPresent()
                     || !chunks.isIntact(intent.container(), intent.generation())) {
-                return verifyAndRelease(target, List.of(intent));
+                return verifyAndRelease(target, ready, List.of(intent));
             }
             if (stay.get().frozen()) {
                 return waiting;
@@ -220,7 +211,7 @@ public final class Releaser {
     }
 
     /** Releases the objects of one remote object, if it is unchanged since their commit. */
-    private ReleaseCount verifyAndRelease(Target target, List<Intent> pack) throws CloudException,
+    private ReleaseCount verifyAndRelease(Target target, BackedUpTarget ready, List<Intent> pack) throws CloudException,
             ObjectStoreException {
         Committed committed = (Committed) pack.getFirst().state();
         if (!committed.remote().fingerprint().equals(target.fingerprint())) {
@@ -230,16 +221,16 @@ public final class Releaser {
         }
         try {
             failpoints.before(Step.SECOND_PROOF);
-            Evidence again = RemoteVerifier.reverify(target, committed.remote(), committed.evidence(),
-                    clock.instant().truncatedTo(ChronoUnit.MILLIS));
-            RemoteVerifier.requireLastByte(target, target.exactRef(committed.remote()), committed.remote().length());
+            VerifiedCopy copy = ready.verify(committed.remote(), committed.evidence());
             failpoints.after(Step.SECOND_PROOF);
             breaker.recordResponse(target);
             alarms.clear(shreddedAlarmSubject(target));
-            Set<IntentId> released = journal.release(pack, again);
+            Set<IntentId> released = journal.release(pack, copy.evidence());
             pack.stream().filter(intent -> released.contains(intent.id())).forEach(alarms::clear);
             // The others were either deleted meanwhile, or are not yet in a backup.
             return new ReleaseCount(released.size(), 0, pack.size() - released.size(), 0);
+        } catch (NotTrustedException _) {
+            return ReleaseCount.NONE;
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt e) {
             // Trust the failure only after verifying that this is the target we wrote to.
             target.ownership().verify();

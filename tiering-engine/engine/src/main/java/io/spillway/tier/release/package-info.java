@@ -1,6 +1,7 @@
 /**
- * Releases local bytes after the rule's keep time and the grace period. It backs up the container, rechecks the policy
- * and the remote object, and makes one conditional commit. A failed verification revokes the move and raises an alarm.
+ * Releases local bytes after the rule's keep time and the grace period. It rechecks the policy, gets the proof of
+ * {@link io.spillway.tier.release.CopyVerifier}, which imports and freeing need too, and makes one conditional commit.
+ * A failed verification revokes the move and raises an alarm.
  * The commit leaves the actual deletion to garbage collection.
  */
 @NullMarked

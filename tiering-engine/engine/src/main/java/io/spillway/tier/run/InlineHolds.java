@@ -28,7 +28,8 @@ public record InlineHolds(PolicyVersions policies, Targets targets, FormatLevels
         }
         peers.awaitRoot();
         Optional<PolicyVersion> version = policies.governingPolicy(bucket.account().value(), bucket.name().value());
-        List<Rule> holds = version.stream().flatMap(found -> found.policy().rules().stream()).filter(Rule::isHold)
+        List<Rule> holds = version.stream().flatMap(found -> found.policy().rules().stream())
+                .filter(Rule::forbidsCopies)
                 .toList();
         if (holds.isEmpty()) {
             return new InlineObjects.All();

@@ -28,6 +28,8 @@ import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.Rank;
+import io.spillway.policy.fact.Truth;
+import io.spillway.policy.predicate.MemoryEvaluation;
 import io.spillway.tier.targets.Targets;
 
 /**
@@ -71,7 +73,9 @@ public final class PolicyGate {
             if (intent.cause() instanceof Cause.ByRule rule) {
                 findRejectionReason(container, intent, rule,
                         current.get(i).filter(found -> found.generation().equals(intent.generation())),
-                        policyByCause.computeIfAbsent(rule, _ -> versions.newest(rule.policy())), folders)
+                        policyByCause.computeIfAbsent(rule, _ -> versions.newest(rule.policy())
+                                .map(version -> container.map(entry -> routed(version, entry)).orElse(version))),
+                        folders)
                         .ifPresent(reason -> objections.put(intent, reason));
             } else if (container.isPresent() && (intent.cause().isRequest(Cause.ByRequest.PROTECT)
                     || intent.cause().isRequest(Cause.ByRequest.FIRST_COPY))) {
@@ -99,10 +103,11 @@ public final class PolicyGate {
      * still gets its copies.
      */
     public static Predicate<Candidate> isHeld(PolicyVersion version, ContainerEntry container, Instant now) {
-        return version.policy().rules().stream().noneMatch(Rule::isHold)
-                ? _ -> false
-                : candidate -> Evaluator.evaluate(version, ObjectFacts.of(container, candidate), now).action()
-                        .filter(Action.Hold.class::isInstance).isPresent();
+        List<Rule> holds = version.policy().rules().stream().filter(Rule::forbidsCopies).toList();
+        return holds.isEmpty() ? _ -> false : candidate -> {
+            var facts = new MemoryEvaluation(ObjectFacts.of(container, candidate), now);
+            return holds.stream().anyMatch(hold -> hold.matches(facts) == Truth.TRUE);
+        };
     }
 
     /**
@@ -224,8 +229,14 @@ public final class PolicyGate {
         }
         Facts facts = folders.computeIfAbsent(cause, _ -> new FolderFacts(candidates, container.get(),
                 newest.stream().map(PolicyVersion::policy).toArray(Policy[]::new))).of(candidate.get());
-        return findRejectionReason(newest, container.get(), candidate.get(), facts, intent.movement(), cause,
+        return findRejectionReason(newest, container.get(),
+                candidate.get(), facts, intent.movement(), cause,
                 clock.instant());
+    }
+
+    private PolicyVersion routed(PolicyVersion version, ContainerEntry container) {
+        return new PolicyVersion(version.policy().withDestinations(target -> versions.destination(container, target)),
+                version.number());
     }
 
     /**

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -84,18 +86,23 @@ public final class PolicyRun {
     private Optional<Retainer> retainer = Optional.empty();
     /** Whether rules depend on the locks that this run sets in the current container. */
     private boolean ownLocks;
+    private final BiFunction<ContainerEntry, String, String> destinations;
+    /** Gives the target, or the pair, to which a rule's target leads in the current container. */
+    private UnaryOperator<String> destination = UnaryOperator.identity();
     /** The current container, if it is protected. */
     private Optional<ContainerRef> protectedContainer = Optional.empty();
 
     public PolicyRun(Candidates candidates, IntentJournal journal, Targets targets, RunRequest request,
             Spending.Allowance allowance, Expirer expirer, RunControl control) {
         this(candidates, journal, targets, request, allowance, expirer, control, new RunningCopies(journal,
-                _ -> false));
+                _ -> false), (_, target) -> target);
     }
 
     public PolicyRun(Candidates candidates, IntentJournal journal, Targets targets, RunRequest request,
-            Spending.Allowance allowance, Expirer expirer, RunControl control, RunningCopies copies) {
+            Spending.Allowance allowance, Expirer expirer, RunControl control, RunningCopies copies,
+            BiFunction<ContainerEntry, String, String> destinations) {
         this.copies = copies;
+        this.destinations = destinations;
         this.candidates = candidates;
         this.journal = journal;
         this.targets = targets;
@@ -145,6 +152,8 @@ public final class PolicyRun {
 
     private void scanContainer(ContainerEntry container) {
         containers++;
+        Map<String, String> known = new HashMap<>();
+        destination = target -> known.computeIfAbsent(target, _ -> destinations.apply(container, target));
         try {
             Standing standing = candidates.scanState(container.ref());
             Optional<Review> since = standing.reviews().stream().filter(this::allowsIncrementalScan).findFirst();
@@ -415,7 +424,9 @@ public final class PolicyRun {
         }
         Optional<Movement> movement = switch (verdict.then()) {
             case Action.Hold _,Action.Leave _,Action.Expire _,Action.Store _,Action.Retain _ -> Optional.empty();
-            case Action.Tier tier -> tierMovement(candidate, tier, isCapacityRule(verdict.rule()));
+            case Action.Tier tier -> tierMovement(candidate,
+                    new Action.Tier(destination.apply(tier.target()), tier.keepLocal()),
+                    isCapacityRule(verdict.rule()));
             case Action.Recall _ -> candidate.tieredTo().map(Movement.Recall::new);
         };
         // A capacity rule does not wait for protection copies, because it selected only objects without an open intent.

@@ -3,6 +3,7 @@ package io.spillway.tier.run;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.bill.MovePrice;
 
@@ -21,6 +22,14 @@ public interface PolicyVersions {
 
     /** The policy in force that governs a container; there is one at most. */
     Optional<PolicyVersion> governingPolicy(String account, String container);
+
+    /**
+     * Returns where an object of the bucket goes when anything moves it to this target. A bucket that is protected
+     * off-site keeps a copy there, so its moves to a target at the site go to a mirrored pair.
+     */
+    default String destination(ContainerEntry bucket, String target) {
+        return target;
+    }
 
     /** Whether this release refuses the policy's text: then all that it governs is held until it is corrected. */
     boolean isFrozen(String policy);

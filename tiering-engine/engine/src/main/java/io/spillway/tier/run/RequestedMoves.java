@@ -42,7 +42,7 @@ public record RequestedMoves(Candidates candidates, IntentJournal journal, Targe
     public void plan(ContainerEntry container, ObjectKey key, VersionId version, String target, Instant now)
             throws ObjectStoreException {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            if (tryToPlan(container, key, version, target, now)) {
+            if (tryToPlan(container, key, version, policies.destination(container, target), now)) {
                 return;
             }
         }

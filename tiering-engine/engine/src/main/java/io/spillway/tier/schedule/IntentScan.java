@@ -19,6 +19,7 @@ import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Committed;
+import io.spillway.tier.move.Committer;
 import io.spillway.tier.release.ReleaseCount;
 import io.spillway.tier.run.PolicyGate;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ final class IntentScan implements OpenIntents.Visitor {
     private final MoveWorkers workers;
     private final MoveBatcher batcher;
     private final ReleaseWorkers releases;
+    private final Committer committer;
     private final PolicyGate gate;
     private final IdleContainers idle;
     private final Set<String> paused;
@@ -64,7 +66,8 @@ final class IntentScan implements OpenIntents.Visitor {
      * @param dueAt gives the time at which a cause's releases are judged
      * @param limit how long the scan may start new work
      */
-    IntentScan(MoveWorkers workers, MoveBatcher batcher, ReleaseWorkers releases, PolicyGate gate, IdleContainers idle,
+    IntentScan(MoveWorkers workers, MoveBatcher batcher, ReleaseWorkers releases, Committer committer,
+            IdleContainers idle,
             PendingRestores restores, Set<String> paused, Function<Cause, Instant> dueAt, Predicate<Intent> isAwaited,
             Duration limit) {
         this.isAwaited = isAwaited;
@@ -72,7 +75,8 @@ final class IntentScan implements OpenIntents.Visitor {
         this.workers = workers;
         this.batcher = batcher;
         this.releases = releases;
-        this.gate = gate;
+        this.committer = committer;
+        this.gate = committer.gate();
         this.idle = idle;
         this.paused = paused;
         this.dueAt = dueAt;
@@ -115,8 +119,9 @@ final class IntentScan implements OpenIntents.Visitor {
     public void visit(Intent intent) throws InterruptedException {
         switch (intent.state()) {
             case Committed committed -> {
-                if (committed.releaseDue().isAfter(dueAt.apply(intent.cause()))) {
-                    idle.recordFutureRelease(intent.container(), committed.releaseDue());
+                Instant due = committer.releaseDue(intent, committed);
+                if (due.isAfter(dueAt.apply(intent.cause()))) {
+                    idle.recordFutureRelease(intent.container(), due);
                 } else {
                     idle.markActive(intent.container());
                     release(intent, committed);

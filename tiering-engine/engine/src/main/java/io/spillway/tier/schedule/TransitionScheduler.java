@@ -237,7 +237,7 @@ public final class TransitionScheduler {
             var scan = new IntentScan(workers,
                     new MoveBatcher(moves.admission()::packLimits, moves.admission()::usesPacks),
                     releases,
-                    gate, idle, restores, evacuator.pausedTargets(), dueAt, awaited, scanLimit);
+                    moves.committer(), idle, restores, evacuator.pausedTargets(), dueAt, awaited, scanLimit);
             result = new ScanResult(new OpenIntents(transitions, horizon).walk(scan, round), scan.remainingWork());
         } finally {
             scanLock.unlock();

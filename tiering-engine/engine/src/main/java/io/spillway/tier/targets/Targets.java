@@ -30,6 +30,11 @@ public interface Targets {
         return false;
     }
 
+    /** Returns whether the target, or each of a pair, would be lost with this site. */
+    default boolean isAtSite(String name) {
+        return false;
+    }
+
     /** Returns the names of the targets that periodic tasks check. */
     default List<String> names() {
         return List.of();

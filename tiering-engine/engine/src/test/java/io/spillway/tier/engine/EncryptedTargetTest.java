@@ -22,6 +22,7 @@ import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.tier.encryption.KeyCustody;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.move.RecallWriter;
 import io.spillway.tier.node.TestKeys;
@@ -54,6 +55,22 @@ class EncryptedTargetTest extends EngineScenario {
     private void release() throws Exception {
         tier();
         assertThat(node.settle(monthAhead())).isTrue();
+    }
+
+    @Test
+    void theLocalCopyStaysUntilTheKeyIsConfirmedAndNoSecondWriterDisputesTheTarget() throws Exception {
+        keys.setCustody(KeyCustody.UNCONFIRMED);
+        release();
+        assertThat(node.candidate("k").local()).as("under an unconfirmed key").isTrue();
+
+        keys.setCustody(KeyCustody.SAVED);
+        node.disputed.set(true);
+        release();
+        assertThat(node.candidate("k").local()).as("during a dispute").isTrue();
+
+        node.disputed.set(false);
+        release();
+        assertThat(node.candidate("k").local()).isFalse();
     }
 
     /** It is read while it is sent, so the target has most of it by then. */

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.encryption.EncryptionKey;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.tier.encryption.EncryptionKeys;
+import io.spillway.tier.encryption.KeyCustody;
 
 /** Keys that every process of a test has; what they encrypt is as safe as their names are secret. */
 public final class TestKeys implements EncryptionKeys {
@@ -20,6 +21,7 @@ public final class TestKeys implements EncryptionKeys {
     private volatile boolean destroyed;
     private volatile boolean isOff;
     private volatile boolean rotated;
+    private volatile KeyCustody custody = KeyCustody.CHECKED;
 
     private static EncryptionKey key(String name) {
         try {
@@ -53,6 +55,15 @@ public final class TestKeys implements EncryptionKeys {
     @Override
     public Optional<EncryptionKey> keyForNamespace() {
         return Optional.of(NAMESPACE);
+    }
+
+    @Override
+    public KeyCustody custody() {
+        return custody;
+    }
+
+    public void setCustody(KeyCustody known) {
+        custody = known;
     }
 
     @Override

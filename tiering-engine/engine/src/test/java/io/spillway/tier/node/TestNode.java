@@ -84,6 +84,7 @@ import io.spillway.tier.run.Expirer;
 import io.spillway.tier.run.LocalPool;
 import io.spillway.tier.run.PolicyVersions;
 import io.spillway.tier.targets.Compression;
+import io.spillway.tier.targets.OwnershipCheck;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.Targets;
 
@@ -117,6 +118,8 @@ public final class TestNode implements AutoCloseable {
     private final FaultyCloud.Faults deepFaults;
     private final FaultyCloud.Faults farFaults;
     private final Path emptied;
+    /** Whether a second writer disputes the target cold. */
+    public final AtomicBoolean disputed = new AtomicBoolean();
     private final AtomicBoolean alone = new AtomicBoolean();
     private final ClusterNode cluster;
     private final TieringEngine engine;
@@ -269,7 +272,17 @@ public final class TestNode implements AutoCloseable {
         TargetOwnership ownership = TargetOwnership.of(plain);
         Owner owner = ownership.claim(CLUSTER.value());
         var target = new Target("cold", setup.storageClass(), setup.decoration().apply(plain),
-                () -> ownership.confirm(owner), setup.keys(), setup.compression())
+                new OwnershipCheck() {
+                    @Override
+                    public void verify() throws CloudException {
+                        ownership.confirm(owner);
+                    }
+
+                    @Override
+                    public boolean holdsDeletions() {
+                        return disputed.get();
+                    }
+                }, setup.keys(), setup.compression())
                 .withLayout(setup.target().layout(), Optional.empty());
         TargetOwnership deepOwnership = TargetOwnership.of(deep);
         Owner deepOwner = deepOwnership.claim(CLUSTER.value());

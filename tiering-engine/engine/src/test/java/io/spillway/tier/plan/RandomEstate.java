@@ -119,7 +119,7 @@ final class RandomEstate {
                         maybe(rule("held",
                                 pick("tag(\"matter\") == \"open\"", "object.locked",
                                         "\"matter\" in object.tags && object.age < " + days(3, 8)),
-                                "hold: {}")),
+                                "hold: { copy: false }")),
                         maybe(rule("records", "container == \"raw-records\" && " + kind(),
                                 "retain: { mode: governance, until: '"
                                         + pick("endOfYear(object.created)", "object.created + months(3)") + "' }")),

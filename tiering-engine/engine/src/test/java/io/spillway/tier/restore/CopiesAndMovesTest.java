@@ -151,7 +151,7 @@ class CopiesAndMovesTest extends ProtectedScenario {
         assertThat(files("target", ".pack.object")).hasSize(1);
         assertThat(node.candidate("held").local()).isTrue();
 
-        protect(BOTH, "{ name: held, when: 'object.key == \"held\"', then: { hold: {} } }", ALL);
+        protect(BOTH, "{ name: held, when: 'object.key == \"held\"', then: { hold: { copy: false } } }", ALL);
         node.engine().releaseEarly(bucket, "");
 
         assertThat(node.candidate("z").local()).isFalse();

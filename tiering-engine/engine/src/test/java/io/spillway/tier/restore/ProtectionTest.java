@@ -37,7 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 class ProtectionTest extends ProtectedScenario {
     private static final String OLD = "{ name: old, when: 'object.age > days(30)', then: { tier: %s } }";
-    private static final String HELD = "{ name: held, when: 'object.key.startsWith(\"held\")', then: { hold: {} } }";
+    private static final String HELD = "{ name: held, when: 'object.key.startsWith(\"held\")', then: { hold: { copy: false } } }";
 
     private Optional<Instant> recoveryPoint() throws Exception {
         return history().state(bucket).progress().recoveryPoint();
@@ -336,6 +336,10 @@ class ProtectionTest extends ProtectedScenario {
         int files = files("volume", "").size();
         clock.advance(Duration.ofHours(25));
         round();
+        assertThat(node.settle(now())).isTrue();
+        collectLocal();
+        assertThat(files("volume", "")).as("within the grace").hasSize(files);
+        clock.advance(Duration.ofHours(1));
         assertThat(node.settle(now())).isTrue();
         collectLocal();
         assertThat(files("volume", "")).hasSize(files - 2);

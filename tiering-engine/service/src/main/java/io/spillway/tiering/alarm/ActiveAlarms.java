@@ -99,10 +99,17 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
                             + " Create a recovery key: spillway key recovery rotate",
                     clock.instant(), 1));
         }
-        return keys.recovery().filter(recovery -> recovery.confirmed().isEmpty()).stream()
+        List<String> waiting = targets.list().stream().filter(targets::awaitsRecoveryKey)
+                .map(target -> target.record().name()).toList();
+        String effect = waiting.isEmpty()
+                ? ""
+                : " Until then, local copies stay and offloads wait for target " + String.join(", ", waiting) + ".";
+        return keys.recovery().filter(recovery -> recovery.confirmed().isEmpty()
+                && (keys.savedCopy() == AccountKeys.SavedCopy.NONE || !waiting.isEmpty())).stream()
                 .map(recovery -> new Alarm(AlarmKind.RECOVERY_KEY.of(),
                         "It has not been confirmed. If this node is lost, its encrypted objects are lost"
-                                + " without it. Confirm it: spillway key recovery check. If you have no copy:"
+                                + " without it." + effect + " Store it away from this site, and confirm that copy:"
+                                + " spillway key recovery check. If you have no copy:"
                                 + " spillway key recovery rotate",
                         recovery.made(), 1));
     }

@@ -26,6 +26,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.keys.AccountKeys;
 import io.spillway.keys.RecoveryKey;
 import io.spillway.tier.encryption.EncryptionKeys;
+import io.spillway.tier.restore.ClusterBackups;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
 
 /**
@@ -117,6 +118,13 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
         Set<String> gone = all.stream().filter(WrappedKey::isDestroyed).map(WrappedKey::id).collect(Collectors.toSet());
         return all.stream().noneMatch(copy -> copy.targetEncryption() == Encryption.ON
                 || missing == MissingKeyPolicy.REFUSED && !gone.contains(copy.id()) && find(copy.id()).isEmpty());
+    }
+
+    /** Returns whether the owner has written to the target, and has never encrypted there. */
+    public static boolean holdsOnlyPlaintext(CloudReader target, ClusterId owner) throws CloudException {
+        return !ClusterBackups.list(target, owner).isEmpty()
+                && readWrappedKeys(target, owner, Optional.empty()).stream()
+                        .noneMatch(copy -> copy.targetEncryption() == Encryption.ON);
     }
 
     /** Whether the lost node's signed key files say that this target is unencrypted. */

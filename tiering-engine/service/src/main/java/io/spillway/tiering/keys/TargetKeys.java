@@ -33,6 +33,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.keys.AccountKeys;
 import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.encryption.EncryptionKeys;
+import io.spillway.tier.encryption.KeyCustody;
 import io.spillway.tier.targets.OwnershipCheck;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,7 @@ public final class TargetKeys implements EncryptionKeys {
     private final ClusterId cluster;
     private final String target;
     private final Encryption encryption;
+    private final Location location;
     /** The keys known to be in the target since the last full check, about one per account. */
     private final Set<AccountKeys.StoredKey> uploaded = ConcurrentHashMap.newKeySet();
     private volatile long nextFullSync = System.nanoTime();
@@ -64,15 +66,44 @@ public final class TargetKeys implements EncryptionKeys {
         }
     }
 
+    /** Where a target is, which decides what a copy of the recovery key must outlast. */
+    public enum Location {
+        NODE_DISK, AT_SITE, OFF_SITE
+    }
+
     /** @param ownership verified before each change, because another node may have taken the target over */
     public TargetKeys(AccountKeys keys, CloudStore store, OwnershipCheck ownership, ClusterId cluster,
-            String target, Encryption encryption) {
+            String target, Encryption encryption, Location location) {
+        this.location = location;
         this.target = target;
         this.keys = keys;
         this.store = store;
         this.ownership = ownership;
         this.cluster = cluster;
         this.encryption = encryption;
+    }
+
+    @Override
+    public boolean encrypts() {
+        return encryption == Encryption.ON;
+    }
+
+    @Override
+    public KeyCustody custody() {
+        return custody(keys, location);
+    }
+
+    /** Judges the copies of the recovery key for a target in this location. */
+    public static KeyCustody custody(AccountKeys keys, Location location) {
+        if (keys.isRecoveryKeyChecked()) {
+            return KeyCustody.CHECKED;
+        }
+        boolean savedCopySuffices = switch (keys.savedCopy()) {
+            case NONE -> false;
+            case WITH_NODE -> location == Location.NODE_DISK;
+            case APART -> location != Location.OFF_SITE;
+        };
+        return savedCopySuffices ? KeyCustody.SAVED : KeyCustody.UNCONFIRMED;
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRecords.Timing;
@@ -232,12 +233,17 @@ public final class PolicyPlans implements AutoCloseable {
                 ? policies.inForce().stream().map(PolicyVersion::policy)
                         .filter(other -> policy.applies().coversAccount(other.applies().account()))
                 : Stream.of(policy);
-        return protecting.flatMap(one -> one.protect().target().stream()).distinct().flatMap(target -> policy.rules()
-                .stream()
-                .filter(rule -> rule.then() instanceof Action.Tier tier && !tier.targets().contains(target))
-                .map(rule -> ("objects that rule \"%s\" moves lose their copy in target %s, and count as protected by"
-                        + " the rule's target. If that is not off-site, name both: tier: [%s, OTHER]")
-                        .formatted(rule.name(), target, target)))
+        Stream<String> atSite = policy.protect().target().filter(policies::isAtSite).stream()
+                .map(target -> ("target %s does not count as off-site, so these buckets will not pass as protected. If it"
+                        + " would survive the loss of this site, run: spillway target off-site %s")
+                        .formatted(target, NamespaceName.local(target)));
+        return Stream.concat(atSite, protecting.flatMap(one -> one.protect().target().stream()).distinct()
+                .flatMap(target -> policy.rules().stream()
+                        .filter(rule -> rule.then() instanceof Action.Tier tier && !tier.targets().contains(target)
+                                && (policies.isAtSite(target) || !policies.isAtSite(tier.target())))
+                        .map(rule -> ("objects that rule \"%s\" moves lose their copy in target %s, and count as"
+                                + " protected by the rule's target. To keep both copies, write: tier: [%s, OTHER]")
+                                .formatted(rule.name(), target, target))))
                 .toList();
     }
 

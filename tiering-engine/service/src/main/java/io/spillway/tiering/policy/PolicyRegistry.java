@@ -29,6 +29,7 @@ import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.state.StateTable;
 import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.cluster.registry.SyncRecord;
@@ -43,6 +44,7 @@ import io.spillway.policy.check.PolicyChecker.LoadedPolicy;
 import io.spillway.policy.language.TargetPrices;
 import io.spillway.policy.scope.QualifiedName;
 import io.spillway.policy.scope.Scope;
+import io.spillway.policy.yaml.Problem;
 import io.spillway.tier.run.PolicyVersions;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.cost.price.PriceCatalog;
@@ -100,7 +102,47 @@ public final class PolicyRegistry implements PolicyVersions {
 
     /** Validates a policy's text as if the additional targets existed, using the given prices. */
     public CheckResult check(NamespaceName namespace, String text, Set<String> more, TargetPrices with) {
-        return compiler.check(namespace, text, more, with);
+        CheckResult result = compiler.check(namespace, text, more, with);
+        return result instanceof CheckResult.Accepted(Policy policy)
+                ? new CheckResult.Accepted(withOffSiteMirrors(policy))
+                : result;
+    }
+
+    /** Returns why this release would freeze a stored policy; nothing if it would not. */
+    List<Problem> problemsOfStored(PolicyRecord record) {
+        return compiler.reread(record, prices) instanceof LoadedPolicy.Frozen(_, var problems) ? problems : List.of();
+    }
+
+    @Override
+    public String destination(ContainerEntry bucket, String target) {
+        return isAtSite(target)
+                ? governingPolicy(bucket.account().value(), bucket.name().value())
+                        .flatMap(version -> offSiteProtection(version.policy()))
+                        .map(offSite -> mirrored(target, offSite)).orElse(target)
+                : target;
+    }
+
+    /** Writes the mirrors of {@link #destination} into a policy's own rules, so that plans and bills show them. */
+    private Policy withOffSiteMirrors(Policy policy) {
+        return offSiteProtection(policy).map(offSite -> policy.withDestinations(
+                target -> TargetRecords.members(target).size() == 1 && isAtSite(target)
+                        ? mirrored(target, offSite)
+                        : target))
+                .orElse(policy);
+    }
+
+    private Optional<String> offSiteProtection(Policy policy) {
+        return policy.protect().target().filter(target -> !isAtSite(target));
+    }
+
+    /** A version has two remote copies at most, so the off-site one replaces the second of a pair. */
+    private static String mirrored(String target, String offSite) {
+        return Action.Tier.toPair(List.of(TargetRecords.members(target).getFirst(), offSite), Duration.ZERO).target();
+    }
+
+    /** Returns whether the target, or each of a pair, would be lost with this site. */
+    public boolean isAtSite(String target) {
+        return TargetRequest.isAtSite(targets, target);
     }
 
     /**
@@ -114,15 +156,15 @@ public final class PolicyRegistry implements PolicyVersions {
             throw new TierException(obstacle.get());
         }
         PolicyRecord record = records.register(policy.name(), text);
-        // A planned capacity policy embeds the holds at planning time, so it is recompiled.
-        PolicyVersion version = policy.applies().capacityOverlay()
+        // A planned policy embeds the holds of others and the locations of targets at planning time.
+        PolicyVersion version = policy.applies().capacityOverlay() || policy.protect().target().isPresent()
                 ? compile(record)
                 : new PolicyVersion(policy, record.number());
         compiled.put(policy.name(), version);
         frozen.remove(policy.name());
         // Only idle policies of the primary can overlap, and this site's own wins.
         overlapping(policy).forEach(this::remove);
-        return withInheritedHolds(version);
+        return withInheritedHolds(withOffSiteMirrors(version));
     }
 
     /**
@@ -180,12 +222,25 @@ public final class PolicyRegistry implements PolicyVersions {
     /** Returns why a valid policy cannot be activated now, with the remedy. */
     public Optional<String> activationProblem(Policy policy) {
         return overlapProblem(policy).or(() -> unknownSiteProblem(policy)).or(() -> protectionProblem(policy))
-                .or(() -> formatLevelProblem(policy))
+                .or(() -> siteOnlyPairProblem(policy)).or(() -> formatLevelProblem(policy))
                 .or(() -> limits.activationProblem(policy));
+    }
+
+    private Optional<String> siteOnlyPairProblem(Policy policy) {
+        return offSiteProtection(policy).flatMap(offSite -> policy.rules().stream()
+                .filter(rule -> rule.then() instanceof Action.Tier tier && tier.targets().size() > 1
+                        && isAtSite(tier.target()))
+                .findFirst().map(rule -> ("rule \"%s\" tiers to two targets at this site, which leaves no room for the"
+                        + " off-site copy in target %s; name only one of them, or declare one off-site with: spillway"
+                        + " target off-site NAME").formatted(rule.name(), offSite)));
     }
 
     private Optional<String> formatLevelProblem(Policy policy) {
         try {
+            if (policy.rules().stream()
+                    .anyMatch(rule -> rule.then() instanceof Action.Hold hold && hold.copy().isPresent())) {
+                directory.levels().require(FormatLevel.V27, "\"copy\" in a hold");
+            }
             if (policy.applies().capacityOverlay()) {
                 directory.levels().require(FormatLevel.V25, "a policy for all accounts");
             }
@@ -480,7 +535,17 @@ public final class PolicyRegistry implements PolicyVersions {
                         version.number());
     }
 
+    private PolicyVersion withOffSiteMirrors(PolicyVersion version) {
+        return version.policy().protect().target().isEmpty()
+                ? version
+                : new PolicyVersion(withOffSiteMirrors(version.policy()), version.number());
+    }
+
     private Optional<PolicyVersion> asWritten(String policy) {
+        return compiledVersion(policy).map(this::withOffSiteMirrors);
+    }
+
+    private Optional<PolicyVersion> compiledVersion(String policy) {
         Optional<PolicyRecord> record = records.activeVersion(policy);
         if (record.isEmpty()) {
             return Optional.empty();

@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -18,7 +17,6 @@ import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.policy.Rule;
-import io.spillway.policy.check.CheckResult;
 
 /** The policies in force, for the second site. Its buckets take no moves and no expiry while it is the secondary. */
 public record PolicyTable(PolicyRegistry policies, PolicyRecords records, SiteDirectory directory,
@@ -66,11 +64,9 @@ public record PolicyTable(PolicyRegistry policies, PolicyRecords records, SiteDi
     @Override
     public List<String> drill(NamespaceName namespace) {
         return records.list().stream().filter(policy -> namespace.contains(policy.policy()))
-                .flatMap(
-                        policy -> policies.check(namespace, policy.text()) instanceof CheckResult.Rejected(var problems)
-                                ? Stream.of("policy " + policy.policy() + " would not run at the secondary: "
-                                        + problems.getFirst().message())
-                                : Stream.empty())
+                .flatMap(policy -> policies.problemsOfStored(policy).stream().limit(1).map(
+                        problem -> "policy " + policy.policy() + " would not run at the secondary: "
+                                + problem.message()))
                 .toList();
     }
 

@@ -255,7 +255,7 @@ public final class ObjectHistory {
         }
         Optional<PolicyVersion> governing = policies.governingPolicy(container.get().account().value(), bucket.value());
         Facts facts = folders(container.get(), governing).of(candidate.get()).withRank(place.get());
-        Optional<Intent> latest = transitions.latest(ref, candidate.get().generation());
+        Optional<Intent> latest = transitions.latest(ref, candidate.get().generation()).map(engine::withGrace);
         Optional<PolicyVersion> capacity = policies.capacityPolicyFor(container.get().account().value(),
                 bucket.value());
         return new ObjectStatus(latest,

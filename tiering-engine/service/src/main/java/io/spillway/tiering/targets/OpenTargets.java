@@ -326,6 +326,11 @@ public final class OpenTargets implements Targets, AutoCloseable {
     }
 
     @Override
+    public boolean isAtSite(String name) {
+        return TargetRequest.isAtSite(records, name);
+    }
+
+    @Override
     public boolean encryptsBackupsOf(AccountName account) {
         return records.list().stream()
                 .filter(record -> TargetRequest.encryption(record.settings()) == Encryption.ON
@@ -501,7 +506,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
                 var fenced = new FencedCloudStore(throttled, cluster, ownership.timeline);
                 known = new OpenTarget(found, store, throttled,
                         new TargetKeys(keys, fenced, ownership, cluster, found.name(),
-                                TargetRequest.encryption(found.settings())),
+                                TargetRequest.encryption(found.settings()), TargetRequest.location(found)),
                         rateLimit, compression, fenced, ownership);
                 open.put(name, known);
             }

@@ -259,8 +259,9 @@ public final class RestoreSource implements AutoCloseable {
             all.remove(TargetOptions.PROXY);
         }
         all.putAll(TargetRateLimit.extractSettings(former));
+        request.setting(TargetRequest.OFF_SITE).ifPresent(declared -> all.put(TargetRequest.OFF_SITE, declared));
         Stream.of(TargetOptions.CLASS, TargetRequest.COMPRESSION, TargetRequest.PACK_SIZE, TargetRequest.PACK_OBJECTS,
-                TargetRequest.ACCOUNTS, TargetOptions.PROXY, TargetOptions.CA)
+                TargetRequest.ACCOUNTS, TargetRequest.OFF_SITE, TargetOptions.PROXY, TargetOptions.CA)
                 .filter(key -> former.containsKey(key) && request.setting(key).isEmpty())
                 .forEach(key -> all.put(key, former.get(key)));
         if (request.setting(TargetOptions.CLASS).isEmpty()) {

@@ -1,5 +1,6 @@
 package io.spillway.tiering.targets;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import io.spillway.cloud.api.provider.TargetCredentials;
 import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cloud.api.provider.TargetProvider;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.FileSystemId;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.tier.pack.NativeName;
@@ -29,6 +31,9 @@ import io.spillway.tiering.TierException;
 public final class TargetProviders {
     /** The setting that keeps the fingerprint of a target whose endpoint has changed. */
     public static final String FINGERPRINT = "fingerprint";
+
+    private static final List<Path> SYSTEM_FOLDERS = Stream.of("/", "/etc", "/home", "/opt", "/root", "/srv", "/tmp",
+            "/var").map(Path::of).toList();
 
     private final Map<String, TargetProvider> byType = new TreeMap<>();
 
@@ -86,7 +91,23 @@ public final class TargetProviders {
     }
 
     public static boolean isFolder(TargetRecord target) {
-        return target.kind().equals("directory");
+        return isFolder(target.kind());
+    }
+
+    public static boolean isFolder(String type) {
+        return type.equals("directory");
+    }
+
+    /** Returns whether the folder shares a file system with the data directory or a volume. */
+    public boolean isOnNodeDisk(Path folder) throws IOException {
+        FileSystemId there = FileSystemId.of(folder);
+        return reserved.stream().anyMatch(there::holds);
+    }
+
+    /** Returns whether a file system would be lost with the node. Its system disk counts, and so does its memory. */
+    public boolean isLostWithNode(FileSystemId place) {
+        return place.isOnThisMachine() && (place.inMemory()
+                || Stream.concat(reserved.stream(), SYSTEM_FOLDERS.stream()).anyMatch(place::holds));
     }
 
     public TargetProvider of(String type) throws TierException {

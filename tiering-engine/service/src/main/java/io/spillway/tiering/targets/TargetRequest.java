@@ -17,6 +17,7 @@ import io.spillway.cloud.api.provider.TargetProvider;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.transition.Transitions.SharedPack;
@@ -24,13 +25,14 @@ import io.spillway.tier.targets.Target.Layout;
 import io.spillway.tier.targets.Target.PackSize;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
+import io.spillway.tiering.keys.TargetKeys.Location;
 
 /**
  * A target as an operator describes it.
  *
  * @param type which provider opens it
  * @param settings under the names of the options of {@code target add}: path, bucket, prefix, endpoint, region,
- *        class, encryption, compression, layout, pack-size, pack-objects, accounts, read-only, proxy, ca (PEM text),
+ *        class, off-site, encryption, compression, layout, pack-size, pack-objects, accounts, read-only, proxy, ca (PEM text),
  *        aws-profile, aws-chain, detect
  * @param credentials under their names in the file that {@code --credentials} gave
  */
@@ -40,6 +42,10 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     static final String PACK_SIZE = "pack-size";
     static final String PACK_OBJECTS = "pack-objects";
     public static final String ACCOUNTS = "accounts";
+    /** The operator's declaration. Without it, a bucket counts as off-site and a folder does not. */
+    public static final String OFF_SITE = "off-site";
+    /** Marks a folder that was on a disk of the node when it was added. */
+    public static final String NODE_DISK = "node-disk";
     /** Marks a target that came from the other site. No pointers into it are replicated. */
     public static final String REPLICA = "replica";
     /** Marks a read-only target that stays with another copy of this cluster, whatever its marker says. */
@@ -48,7 +54,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     /** The options that every type of target accepts. */
     private static final Set<String> COMMON_OPTIONS = Set.of(ENCRYPTION, COMPRESSION, TargetOptions.LAYOUT, PACK_SIZE,
             PACK_OBJECTS,
-            ACCOUNTS, TargetOptions.READ_ONLY);
+            ACCOUNTS, OFF_SITE, TargetOptions.READ_ONLY);
 
     /** At this size, an S3 request costs less than a month of storage, except in Deep Archive. */
     public static final PackSize DEFAULT_PACK_SIZE = new PackSize(16 << 20, SharedPack.MAX_INTENTS);
@@ -82,6 +88,14 @@ public record TargetRequest(String name, String type, Map<String, String> settin
         return new TargetRequest(name, type, all, secrets);
     }
 
+    /** Fills in the encryption and the location that the other site has set for the same place. */
+    public TargetRequest withNatureOf(TargetRecord known) {
+        Map<String, String> all = new HashMap<>(settings);
+        all.putIfAbsent(ENCRYPTION, encryption(known.settings()).toString());
+        Optional.ofNullable(known.settings().get(OFF_SITE)).ifPresent(declared -> all.putIfAbsent(OFF_SITE, declared));
+        return new TargetRequest(name, type, all, credentials);
+    }
+
     /** Whether a target came from the other site and was never taken over, so that nothing here points to it. */
     public static boolean isIdle(TargetRecord target) {
         return target.settings().containsKey(REPLICA) && target.ownerEpoch() == 0;
@@ -94,7 +108,32 @@ public record TargetRequest(String name, String type, Map<String, String> settin
         return new TargetRequest(name, type, rest, credentials);
     }
 
-    /** Reads the encryption setting, which defaults to off. */
+    public static boolean isOffSite(String type, Map<String, String> settings) {
+        return "on".equals(settings.getOrDefault(OFF_SITE, TargetProviders.isFolder(type) ? "off" : "on"));
+    }
+
+    public static Location location(TargetRecord target) {
+        if (isOffSite(target.kind(), target.settings())) {
+            return Location.OFF_SITE;
+        }
+        return target.settings().containsKey(NODE_DISK) ? Location.NODE_DISK : Location.AT_SITE;
+    }
+
+    /** Returns whether a target, or each of a pair, exists and would be lost with this site. */
+    public static boolean isAtSite(TargetRecords records, String name) {
+        return TargetRecords.members(name).stream().allMatch(
+                member -> records.find(member).filter(target -> location(target) != Location.OFF_SITE).isPresent());
+    }
+
+    /** Validates the declaration of the target's location, if there is one. */
+    public Optional<String> offSite() throws TierException {
+        if (setting(OFF_SITE).filter(value -> !List.of("on", "off").contains(value)).isPresent()) {
+            throw new TierException("--off-site is either on or off").forOption(OFF_SITE);
+        }
+        return setting(OFF_SITE);
+    }
+
+    /** Reads a stored encryption setting. Targets of the first release have none, and are not encrypted. */
     public static Encryption encryption(Map<String, String> settings) {
         return "on".equals(settings.get(ENCRYPTION)) ? Encryption.ON : Encryption.OFF;
     }
@@ -191,7 +230,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     }
 
     /**
-     * Returns the requested encryption, or the type's default. The native layout is never encrypted, because other
+     * Returns the requested encryption, or else the usual one. The native layout is never encrypted, because other
      * programs read it.
      */
     public Encryption encryption(Encryption usual) throws TierException {

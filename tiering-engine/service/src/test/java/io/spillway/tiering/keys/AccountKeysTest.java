@@ -29,6 +29,7 @@ import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeySource;
 import io.spillway.keys.RecoveryKey;
+import io.spillway.tier.encryption.KeyCustody;
 import io.spillway.tier.targets.OwnershipCheck;
 import io.spillway.tiering.keys.RecoveredKeys.MissingKeyPolicy;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
@@ -59,6 +60,31 @@ class AccountKeysTest {
         keys = openKeys();
     }
 
+    @Test
+    void aSavedKeyCountsOnlyForTargetsThatItWouldOutlastAndNotAfterARotation() throws IOException {
+        RecoveryKey made = keys.rotateRecoveryKey();
+        assertThat(custodyByLocation(keys)).containsOnly(KeyCustody.UNCONFIRMED);
+
+        assertThat(keys.recordSavedCopy(made.publicHalf(), AccountKeys.SavedCopy.WITH_NODE)).isTrue();
+        assertThat(custodyByLocation(openKeys())).containsExactly(KeyCustody.SAVED, KeyCustody.UNCONFIRMED,
+                KeyCustody.UNCONFIRMED);
+        assertThat(keys.recordSavedCopy(made.publicHalf(), AccountKeys.SavedCopy.APART)).isTrue();
+        keys.sealAgain();
+        assertThat(custodyByLocation(openKeys())).containsExactly(KeyCustody.SAVED, KeyCustody.SAVED,
+                KeyCustody.UNCONFIRMED);
+
+        RecoveryKey next = keys.rotateRecoveryKey();
+        assertThat(keys.recordSavedCopy(made.publicHalf(), AccountKeys.SavedCopy.APART)).isFalse();
+        assertThat(custodyByLocation(openKeys())).containsOnly(KeyCustody.UNCONFIRMED);
+        assertThat(keys.supplyRecoveryKey(made)).isTrue();
+        assertThat(custodyByLocation(openKeys())).containsOnly(KeyCustody.CHECKED);
+        assertThat(keys.supplyRecoveryKey(next)).as("a confirmed key is not replaced").isFalse();
+    }
+
+    private static List<KeyCustody> custodyByLocation(AccountKeys keys) {
+        return Stream.of(TargetKeys.Location.values()).map(place -> TargetKeys.custody(keys, place)).toList();
+    }
+
     private AccountKeys openKeys() throws IOException {
         MasterKey master = MasterKey.load(folder.resolve("master.key"), true, MasterKeySource.LOCAL,
                 new SecureRandom());
@@ -66,7 +92,7 @@ class AccountKeysTest {
     }
 
     private TargetKeys targetKeys(Encryption encryption) {
-        return new TargetKeys(keys, store, OURS, CLUSTER, "cold", encryption);
+        return new TargetKeys(keys, store, OURS, CLUSTER, "cold", encryption, TargetKeys.Location.OFF_SITE);
     }
 
     private TargetKeys targetKeys() {
@@ -163,7 +189,7 @@ class AccountKeysTest {
                 new DirectoryCloudStore(new DirectoryTarget(other, DirectoryCloudStore.initializeTarget(other), "")),
                 OURS, CLUSTER,
                 "other",
-                Encryption.ON).keyForAccount(ALICE).orElseThrow();
+                Encryption.ON, TargetKeys.Location.OFF_SITE).keyForAccount(ALICE).orElseThrow();
 
         assertThat(targetKeys(Encryption.OFF).keyForNamespace()).isEmpty();
 
@@ -240,7 +266,7 @@ class AccountKeysTest {
 
         removeCopies();
         assertThat(recover(recovery).isKnownToBePlain()).as("without any").isFalse();
-        new TargetKeys(keys, store, OURS, CLUSTER, "plain", Encryption.OFF).syncAllKeys();
+        new TargetKeys(keys, store, OURS, CLUSTER, "plain", Encryption.OFF, TargetKeys.Location.OFF_SITE).syncAllKeys();
 
         assertThatExceptionOfType(CredentialsException.class).isThrownBy(() -> recover(recovery))
                 .withMessageContaining("written for a target named \"plain\"");
@@ -251,7 +277,8 @@ class AccountKeysTest {
         RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
         Path other = Files.createDirectory(folder.resolve("other"));
         var away = new DirectoryCloudStore(new DirectoryTarget(other, DirectoryCloudStore.initializeTarget(other), ""));
-        String alice = new TargetKeys(keys, away, OURS, CLUSTER, "away", Encryption.ON).keyForAccount(ALICE)
+        String alice = new TargetKeys(keys, away, OURS, CLUSTER, "away", Encryption.ON, TargetKeys.Location.OFF_SITE)
+                .keyForAccount(ALICE)
                 .orElseThrow().id();
         String bob = targetKeys().keyForAccount(BOB).orElseThrow().id();
         keys.destroy(ALICE);
@@ -263,7 +290,8 @@ class AccountKeysTest {
         MasterKey master = MasterKey.load(again.resolve("master.key"), true, MasterKeySource.LOCAL, new SecureRandom());
         recover(recovery).importInto(AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC()));
         AccountKeys restored = AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC());
-        new TargetKeys(restored, away, OURS, CLUSTER, "away", Encryption.ON).syncAllKeys();
+        new TargetKeys(restored, away, OURS, CLUSTER, "away", Encryption.ON, TargetKeys.Location.OFF_SITE)
+                .syncAllKeys();
 
         assertThat(restored.destroyedIds()).containsExactly(alice);
         assertThat(RecoveredKeys.unwrapFrom(away, "away", CLUSTER, Optional.of(recovery), MissingKeyPolicy.REFUSED)
@@ -278,7 +306,7 @@ class AccountKeysTest {
         targetKeys().keyForAccount(ALICE);
         TargetKeys fenced = new TargetKeys(keys, store, () -> {
             throw new CloudException.Refused("using it", "another node has taken it over");
-        }, CLUSTER, "cold", Encryption.ON);
+        }, CLUSTER, "cold", Encryption.ON, TargetKeys.Location.OFF_SITE);
         keys.rotateRecoveryKey();
 
         assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(() -> fenced.keyForAccount(ALICE));

@@ -100,11 +100,6 @@ public interface TargetProvider {
     CloudStore open(Map<String, String> settings, Supplier<TargetCredentials> credentials,
             Predicate<CloudKey> holdsObjectData);
 
-    /** Whether data is encrypted unless the operator turns that off. */
-    default boolean encryptsByDefault() {
-        return true;
-    }
-
     /** Whether a node can use the mount that a target needs. */
     enum Mount {
         USABLE, MISSING, ACCESS_DENIED

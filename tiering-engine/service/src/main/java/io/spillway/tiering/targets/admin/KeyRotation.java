@@ -87,6 +87,30 @@ public final class KeyRotation {
                 : Optional.empty();
     }
 
+    /**
+     * Makes the operator's own key the confirmed recovery key, and wraps every key for it in every target.
+     *
+     * @throws TierException if another key is confirmed already
+     */
+    public synchronized Changed<RecoveryPublicKey> supply(RecoveryKey given) throws IOException, TierException {
+        requireAcceptable(given);
+        boolean _ = keys.supplyRecoveryKey(given);
+        return confirm(given.publicHalf()).orElseThrow(() -> new IOException("the recovery key changed meanwhile"));
+    }
+
+    /** Returns whether this key is the current one, and is confirmed. */
+    public boolean isConfirmed(RecoveryKey given) {
+        return keys.isRecoveryKeyChecked() && keys.acceptsRecoveryKey(given);
+    }
+
+    /** Refuses a key that {@link #supply} would refuse. */
+    public void requireAcceptable(RecoveryKey given) throws TierException {
+        if (!keys.acceptsRecoveryKey(given)) {
+            throw new TierException("the appliance has another recovery key, which is confirmed; give that one, or"
+                    + " first run: spillway key recovery rotate").forOption("recovery-key");
+        }
+    }
+
     private static void retireFormerKey(TargetKeys target) throws CloudException, IOException {
         target.syncAllKeys();
         for (ClusterId owner : target.formerOwnersWithout(Set.of())) {

@@ -1,6 +1,7 @@
 package io.spillway.tiering.targets.admin;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,6 +26,7 @@ import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.FileSystemId;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -35,6 +37,7 @@ import io.spillway.keys.AccountKeys;
 import io.spillway.keys.RecoveryKey;
 import io.spillway.line.Line;
 import io.spillway.policy.language.Suggestion;
+import io.spillway.tier.encryption.KeyCustody;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.Target.Layout;
 import io.spillway.tier.targets.Target.PackSize;
@@ -44,6 +47,7 @@ import io.spillway.tier.timeline.Timelines;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.keys.TargetKeys;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
+import io.spillway.tiering.keys.TargetKeys.Location;
 import io.spillway.tiering.targets.EvacuationSetting;
 import io.spillway.tiering.targets.OpenTargets;
 import io.spillway.tiering.targets.TargetBudget;
@@ -98,6 +102,10 @@ public final class TargetAdministration {
         /** Returns whether new objects are encrypted. */
         public Encryption encryption() {
             return TargetRequest.encryption(record.settings());
+        }
+
+        public Location location() {
+            return TargetRequest.location(record);
         }
 
         /** Returns the compression of new objects, {@code on} or {@code off}. */
@@ -193,6 +201,39 @@ public final class TargetAdministration {
         settings.put(TargetRequest.ACCOUNTS, String.join(",", named));
         settings.put(TargetRequest.ACCOUNTS, registrar.checkAccounts(name, settings, record.settings()));
         return describe(put(record, settings));
+    }
+
+    /** Declares where a target is. It does not contact the target. */
+    public synchronized TargetDescription declareOffSite(String name, boolean offSite) throws TierException {
+        require(name);
+        TargetRecord record = records.find(name).orElseThrow();
+        Map<String, String> settings = new HashMap<>(record.settings());
+        settings.put(TargetRequest.OFF_SITE, offSite ? "on" : "off");
+        return describe(put(record, settings));
+    }
+
+    /** Returns whether local copies stay, because the target is encrypted and the recovery key is not confirmed for it. */
+    public boolean awaitsRecoveryKey(TargetDescription target) {
+        return target.encryption() == Encryption.ON && !target.readOnly()
+                && TargetKeys.custody(keys, target.location()) == KeyCustody.UNCONFIRMED;
+    }
+
+    /**
+     * Records that a client has written the new recovery key to a file.
+     *
+     * @throws TierException if that is not the current key
+     */
+    public void recordSavedKey(String target, RecoveryKey.RecoveryPublicKey key, FileSystemId file)
+            throws TierException, IOException {
+        // A file beside the target is lost only together with it.
+        boolean besideTarget = records.find(target).filter(record -> TargetProviders.isFolder(record)
+                && !record.settings().containsKey(TargetRequest.NODE_DISK)
+                && file.holds(Path.of(record.settings().getOrDefault(TargetOptions.PATH, "")))).isPresent();
+        if (!keys.recordSavedCopy(key, providers.isLostWithNode(file) && !besideTarget
+                ? AccountKeys.SavedCopy.WITH_NODE
+                : AccountKeys.SavedCopy.APART)) {
+            throw new TierException("the saved key is not the newest recovery key; run: spillway key recovery rotate");
+        }
     }
 
     TargetRecord put(TargetRecord record, Map<String, String> settings) {

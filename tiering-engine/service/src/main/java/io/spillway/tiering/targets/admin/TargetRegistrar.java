@@ -1,6 +1,7 @@
 package io.spillway.tiering.targets.admin;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +36,7 @@ import io.spillway.keys.AccountKeys;
 import io.spillway.keys.RecoveryKey;
 import io.spillway.tier.targets.Target.Layout;
 import io.spillway.tiering.TierException;
+import io.spillway.tiering.keys.RecoveredKeys;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
 import io.spillway.tiering.targets.EvacuationSetting;
 import io.spillway.tiering.targets.OpenTargets;
@@ -89,7 +91,8 @@ final class TargetRegistrar {
         // another address.
         records.remove(wanted.name());
         try {
-            return addOrChange(wanted);
+            return addOrChange(
+                    TargetRequest.isReadOnly(wanted.settings()) ? wanted.withNatureOf(replica.get()) : wanted);
         } catch (TierException | RuntimeException e) {
             records.put(replica.get());
             try {
@@ -111,7 +114,9 @@ final class TargetRegistrar {
                 .withSettings(TargetRateLimit.extractSettings(wanted.settings()));
         use.requireFitClass(given.name(), request.setting(TargetOptions.CLASS).orElse(""));
         Layout layout = request.layout();
-        Encryption encryption = request.encryption(provider.encryptsByDefault() ? Encryption.ON : Encryption.OFF);
+        Encryption encryption = request.encryption(records.find(given.name())
+                .map(record -> TargetRequest.encryption(record.settings())).orElse(Encryption.ON));
+        Optional<String> offSite = request.offSite();
         Map<String, String> place = settings(provider, request);
         if (place.containsKey(TargetOptions.CLASS)) {
             // The provider has translated its own name of a class.
@@ -128,6 +133,7 @@ final class TargetRegistrar {
         settings.put(TargetRequest.COMPRESSION, request.compression());
         settings.put(TargetOptions.LAYOUT, TargetRequest.text(layout));
         settings.putAll(request.packSettings());
+        offSite.ifPresent(declared -> settings.put(TargetRequest.OFF_SITE, declared));
         settings.put(TargetRequest.ACCOUNTS, checkAccounts(given.name(), request.settings(),
                 records.find(given.name()).map(TargetRecord::settings).orElse(Map.of())));
         settings.putAll(rateLimit.settings());
@@ -159,6 +165,14 @@ final class TargetRegistrar {
                         .forOption("layout");
             }
             Owner owner = readOnly ? ownerOfReadOnlyTarget(store, known) : claim(store, known);
+            if (readOnly && known.isEmpty() && request.setting(TargetRequest.ENCRYPTION).isEmpty()
+                    && RecoveredKeys.holdsOnlyPlaintext(store, new ClusterId(owner.cluster()))) {
+                settings.put(TargetRequest.ENCRYPTION, Encryption.OFF.toString());
+            }
+            if (TargetProviders.isFolder(provider.type())
+                    && providers.isOnNodeDisk(Path.of(place.getOrDefault(TargetOptions.PATH, "")))) {
+                settings.put(TargetRequest.NODE_DISK, "on");
+            }
             if (request.setting(TargetOptions.DETECT).isPresent()) {
                 // Restores and second sites read the dialect from the marker.
                 TargetOwnership.of(store).rewrite(owner);

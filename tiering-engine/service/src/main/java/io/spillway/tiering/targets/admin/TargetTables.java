@@ -103,6 +103,7 @@ public final class TargetTables {
 
     private boolean isLocal(TargetRecord target, String setting) {
         return setting.equals(TargetOptions.READ_ONLY) || setting.equals(TargetRequest.REPLICA)
+                || setting.equals(TargetRequest.NODE_DISK)
                 || providers.of(target).credentialOptions().contains(setting);
     }
 

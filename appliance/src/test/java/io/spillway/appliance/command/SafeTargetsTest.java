@@ -1,0 +1,217 @@
+package io.spillway.appliance.command;
+
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.wiring.Appliance;
+import io.spillway.appliance.wiring.SuppliedKey;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Targets with default settings, through the commands. Isolated, because an appliance takes over the logging. */
+@Isolated
+@Tag("slow")
+class SafeTargetsTest extends DisasterScenario {
+    private static final String PROTECT = "protect: { target: far, every: 10s }\n";
+    private static final String TIER = "rules: [{ name: all, when: 'object.size > 0', then: { tier: %s } }]";
+
+    private volatile Duration later = Duration.ZERO;
+    private Appliance node;
+
+    @BeforeEach
+    void serve() throws Exception {
+        InstantSource time = () -> Instant.now().plus(later);
+        node = Appliance.start(
+                new Configuration.Builder().dataDirectory(folder.resolve("data").toString()).s3("127.0.0.1:0")
+                        .adminAddress("127.0.0.1:0").set("tier.release-grace=10m").set("tier.interval=200ms").build(),
+                "test", Map.of(), time.withZone(ZoneOffset.UTC), Optional.empty());
+        Files.write(Files.createDirectory(folder.resolve("share")).resolve("film"), new byte[100_000]);
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    @Test
+    void localCopiesStayAndOffloadsWaitUntilTheKeyIsConfirmed() throws Exception {
+        Path key = folder.resolve("key");
+        importFilm();
+        assertThat(add("far", "--off-site --save-key " + key)).contains("encryption is on", "key recovery check")
+                .doesNotContain(Files.readString(key).strip());
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key))).isEqualTo("rw-------");
+        apply(TIER.formatted("far"));
+
+        run(0, "policy run safe --at +1d --wait");
+        assertThat(explain()).contains("tier to far: committed");
+        assertThat(run("status")).contains("recovery key", "local copies stay");
+        Files.write(folder.resolve("share/other"), new byte[100_000]);
+        assertThat(run("bucket offload " + folder.resolve("share") + " films --yes --wait --timeout 2s"))
+                .contains("waiting: the recovery key", "key recovery check");
+
+        run(0, "key recovery check --recovery-key " + key);
+        run(0, "policy run safe --at +1d --wait");
+        assertThat(explain()).contains("tier to far: released");
+        await(() -> run("object explain films/other").contains("far"));
+    }
+
+    @Test
+    void aSavedKeyConfirmsATargetAtTheSiteButProtectsNothingAgainstItsLoss() throws Exception {
+        Path key = folder.resolve("key");
+        importFilm();
+        assertThat(run(1, "target add far --type directory --path " + folder.resolve("far") + " --save-key "
+                + folder.resolve("share/film"))).contains("exists");
+        assertThat(add("far", "--save-key " + key)).doesNotContain("key recovery check");
+        assertThat(run(4, "bucket protection")).contains("no bucket is protected");
+        apply(PROTECT + TIER.formatted("far"));
+
+        assertThat(run(4, "bucket protection films --wait")).contains("target off-site far", "key recovery check")
+                .doesNotContain("would lose nothing");
+        run(0, "policy run safe --at +1d --wait");
+        assertThat(explain()).contains("tier to far: released");
+        assertThat(run("status")).doesNotContain("not been confirmed");
+
+        run(0, "target off-site far");
+        assertThat(run(4, "bucket protection films")).doesNotContain("target off-site");
+        run(4, "bucket protection");
+        run(0, "key recovery check --recovery-key " + key);
+        run(0, "bucket protection films");
+        run(0, "bucket protection");
+    }
+
+    @Test
+    void aProtectedObjectWaitsOutItsGrace() throws Exception {
+        importFilm();
+        add("far", "--off-site --recovery-key " + SuppliedKey.FILE);
+        apply(PROTECT);
+        run(0, "bucket protection films --wait");
+        apply(PROTECT + TIER.formatted("far"));
+
+        run(0, "policy run safe --wait");
+        assertThat(explain()).contains("tier to far: committed");
+        later = Duration.ofMinutes(11);
+        await(() -> explain().contains("tier to far: released"));
+    }
+
+    @Test
+    void aProtectedObjectKeepsItsOffSiteCopyWhenARuleMovesItToAFolderAtTheSite() throws Exception {
+        importFilm();
+        add("far", "--off-site --recovery-key " + SuppliedKey.FILE);
+        add("near", "");
+        add("shelf", "");
+        assertThat(run(1, "policy apply --yes " + policy(PROTECT + TIER.formatted("[near, shelf]"))))
+                .contains("no room for the off-site copy");
+        apply(PROTECT + TIER.formatted("near"));
+        run(0, "bucket protection films --wait");
+
+        run(0, "policy run safe --at +1d --wait");
+        assertThat(explain()).contains("tier to far+near: released");
+        await(() -> run("bucket protection films").contains("would lose nothing"));
+    }
+
+    @Test
+    void aCapacityPolicyKeepsTheOffSiteCopyToo() throws Exception {
+        importFilm();
+        add("far", "--off-site --recovery-key " + SuppliedKey.FILE);
+        add("near", "");
+        apply(PROTECT);
+        run(0, "bucket protection films --wait");
+
+        run(0, "policy apply --yes " + Files.writeString(folder.resolve("room.yaml"), """
+                apiVersion: spillway/v1
+                policy: room
+                applies: { account: "*", containers: ["*"] }
+                rules:
+                  - { name: full, when: pool.free < 1000*TiB, until: pool.free > 1001*TiB, then: { tier: near } }
+                """));
+        run("policy run room --wait");
+        await(() -> explain().contains("tier to far+near: released"));
+    }
+
+    @Test
+    void aRepeatedAdditionKeepsTheEncryptionAndTheLocation() {
+        add("far", "--encryption off --off-site");
+
+        assertThat(add("far", "--compression off --json")).contains("\"encryption\":\"off\"", "\"offSite\":true");
+        assertThat(run(0, "target off-site far --no")).contains("at this site");
+    }
+
+    @Test
+    void aConfigurationFolderSuppliesTheKeyAndThenShowsNoDrift() throws Exception {
+        Path config = folder.resolve("config");
+        run(0, "config export " + config);
+        Files.writeString(Files.createDirectories(config.resolve("targets")).resolve("far.yaml"), """
+                apiVersion: spillway/v1
+                type: directory
+                path: %s
+                off-site: on
+                recovery-key: { file: %s }
+                """.formatted(folder.resolve("far"), SuppliedKey.FILE));
+
+        assertThat(run(0, "config apply --yes " + config)).doesNotContain(SuppliedKey.TEXT, "key recovery check");
+        run(0, "config diff " + config);
+        assertThat(run(0, "target list --json")).contains("\"encryption\":\"on\"", "\"offSite\":true",
+                "\"awaitsRecoveryKey\":false");
+
+        Path other = Files.writeString(folder.resolve("other"), CommandRun.of("key", "recovery", "generate").out());
+        assertThat(run(1, "target add far --type directory --recovery-key " + other)).contains("another recovery key");
+        try (var huge = new RandomAccessFile(other.toFile(), "rw")) {
+            huge.setLength(1L << 30);
+        }
+        assertThat(run(1, "key recovery check --recovery-key " + other)).contains("far too large");
+    }
+
+    private void importFilm() {
+        run(0, "bucket import " + folder.resolve("share") + " films --yes --wait");
+    }
+
+    private String add(String name, String options) {
+        return run(0,
+                ("target add " + name + " --type directory --path " + folder.resolve(name) + " " + options).strip());
+    }
+
+    private Path policy(String lines) throws Exception {
+        return Files.writeString(folder.resolve("safe.yaml"),
+                "apiVersion: spillway/v1\npolicy: safe\napplies: { containers: [films] }\n" + lines);
+    }
+
+    private void apply(String lines) throws Exception {
+        run(0, "policy apply --yes " + policy(lines));
+    }
+
+    private String explain() {
+        return run(0, "object explain films/film");
+    }
+
+    private String run(String command) {
+        return outputOf(execute(command));
+    }
+
+    private String run(int code, String command) {
+        CommandRun run = execute(command);
+        assertThat(run.code()).as("%s: %s", command, outputOf(run)).isEqualTo(code);
+        return outputOf(run);
+    }
+
+    private CommandRun execute(String command) {
+        return CommandRun.of((Object[]) (command + " --data " + node.data()).split(" "));
+    }
+
+    private static String outputOf(CommandRun run) {
+        return (run.out() + run.err()).replaceAll("\\s+", " ");
+    }
+}
