@@ -46,7 +46,7 @@ record ProtectionAssessor(Targets targets, PolicyRegistry policies, AccountKeys 
         List<String> places = restore.targets().stream().sorted().toList();
         List<Target> members = places.stream().flatMap(place -> targets.find(place).stream())
                 .flatMap(target -> target.members().stream()).toList();
-        boolean needsKey = keys.hasKeysOf(bucket.account())
+        boolean needsKey = keys.holdsKeyOf(bucket.account())
                 || members.stream().anyMatch(member -> member.keys().encrypts());
         return ProtectionClaims.BUCKET_PROTECTED.assess(now)
                 .with(ProtectionClaims.RECOVERY_POINT, recoveryPoint(restore, lag, now))

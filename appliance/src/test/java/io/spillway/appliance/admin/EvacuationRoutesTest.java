@@ -213,6 +213,7 @@ class EvacuationRoutesTest {
     }
 
     private void encrypt(String target) throws Exception {
+        tier.supplyRecoveryKey();
         client.post("/v1/targets", Map.of("name", target, "type", "directory", "settings",
                 Map.of("path", folder.resolve(target).toString(), "encryption", "on")));
     }

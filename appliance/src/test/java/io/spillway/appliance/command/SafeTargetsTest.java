@@ -56,7 +56,7 @@ class SafeTargetsTest extends DisasterScenario {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key))).isEqualTo("rw-------");
         apply(TIER.formatted("far"));
 
-        run(0, "policy run safe --at +1d --wait");
+        assertThat(run(0, "policy run safe --at +1d --wait")).contains("local copies stay", "key recovery check");
         assertThat(explain()).contains("tier to far: committed");
         assertThat(run("status")).contains("recovery key", "local copies stay");
         Files.write(folder.resolve("share/other"), new byte[100_000]);

@@ -36,14 +36,6 @@ public record TargetAnswer(String name, String type, String where, String storag
         @Nullable String pace, List<String> budget, @Nullable Instant restsUntil, long calls, long failedCalls,
         long bytesStored, long bytesRead, long originalBytes, long compressedBytes, @Nullable List<String> details,
         @Nullable LineAnswer line, boolean offSite, boolean onNodeDisk, boolean awaitsRecoveryKey) {
-    /** Returns this answer without the recovery key, which a client has written to a file. */
-    public TargetAnswer afterKeyWasSaved(boolean stillAwaitsKey) {
-        return new TargetAnswer(name, type, where, storageClass, fingerprint, ownerEpoch, owner, state, layout,
-                packBytes, packObjects, encryption, compression, accounts, null, pace, budget, restsUntil, calls,
-                failedCalls, bytesStored, bytesRead, originalBytes, compressedBytes, details, line, offSite, onNodeDisk,
-                stillAwaitsKey);
-    }
-
     /** Returns the connection details, which earlier releases omit. */
     @Override
     public List<String> details() {

@@ -259,11 +259,6 @@ public final class AccountKeys {
         return recovery.flatMap(RecoveryKeyState::confirmed).isPresent();
     }
 
-    /** Returns whether any data of the account may be encrypted, here or in a target. */
-    public boolean hasKeysOf(AccountName account) {
-        return keys.values().stream().anyMatch(storedKey -> storedKey.account().equals(account.value()));
-    }
-
     /** Whether a copy in a target is wrapped for a recovery key that the current one has replaced. */
     public boolean isForRetiredKey(String copy) {
         return retired.stream().anyMatch(half -> half.startsWith(copy.substring(copy.lastIndexOf('-') + 1)));

@@ -45,7 +45,7 @@ class ConfigFolderIT {
         write("namespaces/lab/accounts/team", "");
         write("namespaces/lab/buckets/photos", "account: team\nmax-objects: 7");
         write("targets/cold", "type: directory\npath: " + folder.resolve("cold")
-                + "\nbandwidth: 20MiB/s\naccounts: [research, default]");
+                + "\nencryption: off\nbandwidth: 20MiB/s\naccounts: [research, default]");
         Files.writeString(folder.resolve("url"), "http://127.0.0.1:1/very-secret\r\n");
         write("webhooks/indexer", "url: { file: ../url }\ninside: true");
         write("alerts/mail", "server: smtp://127.0.0.1:1\ninside: true\nfrom: a@example.com\nto: b@example.com");

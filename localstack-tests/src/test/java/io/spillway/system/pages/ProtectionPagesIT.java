@@ -47,7 +47,7 @@ class ProtectionPagesIT {
                     protect: { target: cold, every: 10s, history: 7d }
                     """));
             Poll.awaitThat("the history", Duration.ofMinutes(2),
-                    () -> cli.done("bucket protection photos").contains("reaches back"));
+                    () -> cli.done("bucket protection photos --wait").contains("reaches back"));
             avoidPeriodBoundary();
             keys.subList(0, 15).forEach(key -> bucket.put(key, new byte[]{2}));
             keys.subList(15, 22).forEach(bucket::delete);

@@ -38,6 +38,8 @@ class ReleasedDataIT {
 
     private void unpack(Release release) throws Exception {
         Release.run(folder, "tar", "--xattrs", "--no-same-owner", "-xzf", release.fixture("stored.tar.gz").toString());
+        // An upgrade runs on the same folder. This file would reveal a copy, whose releases wait.
+        Files.deleteIfExists(folder.resolve("data/machine"));
     }
 
     private ApplianceProcess serve(String data) throws Exception {

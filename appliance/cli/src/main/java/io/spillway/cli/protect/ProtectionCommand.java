@@ -47,31 +47,35 @@ public final class ProtectionCommand extends ConsoleCommand implements Callable<
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
             if (bucket.isPresent()) {
-                ProtectionAnswer one = fetch(client, ProtectionCalls.show(bucket.get()), List::of);
-                answer.print(AdminClient.write(one), () -> details(one));
-                return answer.conclude(ProtectionClaims.BUCKET_PROTECTED, one.assessment());
+                String json = fetch(client, ProtectionCalls.show(bucket.get()), List::of);
+                answer.print(json, ProtectionAnswer.class, ProtectionCommand::details);
+                return answer.conclude(ProtectionClaims.BUCKET_PROTECTED,
+                        AdminClient.read(json, ProtectionAnswer.class).assessment());
             }
-            ProtectionAnswer.Summary all = fetch(client, ProtectionCalls.summary(), ProtectionAnswer.Summary::buckets);
-            answer.print(AdminClient.write(all.buckets().toArray(ProtectionAnswer[]::new)),
-                    () -> all.buckets().isEmpty()
-                            ? Paragraph
-                                    .of("No bucket is protected: losing this site would lose all that is not tiered or"
-                                            + " replicated. Add to a policy: protect: { target: NAME, history: 7d }")
-                            : table(all.buckets()));
+            ProtectionAnswer.Summary all = AdminClient.read(
+                    fetch(client, ProtectionCalls.summary(), ProtectionAnswer.Summary::buckets),
+                    ProtectionAnswer.Summary.class);
+            // Scripts get the plain list as JSON.
+            answer.print(answer.json() ? client.json(ProtectionCalls.list()) : "", () -> all.buckets().isEmpty()
+                    ? Paragraph.of("No bucket is protected: losing this site would lose all that is not tiered or"
+                            + " replicated. Add to a policy: protect: { target: NAME, history: 7d }")
+                    : table(all.buckets()));
             return answer.conclude(ProtectionClaims.ALL_PROTECTED, all.assessment());
         }
     }
 
-    /** With {@code --wait}, waits until no bucket lacks its first recovery point. */
-    private <T> T fetch(AdminClient client, Call<T> call, Function<T, List<ProtectionAnswer>> buckets)
+    /** Returns the JSON answer. With {@code --wait}, it first waits until no bucket lacks its first recovery point. */
+    private <T> String fetch(AdminClient client, Call<T> call, Function<T, List<ProtectionAnswer>> buckets)
             throws Exception {
-        return Waiting.until(
-                now -> !waiting.isRequested()
-                        || buckets.apply(now).stream().noneMatch(one -> one.state() == ProtectionAnswer.State.COPYING),
-                waiting.deadlineNanos(), client.call(call), () -> client.call(call),
-                now -> new DataSize(buckets.apply(now).stream().mapToLong(one -> one.waiting().bytes()).sum())
-                        + " left to copy",
-                err());
+        if (waiting.isRequested()) {
+            T _ = Waiting.until(
+                    now -> buckets.apply(now).stream().noneMatch(one -> one.state() == ProtectionAnswer.State.COPYING),
+                    waiting.deadlineNanos(), client.call(call), () -> client.call(call),
+                    now -> new DataSize(buckets.apply(now).stream().mapToLong(one -> one.waiting().bytes()).sum())
+                            + " left to copy",
+                    err());
+        }
+        return client.json(call);
     }
 
     public static String table(List<ProtectionAnswer> buckets) {

@@ -16,8 +16,10 @@ import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.OneOffRunAnswer;
 import io.spillway.admin.RunAnswer;
 import io.spillway.admin.RunAnswer.AskedAnswer;
+import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.WorkState;
 import io.spillway.admin.call.PolicyCalls;
+import io.spillway.admin.call.TargetCalls;
 import io.spillway.cli.common.ActivityWatch;
 import io.spillway.cli.common.ClientCommand;
 import io.spillway.cli.common.InstantConverter;
@@ -67,6 +69,11 @@ public final class PolicyRunCommand extends ClientCommand {
             answer.print(file ? oneOff : AdminClient.write(result),
                     () -> (dryRun ? "Dry run: nothing is registered, and nothing moves.\n" : "") + formatRun(result)
                             + (waiting.isRequested() && !dryRun ? watch(client, result).summary() : ""));
+            for (TargetAnswer target : dryRun ? new TargetAnswer[0] : client.call(TargetCalls.list())) {
+                if (target.awaitsRecoveryKey()) {
+                    answer.printNotice(TargetCommand.keyNotice(target).stripTrailing());
+                }
+            }
             return answer.conclude(JobClaims.DONE, result.assessment());
         }
     }

@@ -31,8 +31,13 @@ final class RecoveryKeyOptions {
             description = "Use your own recovery key, from \"spillway key recovery generate\". It counts as checked.")
     private Optional<Path> supplied = Optional.empty();
 
-    /** @param aboutKey what the operator must know about the recovery key */
-    record Added(TargetAnswer target, String aboutKey) {}
+    /**
+     * A target that was added.
+     *
+     * @param json the appliance's answer, without a key that went to a file
+     * @param aboutKey what the operator must know about the recovery key
+     */
+    record Added(String json, String aboutKey) {}
 
     /** Adds a target. A key file that cannot be written is refused first, because the key is made only once. */
     Added add(AdminClient client, Map<String, Object> request, Optional<Path> folder)
@@ -48,10 +53,14 @@ final class RecoveryKeyOptions {
             client.call(AccessCalls.supplyRecoveryKey(RecoveryKeyFile.read(supplied.get()))).left()
                     .forEach(problem -> text.append(Paragraph.of("warning: " + problem)));
         }
-        TargetAnswer added = client.call(TargetCalls.add(request));
+        String json = client.json(TargetCalls.add(request));
+        TargetAnswer added = AdminClient.read(json, TargetAnswer.class);
         String key = added.recoveryKey();
         if (key != null && saveTo.isPresent()) {
-            added = save(client, added, key, saveTo.get());
+            boolean awaitsKey = save(client, added, key, saveTo.get()).awaitsRecoveryKey();
+            // Writing the answer again would drop its empty fields, which scripts read.
+            json = json.replace('"' + key + '"', "null").replace("\"awaitsRecoveryKey\":true",
+                    "\"awaitsRecoveryKey\":" + awaitsKey);
             text.append(Paragraph.of("The recovery key is in " + saveTo.get() + ". Keep a copy away from this site: if"
                     + " the node is lost, its encrypted backups and objects cannot be read without it."));
         } else if (key != null) {
@@ -59,7 +68,7 @@ final class RecoveryKeyOptions {
         } else if (saveTo.isPresent()) {
             text.append(Paragraph.of("This command made no recovery key, so it did not write " + saveTo.get() + "."));
         }
-        return new Added(added, text.toString());
+        return new Added(json, text.toString());
     }
 
     private static void requireUsable(Path file, Optional<Path> folder) throws RefusedException {
@@ -78,7 +87,7 @@ final class RecoveryKeyOptions {
         }
     }
 
-    /** Returns the target as it is once the key is saved, and without the key. */
+    /** Returns the target as it is once the key is saved. */
     private static TargetAnswer save(AdminClient client, TargetAnswer added, String key, Path file)
             throws RefusedException, UnreachableException {
         try {
@@ -91,7 +100,7 @@ final class RecoveryKeyOptions {
         }
         for (TargetAnswer now : client.call(TargetCalls.list())) {
             if (now.name().equals(added.name())) {
-                return added.afterKeyWasSaved(now.awaitsRecoveryKey());
+                return now;
             }
         }
         throw new RefusedException("target " + added.name() + " was removed meanwhile");

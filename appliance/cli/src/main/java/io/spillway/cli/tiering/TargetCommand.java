@@ -83,10 +83,9 @@ public final class TargetCommand extends ConsoleCommand {
         Map<String, Object> request = target.request(name, more);
         try (AdminClient client = appliance.connect()) {
             RecoveryKeyOptions.Added added = recoveryKey.add(client, request, target.folder());
-            answer.print(AdminClient.write(added.target()), () -> readOnly
-                    ? "target %s is %s, and is read-only here%n".formatted(added.target().name(),
-                            added.target().where())
-                    : describeAdded(added.target()) + added.aboutKey() + keyNotice(added.target()));
+            answer.print(added.json(), TargetAnswer.class, now -> readOnly
+                    ? "target %s is %s, and is read-only here%n".formatted(now.name(), now.where())
+                    : describeAdded(now) + added.aboutKey() + keyNotice(now));
         }
         return ExitCode.DONE;
     }
@@ -107,7 +106,8 @@ public final class TargetCommand extends ConsoleCommand {
                 : "";
     }
 
-    private static String keyNotice(TargetAnswer target) {
+    /** Says what to type if the target waits for the recovery key. */
+    public static String keyNotice(TargetAnswer target) {
         return target.awaitsRecoveryKey()
                 ? Paragraph
                         .of(target.name() + ": local copies stay and offloads wait until you have stored the recovery"

@@ -22,6 +22,7 @@ import io.spillway.policy.price.Tariff.StoredUsage;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.DeletedHistory;
 import io.spillway.tier.evidence.KeptVersions;
+import io.spillway.tier.release.CopyVerifier;
 import io.spillway.tier.targets.Targets.Evacuation;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.policy.PolicyRegistry;
@@ -157,6 +158,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                     .filter(_ -> waits.stream().noneMatch(told -> told.startsWith("target " + name + ":")))
                     .ifPresent(_ -> waits.add("target " + name + " does not answer"));
         }
+        engine.directUploads().targets().find(to).flatMap(CopyVerifier::findObstacle).ifPresent(waits::add);
         engine.waitReason(to).ifPresent(budget -> waits
                 .add(budget.reason() + budget.until().map(until -> " until " + until).orElse("")));
         archived.filter(archive -> archive.restoring() > 0)

@@ -23,6 +23,7 @@ import io.spillway.keys.RecoveryKey.RecoveryPublicKey;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.keys.TargetKeys;
 import io.spillway.tiering.targets.OpenTargets;
+import io.spillway.tiering.targets.TargetRequest;
 
 /** Rotates and destroys encryption keys, including their wrapped copies in targets. */
 public final class KeyRotation {
@@ -71,7 +72,7 @@ public final class KeyRotation {
      */
     public synchronized Changed<RecoveryKey> rotateRecoveryKey() throws IOException {
         RecoveryKey fresh = keys.rotateRecoveryKey();
-        return new Changed<>(fresh, applyToAllTargets(TargetKeys::syncAllKeys,
+        return new Changed<>(fresh, applyToOwnTargets(TargetKeys::syncAllKeys,
                 "target %s has no keys for the new recovery key yet: %s"));
     }
 
@@ -82,7 +83,7 @@ public final class KeyRotation {
      */
     public synchronized Optional<Changed<RecoveryPublicKey>> confirm(RecoveryPublicKey half) throws IOException {
         return keys.confirmRecoveryKey(half)
-                ? Optional.of(new Changed<>(half, applyToAllTargets(KeyRotation::retireFormerKey,
+                ? Optional.of(new Changed<>(half, applyToOwnTargets(KeyRotation::retireFormerKey,
                         "target %s may still have keys for a former recovery key: %s")))
                 : Optional.empty();
     }
@@ -198,9 +199,19 @@ public final class KeyRotation {
         }
     }
 
+    /** Leaves out the read-only targets, whose keys are their owner's to keep. */
+    private List<String> applyToOwnTargets(Change change, String problem) {
+        return applyTo(records.list().stream().filter(record -> !TargetRequest.isReadOnly(record.settings())).toList(),
+                change, problem);
+    }
+
     private List<String> applyToAllTargets(Change change, String problem) {
+        return applyTo(records.list(), change, problem);
+    }
+
+    private List<String> applyTo(List<TargetRecord> targets, Change change, String problem) {
         List<String> problems = new ArrayList<>();
-        for (TargetRecord record : records.list()) {
+        for (TargetRecord record : targets) {
             try {
                 Optional<TargetKeys> target = open.keys(record.name());
                 if (target.isPresent()) {
