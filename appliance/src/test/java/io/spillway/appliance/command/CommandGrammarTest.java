@@ -28,7 +28,7 @@ class CommandGrammarTest {
     private final PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 23, 24, 25})
+    @ValueSource(ints = {1, 23, 24, 25, 26})
     @Tag("slow")
     void everyReleasedCommandAndFlagIsAccepted(int format) throws IOException {
         List<String> released = Files

@@ -40,7 +40,7 @@ class JobsIT {
     private void pausesAndResumes(String job) throws IOException {
         assertThat(state("pause " + job)).isEqualTo("paused");
         assertThat(state("pause " + job)).as("repeated").isEqualTo("paused");
-        assertThat(cli.refused("job wait --timeout 0s", job)).contains("still paused");
+        assertThat(cli.refused("job wait --timeout 0s", job)).contains("is paused");
         assertThat(state("resume " + job)).isNotEqualTo("paused");
     }
 

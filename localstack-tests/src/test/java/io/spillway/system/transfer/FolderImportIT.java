@@ -244,8 +244,8 @@ class FolderImportIT {
                         .metadata(Map.of("mode", "104770", "file-permissions", "104770")),
                 RequestBody.empty());
 
-        assertThat(operator.findings(operator.ask("export", "guarded", out, "--wait")))
-                .filteredOn(finding -> finding.startsWith("acl"))
+        assertThat(operator.findings(operator.exits(4, "export", "guarded", out, "--wait")))
+.filteredOn(finding -> finding.startsWith("acl"))
                 .containsExactlyInAnyOrder("acl changed", "acl-unknown earlier");
         assertThat(AttributeTree.python(out, """
                 for name in "salaries", "changed", "copied", "tool", "earlier", "team", "team/plain":
@@ -564,7 +564,8 @@ class FolderImportIT {
                 request -> request.bucket("records").objectLockConfiguration(lock -> lock.objectLockEnabled("Enabled")
                         .rule(rule -> rule.defaultRetention(retention -> retention.mode("COMPLIANCE").years(50)))));
 
-        JsonNode script = operator.ask("import", share, "records/today", "--wait");
+        assertThat(operator.refusal("import", share, "records/today", "--wait")).contains("compliance mode", "--yes");
+        JsonNode script = operator.ask("import", share, "records/today", "--wait", "--yes");
         assertThat(script.at("/plan/locks").asText()).contains("LOCK 2 objects in compliance mode",
                 "--retain-from-mtime");
         assertThat(operator.findings(script)).isEmpty();

@@ -25,7 +25,7 @@ class MinioSourceIT extends RealSourceContract {
             source.putBucketPolicy(request -> request.bucket("open").policy(listAndGet("open")));
 
             assertThat(
-                    operator.findings(operator.ask("import", "s3://open", "open", "--endpoint", endpoint(), "--wait")))
+                    operator.findings(operator.exits(4, "import", "s3://open", "open", "--endpoint", endpoint(), "--wait")))
                     .containsExactly("withheld a");
         }
     }
@@ -47,7 +47,7 @@ class MinioSourceIT extends RealSourceContract {
                        "Resource": "arn:aws:s3:::partly/b"}]}"""));
 
             assertThat(operator.findings(
-                    operator.ask("import", "s3://partly", "partly", "--endpoint", endpoint(), "--wait")))
+                    operator.exits(4, "import", "s3://partly", "partly", "--endpoint", endpoint(), "--wait")))
                     .containsExactly("withheld b");
         }
     }

@@ -111,7 +111,8 @@ abstract class S3ImportContract {
             putInParts(source, "history", "parts", 6 << 20, 5 << 20, 1000);
             List<String> before = describe(source, "history");
 
-            JsonNode job = operator.ask(command("history", "history", "--wait"));
+            assertThat(operator.refusal(command("history", "history", "--wait"))).contains("compliance mode", "--yes");
+            JsonNode job = operator.ask(command("history", "history", "--wait", "--yes"));
 
             assertThat(objects(job, "/progress/copied")).isEqualTo(9);
             assertThat(job.at("/plan/deleteMarkers").asInt()).isEqualTo(2);
@@ -200,7 +201,7 @@ abstract class S3ImportContract {
     /** LocalStack encrypts every object, as AWS does. SeaweedFS does not list the version of a typed folder marker. */
     private static List<String> findings(JsonNode job) {
         return operator.findings(job).stream()
-                .filter(finding -> !finding.matches("source-encryption .*|unlisted folder/")).toList();
+                .filter(finding -> !finding.matches("unlisted folder/")).toList();
     }
 
     /** A bucket policy that lets everybody list and get. */

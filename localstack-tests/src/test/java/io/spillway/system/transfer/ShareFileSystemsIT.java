@@ -78,7 +78,7 @@ class ShareFileSystemsIT {
         operator.ask("bucket", "import", AttributeTree.create(share), "archive", "--wait");
         Path copy = folder.resolve("copy");
         try (var _ = mountRamfs(copy)) {
-            JsonNode export = operator.ask("bucket", "export", "archive", copy, "--wait", "--yes");
+            JsonNode export = operator.exits(4, "bucket", "export", "archive", copy, "--wait", "--yes");
 
             assertThat(operator.findings(export)).contains("acl salaries", "acl team/");
             assertThat(sh(share, "stat -c %a salaries team").lines()).containsExactly("770", "770");

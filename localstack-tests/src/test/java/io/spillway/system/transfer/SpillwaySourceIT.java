@@ -161,8 +161,8 @@ class SpillwaySourceIT extends S3ImportContract {
             held.complete(null);
             operator.ask("transfers", "resume", id);
 
-            assertThat(operator.findings(operator.ask("transfers", "show", id, "--wait")))
-                    .containsExactly("unverified a");
+            assertThat(operator.findings(operator.exits(4, "transfers", "show", id, "--wait")))
+.containsExactly("unverified a");
         }
     }
 
@@ -210,7 +210,7 @@ class SpillwaySourceIT extends S3ImportContract {
     }
 
     @Test
-    void aclsAndEncryptionAreCountedAndAPublicBucketNeedsNoKey() throws Exception {
+    void aclsAreCountedEncryptionIsKeptAndAPublicBucketNeedsNoKey() throws Exception {
         try (S3Client source = source()) {
             source.createBucket(request -> request.bucket("open").objectOwnership("ObjectWriter"));
             source.deletePublicAccessBlock(request -> request.bucket("open"));
@@ -220,13 +220,14 @@ class SpillwaySourceIT extends S3ImportContract {
                     RequestBody.fromString("b"));
 
             assertThat(operator.ask(command("open", "counted", "--plan")).get("findings").findValuesAsText("kind"))
-                    .containsExactly("acl", "source-encryption");
-            assertThat(operator.findings(operator.ask(command("open", "counted", "--wait"))))
-                    .containsExactly("source-encryption secret", "acl shared");
+                    .containsExactly("acl");
+            assertThat(operator.findings(operator.exits(4, command("open", "counted", "--wait")))).containsExactly("acl shared");
+            assertThat(copy.headObject(request -> request.bucket("counted").key("secret")).serverSideEncryptionAsString())
+                    .isEqualTo("AES256");
 
             source.putBucketPolicy(request -> request.bucket("open").policy(listAndGet("open")));
-            assertThat(operator.run("import", "s3://open", "public", "--endpoint", endpoint(), "--wait").out())
-                    .contains("matches the source, except", "older versions", "s3:GetObjectTagging");
+            assertThat(operator.run("import", "s3://open", "public", "--endpoint", endpoint(), "--wait", "--accept", "withheld").out())
+.contains("matches the source, except", "older versions", "s3:GetObjectTagging");
             assertThat(text("public", "shared")).isEqualTo("a");
         }
     }
