@@ -1,5 +1,10 @@
 package io.spillway.appliance.command;
 
+import io.spillway.cli.common.Verdict;
+import java.time.Instant;
+import io.spillway.cli.common.Waiting;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
@@ -49,7 +53,7 @@ import picocli.CommandLine.Spec;
 final class RentedSiteCommands {
     /** How long a launch waits for the initial replication. */
     private static final Duration INITIAL_SYNC_TIMEOUT = Duration.ofMinutes(15);
-    private static final long POLL_SECONDS = 2;
+    
 
     private RentedSiteCommands() {}
 
@@ -119,6 +123,10 @@ final class RentedSiteCommands {
                         .findFirst().orElseThrow().region();
     }
 
+    private static boolean hasFirstCopy(SiteAnswer site) {
+        return site.heard() != null && site.buckets().stream().allMatch(BucketAnswer::whole);
+    }
+
     private static SiteAnswer fetchSiteStatus(AdminClient appliance) throws UnreachableException, RefusedException {
         return appliance.call(SiteCalls.status());
     }
@@ -177,6 +185,8 @@ final class RentedSiteCommands {
         @Mixin
         private Confirmation confirmation = new Confirmation();
 
+        private Assessment firstCopy = CommandClaims.CHANGE_COMPLETE.assess(Instant.EPOCH);
+
         @Override
         public Integer call() throws Exception {
             if (restore == restoreOptions.isEmpty() || restore && !patterns.isEmpty()) {
@@ -188,7 +198,11 @@ final class RentedSiteCommands {
             } catch (IllegalArgumentException e) {
                 throw new RefusedException(String.valueOf(e.getMessage()));
             }
-            return restore ? restore() : rented.run(this::launch);
+            if (restore) {
+                return restore();
+            }
+            int _ = rented.run((appliance, instance, progress) -> firstCopy = launch(appliance, instance, progress));
+            return Verdict.concludeQuietly(firstCopy, spec.commandLine());
         }
 
         private int restore() throws Exception {
@@ -217,7 +231,7 @@ final class RentedSiteCommands {
             return ExitCode.DONE;
         }
 
-        private void launch(AdminClient appliance, SiteInstance instance, Progress progress) throws Exception {
+        private Assessment launch(AdminClient appliance, SiteInstance instance, Progress progress) throws Exception {
             SiteAnswer now = fetchSiteStatus(appliance);
             if (now.name() != null && !now.name().equals(rented.name)) {
                 throw new RefusedException("this site is already paired with " + now.name()
@@ -245,10 +259,10 @@ final class RentedSiteCommands {
                 });
             }
             instance.cleanUp();
-            awaitInitialReplication(appliance, progress);
+            return awaitInitialReplication(appliance, progress);
         }
 
-        private void awaitInitialReplication(AdminClient appliance, Progress progress) throws Exception {
+        private Assessment awaitInitialReplication(AdminClient appliance, Progress progress) throws Exception {
             if (!patterns.isEmpty()) {
                 String ending = SiteCommand.deselectionWarning(appliance, Map.of("patterns", patterns));
                 if (!ending.isEmpty()) {
@@ -256,21 +270,17 @@ final class RentedSiteCommands {
                 }
                 appliance.execute(SiteCalls.replicate(patterns));
             }
-            long end = System.nanoTime() + INITIAL_SYNC_TIMEOUT.toNanos();
-            SiteAnswer now = fetchSiteStatus(appliance);
-            while ((now.heard() == null || !now.buckets().stream().allMatch(BucketAnswer::whole))
-                    && System.nanoTime() - end < 0) {
-                progress.update(
-                        "site " + rented.name + " has " + now.buckets().stream().filter(BucketAnswer::whole).count()
-                                + " of " + now.buckets().size() + " buckets");
-                TimeUnit.SECONDS.sleep(POLL_SECONDS);
-                now = fetchSiteStatus(appliance);
-            }
             progress.close();
+            SiteAnswer now = Waiting.until(RentedSiteCommands::hasFirstCopy,
+                    Waiting.deadlineNanos(Optional.of(INITIAL_SYNC_TIMEOUT)), fetchSiteStatus(appliance),
+                    () -> fetchSiteStatus(appliance),
+                    site -> "site " + rented.name + " has " + site.buckets().stream().filter(BucketAnswer::whole).count()
+                            + " of " + site.buckets().size() + " buckets", err());
             out().println("site " + rented.name + " is the secondary, at " + now.endpoint() + (now.patterns().isEmpty()
                     ? "; select its buckets with: spillway site replicate --buckets 'raw-*'"
                     : "; see the progress with: spillway site status"));
-            out().flush();
+            return CommandClaims.change(hasFirstCopy(now),
+                    "the first copy is still running; follow it with: spillway site status");
         }
 
     }

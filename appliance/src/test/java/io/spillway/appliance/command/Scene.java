@@ -1,5 +1,9 @@
 package io.spillway.appliance.command;
 
+import java.time.Duration;
+import java.time.Instant;
+import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.call.TransferCalls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +52,15 @@ final class Scene implements AutoCloseable {
         return done;
     }
 
+    /** Repeats a command until it succeeds. */
+    void await(String command) throws InterruptedException {
+        Instant deadline = Instant.now().plus(Duration.ofMinutes(3));
+        for (CommandRun last = run(command); last.code() != 0; last = run(command)) {
+            assertThat(Instant.now()).as("%s: %s", command, last).isBefore(deadline);
+            Thread.sleep(200);
+        }
+    }
+
     /** Makes a folder of old files that do not compress. */
     void share(String name, int files, int size) throws IOException {
         Files.createDirectories(folder.resolve(name));
@@ -77,6 +90,14 @@ final class Scene implements AutoCloseable {
         must("bucket import @/" + name + " " + name + " --wait");
         targetWithPolicy(name);
         must("policy run " + name + " --wait");
+    }
+
+    void cancelOpenTransfers() throws Exception {
+        for (TransferAnswer job : admin.call(TransferCalls.list())) {
+            if (!job.isOver()) {
+                admin.execute(TransferCalls.cancel(job.transfer()));
+            }
+        }
     }
 
     List<Path> packs(String target) throws IOException {

@@ -1,0 +1,278 @@
+package io.spillway.appliance.command;
+
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.AssessmentAnswer;
+import io.spillway.cli.common.Verdict;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.Check;
+import io.spillway.cluster.api.verdict.Claim;
+import io.spillway.cluster.datadirectory.AdminToken;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.lang.reflect.Field;
+import java.util.concurrent.Callable;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spillway.appliance.text.GeneratedDocument;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Exit code 0 needs evidence, in every command. {@link VerdictScenes} says of each command whether it concludes.
+ * Isolated, because an appliance takes over the process's logging.
+ */
+@Isolated
+class VerdictContractTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Path ROOT = Path.of("..");
+    private static final PrintWriter NOWHERE = new PrintWriter(Writer.nullWriter());
+
+    @TempDir
+    private static Path folder;
+    private static Scene scene;
+
+    @AfterAll
+    static void stop() {
+        if (scene != null) {
+            scene.close();
+        }
+    }
+
+    private static Scene scene() throws Exception {
+        if (scene == null) {
+            scene = new Scene(folder);
+            VerdictScenes.prepare(scene);
+        }
+        return scene;
+    }
+
+    private static Map<String, CommandLine> commands() {
+        Map<String, CommandLine> all = new TreeMap<>();
+        collect(SpillwayCommand.commandLine(NOWHERE, NOWHERE), all);
+        return all;
+    }
+
+    private static void collect(CommandLine parent, Map<String, CommandLine> all) {
+        for (CommandLine command : parent.getSubcommands().values()) {
+            if (!command.getCommandSpec().usageMessage().hidden()) {
+                if (command.getSubcommands().isEmpty() || command.getCommand() instanceof Callable) {
+                    all.put(command.getCommandSpec().qualifiedName().replaceFirst("^spillway ", ""), command);
+                }
+                collect(command, all);
+            }
+        }
+    }
+
+    @Test
+    void everyCommandSaysWhetherItConcludes() {
+        Set<String> concluding = new TreeSet<>(VerdictScenes.ELSEWHERE.keySet());
+        Stream.concat(VerdictScenes.all().stream(), VerdictScenes.atSecondary().stream()).forEach(one -> concluding.add(one.command()));
+
+        assertThat(Stream.concat(concluding.stream(), VerdictScenes.WITHOUT_CLAIM.stream()))
+                .as("add each new command to VerdictScenes").containsExactlyInAnyOrderElementsOf(commands().keySet());
+        commands().forEach((name, command) -> assertThat(concluding.contains(name) || Stream.of("--wait", "--accept")
+                .noneMatch(command.getCommandSpec().optionsMap()::containsKey)).as("%s needs a claim", name).isTrue());
+    }
+
+    @Test
+    void theTestsOfTheOtherConcludingCommandsExist() throws IOException {
+        Set<String> tests = Stream.concat(sources("appliance/src/test"), sources("localstack-tests/src/test"))
+                .map(file -> file.getFileName().toString().replace(".java", "")).collect(Collectors.toSet());
+        assertThat(tests).containsAll(VerdictScenes.ELSEWHERE.values());
+    }
+
+    @Test
+    void noCommandChoosesItsOwnExitCodeOrPollsByItself() throws IOException {
+        List<Path> commands = Stream.concat(sources("appliance/cli/src/main"),
+                sources("appliance/src/main/java/io/spillway/appliance/command")).toList();
+        assertThat(namesOfThoseWith("ExitCode.PARTLY", commands)).containsOnly("Verdict.java");
+        // A mount ends by a signal, and a command that throws has no verdict.
+        assertThat(namesOfThoseWith("ExitCode.FAILED", commands)).containsOnly("Verdict.java", "MountCommand.java",
+                "SpillwayCommand.java");
+        assertThat(namesOfThoseWith(".sleep(", commands)).containsOnly("Waiting.java");
+    }
+
+    private static Stream<Path> sources(String folder) throws IOException {
+        try (Stream<Path> files = Files.walk(ROOT.resolve(folder))) {
+            return files.filter(file -> file.toString().endsWith(".java")).toList().stream();
+        }
+    }
+
+    private static List<String> namesOfThoseWith(String text, List<Path> files) throws IOException {
+        List<String> names = new ArrayList<>();
+        for (Path file : files) {
+            if (Files.readString(file).contains(text)) {
+                names.add(file.getFileName().toString());
+            }
+        }
+        return names;
+    }
+
+    static List<Claim> claims() throws Exception {
+        List<Claim> claims = new ArrayList<>();
+        for (Path file : sources("core-cluster/cluster-api/src/main/java/io/spillway/cluster/api/verdict")
+                .filter(one -> one.toString().endsWith("Claims.java")).sorted().toList()) {
+            for (Field field : Class.forName(Claim.class.getPackageName() + "."
+                    + file.getFileName().toString().replace(".java", "")).getFields()) {
+                if (field.get(null) instanceof Claim claim) {
+                    claims.add(claim);
+                }
+            }
+        }
+        return claims;
+    }
+
+    @Test
+    void noClaimHoldsWithOneCheckFailedOrMissing() throws Exception {
+        assertThat(claims()).extracting(Claim::id).doesNotHaveDuplicates();
+        for (Claim claim : claims()) {
+            Assessment passed = claim.assess(Instant.now());
+            for (Check check : claim.checks()) {
+                passed = passed.require(check, true, "");
+            }
+            String sent = "{\"assessment\": " + AdminClient.write(AssessmentAnswer.of(passed)) + "}";
+            assertThat(exitCode(claim, sent)).isZero();
+            for (Map.Entry<String, UnaryOperator<String>> fault : faults(claim).entrySet()) {
+                assertThat(exitCode(claim, fault.getValue().apply(sent))).as("%s, %s", claim.id(), fault.getKey())
+                        .isIn(1, 4);
+            }
+        }
+    }
+
+    private static int exitCode(Claim claim, String json) throws Exception {
+        JsonNode sent = JSON.readTree(json).get("assessment");
+        return Verdict.concludeQuietly(
+                AssessmentAnswer.read(claim,
+                        sent.isNull() ? null : AdminClient.read(sent.toString(), AssessmentAnswer.class)),
+                new CommandLine(CommandLine.Model.CommandSpec.create()).setOut(NOWHERE).setErr(NOWHERE));
+    }
+
+    /** Returns each way in which the evidence for a claim can fall short, as a change of an answer. */
+    private static Map<String, UnaryOperator<String>> faults(Claim claim) {
+        Map<String, UnaryOperator<String>> faults = new LinkedHashMap<>();
+        faults.put("no assessment", edit(claim, answer -> answer.putNull("assessment")));
+        for (Check check : claim.checks()) {
+            faults.put(check.id() + " failed",
+                    edit(claim, check, result -> result.put("state", "failed").put("reason", "a fault")));
+            faults.put(check.id() + " missing", edit(claim, check, result -> result.put("check", "another")));
+            faults.put(check.id() + " covers nothing",
+                    edit(claim, check, result -> result.put("state", "passed").put("checked", 0).put("total", 1)));
+        }
+        return faults;
+    }
+
+    private static UnaryOperator<String> edit(Claim claim, Check check, Consumer<ObjectNode> change) {
+        return edit(claim, answer -> answer.at("/assessment/checks").forEach(result -> {
+            if (result.get("check").asText().equals(check.id())) {
+                change.accept((ObjectNode) result);
+            }
+        }));
+    }
+
+    /** Changes each object in an answer that has an assessment of the claim. */
+    private static UnaryOperator<String> edit(Claim claim, Consumer<ObjectNode> change) {
+        return json -> {
+            try {
+                JsonNode root = JSON.readTree(json);
+                root.findParents("assessment").stream()
+                        .filter(answer -> answer.at("/assessment/claim").asText().equals(claim.id()))
+                        .forEach(answer -> change.accept((ObjectNode) answer));
+                return root.toString();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        };
+    }
+
+    static List<VerdictScenes.Concluding> scenes() {
+        return VerdictScenes.all();
+    }
+
+    @ParameterizedTest
+    @MethodSource("scenes")
+    @Tag("slow")
+    void aCommandExitsWithZeroOnlyOnEvidence(VerdictScenes.Concluding concluding) throws Exception {
+        check(scene(), concluding);
+    }
+
+    @Test
+    @Tag("slow")
+    void theCommandsOfASiteExitWithZeroOnlyOnEvidence(@TempDir Path first, @TempDir Path second) throws Exception {
+        try (var primary = new Scene(first); var secondary = new Scene(second)) {
+            primary.share("files", 2, 100);
+            primary.must("bucket import @/files files --wait");
+            primary.must("site add second --endpoint " + secondary.appliance.s3() + " --invitation "
+                    + JSON.readTree(secondary.admin.post("/v1/site/invitations", Map.of())).get("token").asText());
+            for (Scene site : List.of(primary, secondary)) {
+                assertThat(List.of(site.run("site verify"), site.run("site drill"))).as("no bucket is replicated")
+                        .allMatch(run -> run.code() == 4);
+            }
+            primary.must("site replicate --buckets *");
+            secondary.await("site drill");
+
+            for (VerdictScenes.Concluding concluding : VerdictScenes.atSecondary()) {
+                check(secondary, concluding);
+            }
+        }
+    }
+
+    private static void check(Scene on, VerdictScenes.Concluding concluding) throws Exception {
+        for (String fault : concluding.faults()) {
+            assertThat(on.run(concluding.command() + " " + fault)).as(fault).matches(run -> run.code() == 1 || run.code() == 4);
+        }
+        on.cancelOpenTransfers();
+        String line = (concluding.command() + " " + concluding.arguments()).strip();
+        try (var replayed = new ReplayedAppliance(on.appliance.admin())) {
+            Object[] words = on.words(line + " --admin " + replayed.address() + " --token "
+                    + AdminToken.read(on.appliance.data()).reveal());
+            assertThat(CommandRun.of(words)).as("on a healthy appliance").matches(run -> run.code() == 0);
+            replayed.replay(UnaryOperator.identity());
+            assertThat(CommandRun.of(words)).as("in a replay").matches(run -> run.code() == 0);
+
+            faults(concluding.claim()).forEach((name, fault) -> {
+                replayed.replay(fault);
+                assertThat(CommandRun.of(words)).as(name).matches(run -> run.code() == 1 || run.code() == 4);
+            });
+        }
+    }
+
+    @Test
+    void theManualListsEveryClaim() throws Exception {
+        StringBuilder table = new StringBuilder("| Claim | Verdict | Needs evidence that |\n|---|---|---|\n");
+        for (Claim claim : claims()) {
+            table.append("| `%s` | %s | %s |\n".formatted(claim.id(), claim.affirmed(),
+                    claim.checks().stream().map(check -> check.title() + switch (check.kind()) {
+                        case SAMPLE -> " (*sample*)";
+                        case ACCEPTABLE -> " (*loss* `" + check.id() + "`)";
+                        case COMPLETE, ESSENTIAL -> "";
+                    }).collect(Collectors.joining("; "))));
+        }
+        new GeneratedDocument("verdicts.md", getClass()).checkTable("claims", table.toString());
+    }
+}
