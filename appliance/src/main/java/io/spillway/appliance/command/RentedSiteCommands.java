@@ -1,13 +1,9 @@
 package io.spillway.appliance.command;
 
-import io.spillway.cli.common.Verdict;
-import java.time.Instant;
-import io.spillway.cli.common.Waiting;
-import io.spillway.cluster.api.verdict.Assessment;
-import io.spillway.cluster.api.verdict.CommandClaims;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,11 +26,15 @@ import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
+import io.spillway.cli.common.Verdict;
+import io.spillway.cli.common.Waiting;
 import io.spillway.cli.text.Progress;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.machine.RentedMachines.Machine;
 import io.spillway.cloud.api.machine.RentedMachines.Size;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.replication.provision.ProvisioningException;
 import io.spillway.replication.provision.SiteInstance;
 import io.spillway.replication.site.SiteContext;
@@ -53,7 +53,6 @@ import picocli.CommandLine.Spec;
 final class RentedSiteCommands {
     /** How long a launch waits for the initial replication. */
     private static final Duration INITIAL_SYNC_TIMEOUT = Duration.ofMinutes(15);
-    
 
     private RentedSiteCommands() {}
 
@@ -208,7 +207,7 @@ final class RentedSiteCommands {
         private int restore() throws Exception {
             rented.requireName();
             RemoteRestore wanted = RemoteRestore.of(restoreOptions);
-            String endpoint;
+            SiteInstance.Restored restored;
             try (Progress progress = new Progress(err());
                     SiteInstance instance = new SiteInstance(rented.name, rented.provider, rented.region,
                             wanted.cluster().toString(), progress::update)) {
@@ -220,15 +219,15 @@ final class RentedSiteCommands {
                                     + ": a node of that cluster that still runs can no longer write there."));
                     instance.launch(size, from, file, wanted.order());
                 }
-                endpoint = instance.awaitRestore();
+                restored = instance.awaitRestore();
             } catch (CloudException | ProvisioningException e) {
                 throw new RefusedException(String.valueOf(e.getMessage()));
             }
-            out().println("site " + rented.name + " is restored, at " + endpoint + ". On the instance,"
+            out().println("site " + rented.name + " is restored, at " + restored.endpoint() + ". On the instance,"
                     + " /var/log/spillway-restore.log shows what is missing, and /var/lib/spillway/credentials has"
                     + " the new root key");
-            out().flush();
-            return ExitCode.DONE;
+            return Verdict.concludeQuietly(CommandClaims.change(restored.complete(),
+                    "the instance has not reported a complete restore; read its log"), spec.commandLine());
         }
 
         private Assessment launch(AdminClient appliance, SiteInstance instance, Progress progress) throws Exception {
@@ -274,8 +273,10 @@ final class RentedSiteCommands {
             SiteAnswer now = Waiting.until(RentedSiteCommands::hasFirstCopy,
                     Waiting.deadlineNanos(Optional.of(INITIAL_SYNC_TIMEOUT)), fetchSiteStatus(appliance),
                     () -> fetchSiteStatus(appliance),
-                    site -> "site " + rented.name + " has " + site.buckets().stream().filter(BucketAnswer::whole).count()
-                            + " of " + site.buckets().size() + " buckets", err());
+                    site -> "site " + rented.name + " has "
+                            + site.buckets().stream().filter(BucketAnswer::whole).count()
+                            + " of " + site.buckets().size() + " buckets",
+                    err());
             out().println("site " + rented.name + " is the secondary, at " + now.endpoint() + (now.patterns().isEmpty()
                     ? "; select its buckets with: spillway site replicate --buckets 'raw-*'"
                     : "; see the progress with: spillway site status"));

@@ -1,14 +1,12 @@
 package io.spillway.appliance.command;
 
-import java.time.Duration;
-import java.time.Instant;
-import io.spillway.admin.TransferAnswer;
-import io.spillway.admin.call.TransferCalls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +14,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
+import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.call.TransferCalls;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.wiring.Appliance;
 import io.spillway.appliance.wiring.ChangingTree;

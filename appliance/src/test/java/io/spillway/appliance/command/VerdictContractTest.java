@@ -1,13 +1,10 @@
 package io.spillway.appliance.command;
 
-import io.spillway.admin.AdminClient;
-import io.spillway.admin.AssessmentAnswer;
-import io.spillway.cli.common.Verdict;
-import io.spillway.cluster.api.verdict.Assessment;
-import io.spillway.cluster.api.verdict.Check;
-import io.spillway.cluster.api.verdict.Claim;
-import io.spillway.cluster.datadirectory.AdminToken;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -18,23 +15,26 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.io.Writer;
-import java.lang.reflect.Field;
-import java.util.concurrent.Callable;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.appliance.text.GeneratedDocument;
+import io.spillway.cli.common.Verdict;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.Check;
+import io.spillway.cluster.api.verdict.Claim;
+import io.spillway.cluster.datadirectory.AdminToken;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,7 +92,8 @@ class VerdictContractTest {
     @Test
     void everyCommandSaysWhetherItConcludes() {
         Set<String> concluding = new TreeSet<>(VerdictScenes.ELSEWHERE.keySet());
-        Stream.concat(VerdictScenes.all().stream(), VerdictScenes.atSecondary().stream()).forEach(one -> concluding.add(one.command()));
+        Stream.concat(VerdictScenes.all().stream(), VerdictScenes.ofSites().stream())
+                .forEach(one -> concluding.add(one.command()));
 
         assertThat(Stream.concat(concluding.stream(), VerdictScenes.WITHOUT_CLAIM.stream()))
                 .as("add each new command to VerdictScenes").containsExactlyInAnyOrderElementsOf(commands().keySet());
@@ -229,35 +230,36 @@ class VerdictContractTest {
             primary.must("bucket import @/files files --wait");
             primary.must("site add second --endpoint " + secondary.appliance.s3() + " --invitation "
                     + JSON.readTree(secondary.admin.post("/v1/site/invitations", Map.of())).get("token").asText());
-            for (Scene site : List.of(primary, secondary)) {
-                assertThat(List.of(site.run("site verify"), site.run("site drill"))).as("no bucket is replicated")
-                        .allMatch(run -> run.code() == 4);
-            }
+            assertThat(List.of(primary.run("site verify"), primary.run("site drill"), secondary.run("site drill")))
+                    .as("no bucket is replicated").allMatch(run -> run.code() == 4);
             primary.must("site replicate --buckets *");
             secondary.await("site drill");
 
-            for (VerdictScenes.Concluding concluding : VerdictScenes.atSecondary()) {
-                check(secondary, concluding);
+            for (VerdictScenes.Concluding concluding : VerdictScenes.ofSites()) {
+                check(concluding.command().equals("site verify") ? primary : secondary, concluding);
             }
         }
     }
 
     private static void check(Scene on, VerdictScenes.Concluding concluding) throws Exception {
         for (String fault : concluding.faults()) {
-            assertThat(on.run(concluding.command() + " " + fault)).as(fault).matches(run -> run.code() == 1 || run.code() == 4);
+            assertThat(on.run(concluding.command() + " " + fault)).as(fault)
+                    .matches(run -> run.code() == 1 || run.code() == 4, "exits with 1 or 4");
         }
         on.cancelOpenTransfers();
         String line = (concluding.command() + " " + concluding.arguments()).strip();
         try (var replayed = new ReplayedAppliance(on.appliance.admin())) {
             Object[] words = on.words(line + " --admin " + replayed.address() + " --token "
                     + AdminToken.read(on.appliance.data()).reveal());
-            assertThat(CommandRun.of(words)).as("on a healthy appliance").matches(run -> run.code() == 0);
+            assertThat(CommandRun.of(words)).as("on a healthy appliance").matches(run -> run.code() == 0,
+                    "exits with 0");
             replayed.replay(UnaryOperator.identity());
-            assertThat(CommandRun.of(words)).as("in a replay").matches(run -> run.code() == 0);
+            assertThat(CommandRun.of(words)).as("in a replay").matches(run -> run.code() == 0, "exits with 0");
 
             faults(concluding.claim()).forEach((name, fault) -> {
                 replayed.replay(fault);
-                assertThat(CommandRun.of(words)).as(name).matches(run -> run.code() == 1 || run.code() == 4);
+                assertThat(CommandRun.of(words)).as(name).matches(run -> run.code() == 1 || run.code() == 4,
+                        "exits with 1 or 4");
             });
         }
     }

@@ -1,18 +1,19 @@
 package io.spillway.appliance.command;
 
-import io.spillway.cluster.api.verdict.SiteClaims;
-import io.spillway.admin.call.S3Calls;
+import java.nio.file.Files;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 import io.spillway.cluster.api.verdict.Claim;
 import io.spillway.cluster.api.verdict.ClusterClaims;
 import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.cluster.api.verdict.CopyClaims;
 import io.spillway.cluster.api.verdict.JobClaims;
-import java.nio.file.Files;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.HexFormat;
+import io.spillway.cluster.api.verdict.ProtectionClaims;
+import io.spillway.cluster.api.verdict.SiteClaims;
 
 /** Says of every command whether it concludes, and sets the scenes in which the concluding ones are tried. */
 final class VerdictScenes {
@@ -31,7 +32,7 @@ final class VerdictScenes {
             webhook add, webhook failures, webhook list, webhook remove, webhook test
             target accounts, target add, target limit, target list, target remove, target take-over, target detach
             target prices delete, target prices entered, target prices list, target prices set, target prices show
-            target cache
+            target cache, target off-site, key recovery generate
             policy apply, policy delete, policy history, policy lifecycles, policy list, policy show, policy convert
             policy suggest, policy outlook, backup branch delete, backup branch list
             site add, site invite, site set-endpoint, site remove, site replicate, site status, site divergent list
@@ -71,6 +72,7 @@ final class VerdictScenes {
             policy diff: BillCommandsTest
             policy rollback: PolicyAuthorTest
             backup restore: RestoreCommandTest
+            target audit: ClaimsCommandTest
             site launch: RentedSiteIT
             site settings credentials: SiteSettingsIT
             site fail-back: SecondSiteIT
@@ -114,7 +116,7 @@ final class VerdictScenes {
         return new Concluding(command, arguments, claim, List.of(faults));
     }
 
-    /** The target of the bucket {@code stuck} is so slow that no work with it finishes. */
+    /** The target of the bucket {@code stuck} is unreachable, so that no work with it finishes. */
     static void prepare(Scene scene) throws Exception {
         Files.createDirectory(scene.folder.resolve("empty"));
         scene.must("node folder add @");
@@ -126,16 +128,16 @@ final class VerdictScenes {
         scene.must("bucket import @/stuck stuck/more --wait");
         scene.must("bucket import @/cold local --wait");
         scene.targetWithPolicy("offloaded");
-        scene.must("target limit stuck --bandwidth 1KiB/s");
-        scene.admin.execute(S3Calls.send(Map.of("method", "PUT", "bucket", "kept")));
+        Files.move(scene.folder.resolve("stuck-target"), scene.folder.resolve("away"));
+        scene.must("bucket import @/cold kept --wait");
         Files.writeString(scene.folder.resolve("kept.yaml"), """
                 apiVersion: spillway/v1
                 policy: kept
                 applies: { containers: [kept] }
-                protect: { history: 7d }
+                protect: { target: cold, every: 10s, history: 7d }
                 """);
+        scene.must("target off-site cold");
         scene.must("policy apply --yes @/kept.yaml");
-        scene.admin.execute(S3Calls.send("PUT", "kept", "a", "", "text"));
         scene.await("bucket rollback kept --to 0s --plan");
         Files.write(scene.folder.resolve("idle.wasm"), HexFormat.of().parseHex(IDLE_FUNCTION));
         scene.must("function deploy --name idle @/idle.wasm");
@@ -157,9 +159,10 @@ final class VerdictScenes {
                         "@/empty offloaded/none --yes --wait", "@/cold offloaded" + SLOWLY),
                 scene("bucket export", "cold @/back --wait", CopyClaims.EXPORTED, "cold/absent @/none --wait",
                         "local @/slow" + SLOWLY),
-                scene("bucket rollback", "kept --to 0s --key a --yes --wait", CommandClaims.SELECTION_CHANGED,
+                scene("bucket rollback", "kept --to 0s --key file0 --yes --wait", CommandClaims.SELECTION_CHANGED,
                         "kept --to 0s --key absent --yes --wait", "kept --to 0s --prefix absent/ --yes --wait"),
-                scene("bucket protection", "guarded", ProtectionClaims.BUCKET_PROTECTED, "absent", "local"),
+                scene("bucket protection", "kept --wait", ProtectionClaims.BUCKET_PROTECTED, "absent", "local"),
+                scene("bucket protection", "", ProtectionClaims.ALL_PROTECTED),
                 scene("backup create", "--to cold", JobClaims.DONE, "--to absent"),
                 scene("policy run", "cold --wait", JobClaims.DONE, "absent --wait", "stuck --wait --timeout 1s"),
                 scene("object recall", "cold/file0 --wait", JobClaims.DONE, "cold/absent --wait"),
@@ -169,13 +172,14 @@ final class VerdictScenes {
                 scene("function batch", "idle local --yes --wait", JobClaims.SELECTION_DONE,
                         "idle local/absent --yes --wait"),
                 scene("target evacuate", "leaving --to cold --yes --wait", JobClaims.TARGET_EMPTY, "cold --wait",
-                        "stuck --to offloaded --yes --wait --timeout 1s", "stuck --pause --wait", "stuck --stop --wait"),
+                        "stuck --to offloaded --yes --wait --timeout 1s", "stuck --pause --wait",
+                        "stuck --stop --wait"),
                 scene("job wait", "evacuation:leaving", JobClaims.DONE, "absent", "evacuation:stuck"),
                 scene("key master rotate", "", CommandClaims.CHANGE_COMPLETE));
     }
 
-    /** These run in this order at the secondary of a pair. */
-    static List<Concluding> atSecondary() {
+    /** These run in this order on a pair of sites. */
+    static List<Concluding> ofSites() {
         return List.of(scene("site verify", "", SiteClaims.IN_SYNC), scene("site drill", "", SiteClaims.FAILOVER_READY),
                 scene("site promote", "--yes", SiteClaims.PROMOTED));
     }

@@ -245,7 +245,7 @@ class FolderImportIT {
                 RequestBody.empty());
 
         assertThat(operator.findings(operator.exits(4, "export", "guarded", out, "--wait")))
-.filteredOn(finding -> finding.startsWith("acl"))
+                .filteredOn(finding -> finding.startsWith("acl"))
                 .containsExactlyInAnyOrder("acl changed", "acl-unknown earlier");
         assertThat(AttributeTree.python(out, """
                 for name in "salaries", "changed", "copied", "tool", "earlier", "team", "team/plain":

@@ -25,7 +25,8 @@ class MinioSourceIT extends RealSourceContract {
             source.putBucketPolicy(request -> request.bucket("open").policy(listAndGet("open")));
 
             assertThat(
-                    operator.findings(operator.exits(4, "import", "s3://open", "open", "--endpoint", endpoint(), "--wait")))
+                    operator.findings(
+                            operator.exits(4, "import", "s3://open", "open", "--endpoint", endpoint(), "--wait")))
                     .containsExactly("withheld a");
         }
     }

@@ -162,7 +162,7 @@ class SpillwaySourceIT extends S3ImportContract {
             operator.ask("transfers", "resume", id);
 
             assertThat(operator.findings(operator.exits(4, "transfers", "show", id, "--wait")))
-.containsExactly("unverified a");
+                    .containsExactly("unverified a");
         }
     }
 
@@ -221,13 +221,17 @@ class SpillwaySourceIT extends S3ImportContract {
 
             assertThat(operator.ask(command("open", "counted", "--plan")).get("findings").findValuesAsText("kind"))
                     .containsExactly("acl");
-            assertThat(operator.findings(operator.exits(4, command("open", "counted", "--wait")))).containsExactly("acl shared");
-            assertThat(copy.headObject(request -> request.bucket("counted").key("secret")).serverSideEncryptionAsString())
+            assertThat(operator.findings(operator.exits(4, command("open", "counted", "--wait"))))
+                    .containsExactly("acl shared");
+            assertThat(
+                    copy.headObject(request -> request.bucket("counted").key("secret")).serverSideEncryptionAsString())
                     .isEqualTo("AES256");
 
             source.putBucketPolicy(request -> request.bucket("open").policy(listAndGet("open")));
-            assertThat(operator.run("import", "s3://open", "public", "--endpoint", endpoint(), "--wait", "--accept", "withheld").out())
-.contains("matches the source, except", "older versions", "s3:GetObjectTagging");
+            assertThat(operator
+                    .run("import", "s3://open", "public", "--endpoint", endpoint(), "--wait", "--accept", "withheld")
+                    .out())
+                    .contains("matches the source, except", "older versions", "s3:GetObjectTagging");
             assertThat(text("public", "shared")).isEqualTo("a");
         }
     }

@@ -160,7 +160,7 @@ public final class SiteInstance implements AutoCloseable {
     }
 
     /** Waits until the instance has restored, removes the keys that were sent to it, and returns its endpoint. */
-    public String awaitRestore() throws CloudException, ProvisioningException, InterruptedException {
+    public Restored awaitRestore() throws CloudException, ProvisioningException, InterruptedException {
         Machine machine = awaitRunning();
         if (!machine.invitation().isEmpty()) {
             throw new ProvisioningException("the machine of site " + name + " was launched as a secondary; promote it,"
@@ -168,26 +168,32 @@ public final class SiteInstance implements AutoCloseable {
         }
         long end = System.nanoTime() + TIMEOUT.toNanos();
         String last = lastConsoleLine(machines, machine);
-        while (!last.equals("restored") && !isListening(machine)) {
+        while (!last.startsWith("restored")) {
             if (last.startsWith("failed: ")) {
                 cleanUp();
                 throw new ProvisioningException("the restore " + last + "\nTerminate the instance " + machine.id()
                         + ", then launch it again");
             }
             if (System.nanoTime() - end > 0) {
+                if (isListening(machine)) {
+                    break;
+                }
                 throw new ProvisioningException("the instance " + machine.id() + " is not serving yet; run this"
                         + " command again to keep waiting, which also removes the keys that were sent to it");
             }
-            progress.accept("the machine is installing the package and restoring" + (last.isEmpty()
-                    ? ""
-                    : ": "
-                            + last));
+            progress.accept(isListening(machine)
+                    ? "the site serves at " + endpoint(machine)
+                            + "; waiting for its console to show the restore's verdict"
+                    : "the machine is installing the package and restoring" + (last.isEmpty() ? "" : ": " + last));
             TimeUnit.SECONDS.sleep(POLL_SECONDS);
             last = lastConsoleLine(machines, machine);
         }
         cleanUp();
-        return endpoint(machine);
+        return new Restored(endpoint(machine), last.equals("restored"));
     }
+
+    /** @param complete whether the instance has reported that its restore lacks nothing */
+    public record Restored(String endpoint, boolean complete) {}
 
     /** The console lags by minutes, and the port opens only after the restore. */
     private static boolean isListening(Machine machine) {

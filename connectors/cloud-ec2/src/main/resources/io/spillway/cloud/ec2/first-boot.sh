@@ -62,7 +62,7 @@ systemctl daemon-reload
 systemctl enable --now spillway.service
 
 if [ -n "${restore:-}" ]; then
-    say "restored"
+    if [ "$code" = 0 ]; then say "restored"; else say "restored in part"; fi
     exit 0
 fi
 
