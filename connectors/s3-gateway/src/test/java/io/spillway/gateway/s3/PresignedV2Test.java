@@ -83,9 +83,9 @@ class PresignedV2Test {
     /** boto3 signs {@code /bucket/} and asks for {@code /bucket}. */
     @Test
     void anAddressOfABucketMayBeSignedWithASlashAtItsEnd() throws IOException {
-        String query = signed("GET", "||", soon, "/bucket/");
-        assertThat(send("GET", "/bucket?prefix=k&" + query, "").body()).contains("<Key>key</Key>");
-        assertThat(send(gateway, "GET", "/?" + query, "host: bucket.s3.example.com\r\n").status()).isEqualTo(200);
+        String query = signed("HEAD", "||", soon, "/bucket/");
+        assertThat(send("HEAD", "/bucket?" + query, "").status()).isEqualTo(200);
+        assertThat(send(gateway, "HEAD", "/?" + query, "host: bucket.s3.example.com\r\n").status()).isEqualTo(200);
         assertThat(send("GET", "/bucket/key?" + signed("GET", "||", soon, "/bucket/key/"), "").status())
                 .isEqualTo(403);
     }
@@ -118,6 +118,16 @@ class PresignedV2Test {
                 .contains("Request has expired");
         assertThat(send("DELETE", "/bucket/key?" + signed("DELETE", "||", soon, "/bucket/key"), "").body())
                 .contains("supports GET, HEAD and PUT");
+    }
+
+    @Test
+    void unsignedParametersWidenNoUrl() throws IOException {
+        for (String[] each : new String[][]{{"/?", "/"}, {"/bucket?prefix=k&", "/bucket/"},
+                {"/bucket?list-type=2&", "/bucket/"}, {"/bucket?versions&", "/bucket?versions"},
+                {"/bucket?uploads&", "/bucket?uploads"}, {"/bucket/key?retention&", "/bucket/key"}}) {
+            assertThat(send("GET", each[0] + signed("GET", "||", soon, each[1]), "").body()).as(each[0])
+                    .contains("AccessDenied", "Version 2 does not sign");
+        }
     }
 
     @Test

@@ -13,8 +13,10 @@ import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Operation;
 /** Refuses a request before its body is read. Passing these checks allows nothing: the store authorises each call. */
 public final class EarlyChecks {
-    /** The first is a header, which Version 2 signs. The second only chooses the form of a listing. */
-    private static final Set<String> UNSIGNED_SELECTORS = Set.of("x-amz-copy-source", "list-type");
+    /** Version 2 does not sign the parameters that narrow these, so a URL's holder could list everything. */
+    private static final Set<S3Operation> LISTINGS = Set.of(S3Operation.LIST_BUCKETS, S3Operation.LIST_OBJECTS,
+            S3Operation.LIST_OBJECTS_V2, S3Operation.LIST_OBJECT_VERSIONS, S3Operation.LIST_MULTIPART_UPLOADS,
+            S3Operation.LIST_BUCKET_INVENTORY_CONFIGURATIONS);
 
     /** S3 refuses these to anonymous callers, whatever the bucket allows. */
     private static final Set<S3Operation> SIGNED_ONLY = Set.of(S3Operation.CREATE_MULTIPART_UPLOAD,
@@ -25,7 +27,23 @@ public final class EarlyChecks {
 
     private EarlyChecks() {}
 
+    /** Refuses a Version 2 presigned URL for an operation that its signature does not determine. */
+    private static void requireSignedScope(S3Call call) throws S3Exception {
+        if (call.request().isPresignedV2() && LISTINGS.contains(call.operation())) {
+            throw new S3Exception(S3ErrorCode.ACCESS_DENIED, "Signature Version 2 does not sign the parameters of a"
+                    + " listing; use AWS4-HMAC-SHA256, in boto3 with signature_version='s3v4'");
+        }
+        for (String selector : call.operation().selectors()) {
+            // The copy source is a header, which Version 2 signs.
+            if (!call.request().isParameterSigned(selector) && !selector.equals("x-amz-copy-source")) {
+                throw new S3Exception(S3ErrorCode.ACCESS_DENIED,
+                        "Signature Version 2 does not sign ?" + selector + "; use AWS4-HMAC-SHA256");
+            }
+        }
+    }
+
     public static void require(S3Call call, Containers containers) throws S3Exception, ObjectStoreException {
+        requireSignedScope(call);
         if (call.context().access().permissions().isEmpty()) {
             return;
         }
@@ -38,13 +56,6 @@ public final class EarlyChecks {
             if (call.query().names().stream().anyMatch(name -> name.startsWith("response-"))) {
                 throw S3Exception
                         .invalidRequest("Request specific response headers cannot be used for anonymous GET requests.");
-            }
-        }
-        boolean readsObject = call.path().objectKey().isPresent() && call.operation().method().equals("GET");
-        for (String selector : call.operation().selectors()) {
-            if (!call.request().isParameterSigned(selector) && !readsObject && !UNSIGNED_SELECTORS.contains(selector)) {
-                throw new S3Exception(S3ErrorCode.ACCESS_DENIED,
-                        "Signature Version 2 does not sign ?" + selector + "; use AWS4-HMAC-SHA256");
             }
         }
         if (call.headers().has("x-amz-expected-bucket-owner")) {
