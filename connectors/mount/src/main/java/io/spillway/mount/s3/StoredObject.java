@@ -20,9 +20,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * @param headers content and encryption headers, which a rewrite sends again; a listing gives only the type of an empty
  *     object
  * @param place local, both or remote; only a listing gives it
+ * @param modeLost whether it was imported with a mode, which a client has since dropped
  */
 public record StoredObject(String key, long size, String etag, Instant modified, Map<String, String> metadata,
-        Map<String, String> headers, String place) {
+        Map<String, String> headers, String place, boolean modeLost) {
     static final String META = "x-amz-meta-";
     private static final Set<String> PRESERVED_HEADERS = Set.of("content-type", "content-encoding", "content-language",
             "content-disposition", "cache-control", "expires", "x-amz-website-redirect-location",
@@ -42,7 +43,7 @@ public record StoredObject(String key, long size, String etag, Instant modified,
         return new StoredObject(key, Long.parseLong(head.headers.getOrDefault("content-length", "0")),
                 head.header("etag"),
                 DateTimeFormatter.RFC_1123_DATE_TIME.parse(head.header("last-modified"), Instant::from), metadata,
-                headers, "");
+                headers, "", head.headers.containsKey("x-spillway-mode-lost"));
     }
 
     static StoredObject of(String key, Xml listed) {
@@ -56,7 +57,7 @@ public record StoredObject(String key, long size, String etag, Instant modified,
         return new StoredObject(key, listed.has("Size") ? Long.parseLong(listed.text("Size")) : 0, listed.text("ETag"),
                 modified, metadata,
                 listed.has("ContentType") ? Map.of("content-type", listed.decoded("ContentType")) : Map.of(),
-                listed.text("Place"));
+                listed.text("Place"), listed.has("ModeLost"));
     }
 
     public Optional<ForeignEntry> foreign() {

@@ -42,7 +42,9 @@ public record Inode(FileStatus status, String etag, Map<String, String> extra) {
         boolean foreignFolder = foreign.filter(ForeignEntry::isFolder).isPresent();
         boolean folder = object.key().endsWith("/") || foreignFolder;
         FileMetadata stored = FileMetadata.read(object.metadata(), folder);
-        int mode = stored.mode().orElse(folder ? 0755 : foreign.isPresent() ? 0777 : 0644);
+        int usual = folder ? 0755 : foreign.isPresent() ? 0777 : 0644;
+        // The file may have been private, so only its owner gets access, as in an export.
+        int mode = stored.mode().orElse(object.modeLost() ? usual & 0700 : usual);
         int type = folder
                 ? FileStatus.FOLDER
                 : SPECIAL.contains(mode & FileStatus.TYPE)

@@ -47,7 +47,8 @@ record Lookup(Bucket bucket) {
     Optional<StoredObject> folder(String marker) throws IOException {
         return bucket.list(marker, "", 1).items().stream().findFirst().map(first -> first.key().equals(marker)
                 ? first
-                : new StoredObject(marker, 0, Bucket.ABSENT, Instant.EPOCH, Map.of(), Map.of(), ""));
+                : new StoredObject(marker, 0, Bucket.ABSENT, Instant.EPOCH, Map.of(), Map.of(), "",
+                        /* modeLost= */ false));
     }
 
     /** The markers that other tools have stored for a folder. */

@@ -24,9 +24,15 @@ class InodeTest {
     }
 
     @Test
+    void anImportedFileThatLostItsModeIsPrivate() {
+        var object = new StoredObject("f", 1, "e", Instant.EPOCH, Map.of("reviewed", "yes"), Map.of(), "", true);
+        assertThat(Inode.of(object, new Inode.Owner(0, 0)).status().mode()).isEqualTo(0100600);
+    }
+
+    @Test
     void attributesSurviveAsUserMetadata() throws Exception {
         Inode written = withAttribute(FILE, "user.Größe", (byte) 0, (byte) -1);
-        Inode read = Inode.of(new StoredObject("f", 0, "e", Instant.EPOCH, written.metadata(), Map.of(), ""),
+        Inode read = Inode.of(new StoredObject("f", 0, "e", Instant.EPOCH, written.metadata(), Map.of(), "", false),
                 new Inode.Owner(0, 0));
 
         assertThat(read.status()).isEqualTo(written.status());

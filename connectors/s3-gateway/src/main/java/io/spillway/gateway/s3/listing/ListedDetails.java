@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.FileOperations.Details;
+import io.spillway.cluster.api.object.ImportedAttributes;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectReader.Listing;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -50,6 +51,9 @@ record ListedDetails(FileOperations.DetailedListing page, KeyEncoding encoding) 
         Details details = page.details().get(key);
         if (details != null) {
             xml.element("ContentType", typeIfEmpty(details).map(encoding::apply));
+            if (ImportedAttributes.hasLostMode(details.stat().attributes())) {
+                xml.element("ModeLost", "true");
+            }
             xml.element("Place", details.place().name().toLowerCase(Locale.ROOT)).open("Metadata");
             details.stat().attributes().metadata().forEach((name, value) -> xml.open("Entry")
                     .element("Name", encoding.apply(name)).element("Value", encoding.apply(value)).close());

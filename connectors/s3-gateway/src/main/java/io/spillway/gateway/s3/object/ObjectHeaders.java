@@ -8,6 +8,7 @@ import java.util.Map;
 
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Checksum;
+import io.spillway.cluster.api.object.ImportedAttributes;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.gateway.s3.checksum.ChecksumNames;
@@ -66,6 +67,9 @@ public final class ObjectHeaders {
         }
         stat.attributes().metadata().forEach((name, value) -> headers.put(RequestAttributes.METADATA + name,
                 encodeRfc2047(value)));
+        if (ImportedAttributes.hasLostMode(stat.attributes())) {
+            headers.put("x-spillway-mode-lost", "true");
+        }
         if (!stat.tags().equals(Tags.NONE)) {
             headers.put("x-amz-tagging-count", Integer.toString(stat.tags().pairs().size()));
         }

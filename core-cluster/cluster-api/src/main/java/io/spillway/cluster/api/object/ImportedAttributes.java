@@ -9,6 +9,11 @@ public final class ImportedAttributes {
 
     private ImportedAttributes() {}
 
+    /** Whether the object is an imported file whose mode a client has dropped, by replacing its user metadata. */
+    public static boolean hasLostMode(ObjectAttributes attributes) {
+        return attributes.system(NAME).isPresent() && !attributes.metadata().containsKey("mode");
+    }
+
     /**
      * Passes the attribute on to a copy in the same bucket, which is also how clients edit metadata and rename objects.
      * A Swift manifest would put other bytes behind it.
