@@ -3,13 +3,16 @@ package io.spillway.identity;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.access.Lineage;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.identity.credential.ParsedPolicies;
 import io.spillway.identity.credential.RandomText;
 import io.spillway.identity.store.AccountEntities;
 import io.spillway.identity.store.BuiltInPolicies;
@@ -37,6 +40,18 @@ public final class IdentityAdministration {
                 .flatMap(account -> account.entities().values().stream()
                         .filter(entity -> entity.kind() != EntityKind.POLICY).map(entity -> summary(account, entity)))
                 .sorted(Comparator.comparing(Summary::arn)).toList();
+    }
+
+    /** Returns why stored policies cannot be enforced as written, by the ARN of the entity that holds them. */
+    public Map<String, List<String>> policyFaults() throws IamException {
+        Map<String, List<String>> faults = new HashMap<>();
+        for (AccountEntities account : store.accounts()) {
+            for (Entity entity : account.entities().values()) {
+                faults.put(account.arn(entity), ParsedPolicies.faults(entity));
+            }
+        }
+        faults.values().removeIf(List::isEmpty);
+        return faults;
     }
 
     /** A managed policy with its default version, and the ARNs that it is attached to. */

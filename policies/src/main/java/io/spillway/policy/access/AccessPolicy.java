@@ -4,8 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-/** A policy in IAM's language. Immutable. */
-public record AccessPolicy(List<Statement> statements) {
+
+/**
+ * A policy in IAM's language. Immutable.
+ *
+ * @param faults why statements cannot be enforced as written; those statements fail closed
+ */
+public record AccessPolicy(List<Statement> statements, List<String> faults) {
     /** S3's limit for a bucket policy, in UTF-8. */
     public static final int MAX_BYTES = 20 << 10;
 
@@ -16,11 +21,19 @@ public record AccessPolicy(List<Statement> statements) {
 
     public AccessPolicy {
         statements = List.copyOf(statements);
+        faults = List.copyOf(faults);
     }
 
     /** @param name how explanations call the policy */
     public static AccessPolicy parse(String name, String json, Kind kind) throws MalformedPolicyException {
-        return new AccessPolicy(new AccessPolicyParser(name, kind, PolicyJson.read(json)).statements());
+        return Enforcement.failClosed(kind, new AccessPolicyParser(name, kind, PolicyJson.read(json)).statements());
+    }
+
+    /** Refuses a new policy with faults. Earlier releases stored such policies, so {@link #parse} accepts them. */
+    public void requireEnforceable() throws MalformedPolicyException {
+        if (!faults.isEmpty()) {
+            throw new MalformedPolicyException("Policy is invalid: " + faults.getFirst());
+        }
     }
 
     /** Finds a condition key that needs format level 25 in a policy, or in a JSON document that contains policies. */

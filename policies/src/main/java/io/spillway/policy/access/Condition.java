@@ -15,6 +15,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Applies one operator of an access policy to one condition key. */
 final class Condition {
@@ -128,6 +129,16 @@ final class Condition {
             Network other = parse(text);
             return bits == other.bits && address.xor(other.address).bitLength() <= bits - prefix;
         }
+    }
+
+    /** Returns its key, and the keys of the variables in its values. */
+    Stream<String> keys() {
+        return Stream.concat(Stream.of(key), values.stream().flatMap(Template::variables));
+    }
+
+    /** Whether a request that lacks one of the {@link #keys} can meet the condition for that reason. */
+    boolean mayHoldWithoutValue() {
+        return negated || needsAll || ifExists || comparison.equals("Null");
     }
 
     boolean holds(AccessQuery query) {

@@ -25,6 +25,9 @@ public final class Statement {
 
         @Override
         public String toString() {
+            if (values.isEmpty()) {
+                return negated ? "everything" : "nothing";
+            }
             return (negated ? "all but " : "") + values.stream().map(String::valueOf).collect(Collectors.joining(", "));
         }
     }
@@ -61,7 +64,8 @@ public final class Statement {
     }
 
     boolean isPublic() {
-        return !deny && principals.values.contains("*") && conditions.stream().noneMatch(Condition::restrictsCallers);
+        return !deny && (actions.negated || !actions.values.isEmpty()) && principals.values.contains("*")
+                && conditions.stream().noneMatch(Condition::restrictsCallers);
     }
 
     /** Whether it has only actions on objects, and only a bucket as its resource. */
@@ -78,6 +82,23 @@ public final class Statement {
 
     List<Template> resources() {
         return resources.values;
+    }
+
+    Element<Template> actions() {
+        return actions;
+    }
+
+    Element<Template> resourceElement() {
+        return resources;
+    }
+
+    List<Condition> conditions() {
+        return conditions;
+    }
+
+    Statement with(Element<Template> otherActions, Element<Template> otherResources, List<Condition> otherConditions) {
+        return new Statement(name + ", which fails closed", deny, principals, otherActions, otherResources,
+                otherConditions);
     }
 
     public String describePrincipals() {

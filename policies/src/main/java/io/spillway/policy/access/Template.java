@@ -10,6 +10,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 /**
  * A policy's text with the wildcards {@code *} and {@code ?}, and variables. A variable's value is never a wildcard.
  */
@@ -62,6 +63,12 @@ final class Template {
     private Template(String text, String written) {
         this.written = written;
         this.text = text;
+    }
+
+    /** Returns the condition keys that its variables name. */
+    Stream<String> variables() {
+        return parts.stream().filter(Variable.class::isInstance).map(part -> ((Variable) part).key())
+                .filter(key -> !ESCAPES.contains(key));
     }
 
     boolean isFixed() {

@@ -81,6 +81,10 @@ final class Vocabulary {
         return words("", KEYS_OF_LEVEL_25).filter(text.toLowerCase(Locale.ROOT)::contains).findFirst();
     }
 
+    static Stream<String> s3Actions() {
+        return ACTIONS.stream();
+    }
+
     static boolean isS3Action(Template action) {
         return ACTIONS.stream().anyMatch(known -> action.matches(known));
     }
@@ -90,7 +94,7 @@ final class Vocabulary {
                 .anyMatch(known -> !known.matches("s3:((get|put|delete|restore)object|bypass|abort|listmultipart).*"));
     }
 
-    /** Returns the key in lower case. Keys of other services and of identity providers are not checked. */
+    /** Returns the key in lower case. {@link Enforcement} checks the keys of other services and of providers. */
     static String normaliseKey(String name) throws MalformedPolicyException {
         String key = name.toLowerCase(Locale.ROOT);
         if (!key.contains(":")

@@ -101,6 +101,58 @@ class AccessPolicyTest {
                 .hasMessageContaining(message);
     }
 
+    private static AccessPolicy identity(String statements) throws MalformedPolicyException {
+        return AccessPolicy.parse("test",
+                ("{'Version':'2012-10-17','Statement':[" + statements + "]}").replace('\'', '"'),
+                AccessPolicy.Kind.IDENTITY);
+    }
+
+    private static List<Boolean> denials(AccessPolicy policy, String resource) {
+        return policy.matching(new AccessQuery("", List.of(), "s3:DeleteObject", resource, _ -> List.of())).stream()
+                .map(Statement::deny).toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            Deny  | 'Action':'s3:DeleteObjects'                                           | s3:DeleteObjects
+            Deny  | 'Action':['s3:PutObject','s4:DeleteObject']                           | s4:DeleteObject
+            Deny  | 'NotAction':'iam:GetUsers'                                            | iam:GetUsers
+            Deny  | 'Action':'*','Condition':{'StringEquals':{'id.example:team':'a'}}     | id.example:team
+            Deny  | 'Action':'*','Condition':{'StringEquals':{'id.example:groups':'a'}}   | id.example:groups
+            Deny  | 'Action':'*','Condition':{'StringEquals':{'s3:prefix':'${jwt:sub}'}}  | jwt:sub
+            Allow | 'NotAction':'s3:DeleteObjects'                                        | s3:DeleteObjects
+            Allow | 'Action':'*','Condition':{'StringNotEquals':{'id.example:team':'a'}}  | id.example:team
+            """)
+    void aFaultyStatementIsRefusedAndOnlyItFailsClosed(String effect, String elements, String named) throws Exception {
+        AccessPolicy policy = identity("{'Effect':'%s','Resource':'arn:aws:s3:::a/*',%s},".formatted(effect, elements)
+                + "{'Effect':'Allow','Action':'s3:*','Resource':'arn:aws:s3:::b/*'}");
+
+        assertThatThrownBy(policy::requireEnforceable).hasMessageContaining(named).hasMessageContaining("statement 1");
+        assertThat(denials(policy, "arn:aws:s3:::a/k")).isEqualTo(effect.equals("Deny") ? List.of(true) : List.of());
+        assertThat(denials(policy, "arn:aws:s3:::b/k")).containsExactly(false);
+    }
+
+    @Test
+    void whatSpillwayMerelyLacksIsNoFault() throws Exception {
+        assertThat(identity("""
+                {'Effect':'Allow','Action':['s3:GetObjects','admin:*'],'Resource':'*'},
+                {'Effect':'Deny','Action':['iam:PassRole','s3:PutAccountPublicAccessBlock','sns:*'],'Resource':'*'},
+                {'Effect':'Deny','Action':'kms:*','Resource':'*','Condition':{'Null':{'kms:ViaService':'true'}}},
+                {'Effect':'Deny','Action':'s3:*','Resource':'*','Condition':{'StringEquals':{'id.example:sub':'a'}}}
+                """).faults()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"id.example:8443/a:groups, 0", "id.example:8443/a:event_name, 1", "id.example:8443/b:sub, 1",
+            "sts:RoleSessionName, 0"})
+    void aTrustPolicyNamesOnlyTheClaimsThatAreRead(String key, int faults) throws Exception {
+        assertThat(AccessPolicy.parse("test", """
+                {"Statement": {"Effect": "Deny", "Action": "sts:AssumeRoleWithWebIdentity",
+                 "Principal": {"Federated": "arn:aws:iam::a:oidc-provider/id.example:8443/a"},
+                 "Condition": {"StringEquals": {"%s": "x"}}}}""".formatted(key), AccessPolicy.Kind.TRUST).faults())
+                .hasSize(faults);
+    }
+
     @Test
     void aByteOrderMarkAndLineEndsChangeNothingAndSizeIsLimited() throws Exception {
         assertThat(parse("\uFEFF" + VALID.replace(",", ",\r\n")).statements()).hasSize(1);

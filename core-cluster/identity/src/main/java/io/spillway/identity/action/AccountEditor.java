@@ -79,7 +79,7 @@ public final class AccountEditor {
             perform("CreatePolicy", Map.of("PolicyName", name, "PolicyDocument", document));
             return;
         }
-        var _ = ParsedPolicies.identity("managed policy", document);
+        ParsedPolicies.requireEnforceable(ParsedPolicies.identity("managed policy", document));
         pruneVersions(known.get(), ManagedPolicyActions.MAX_VERSIONS - 1);
         perform("CreatePolicyVersion",
                 Map.of("PolicyArn", arn(known.get()), "PolicyDocument", document, "SetAsDefault", "true"));

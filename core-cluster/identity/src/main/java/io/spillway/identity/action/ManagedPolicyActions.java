@@ -14,7 +14,6 @@ import io.spillway.identity.credential.ParsedPolicies;
 import io.spillway.identity.store.BuiltInPolicies;
 import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
-import io.spillway.policy.access.AccessPolicy;
 /** Managed policies and their versions. */
 final class ManagedPolicyActions {
     /** This is AWS's limit of versions per policy. */
@@ -114,7 +113,7 @@ final class ManagedPolicyActions {
     private static Entity.Version newVersion(ActionCall call, int number) throws IamException {
         String document = call.parameters.document("PolicyDocument");
         ActionCall.requirePolicySize(List.of(document), EntityKind.POLICY.maxPolicyChars(), "a managed policy");
-        AccessPolicy _ = ParsedPolicies.identity("managed policy", document);
+        ParsedPolicies.requireEnforceable(ParsedPolicies.identity("managed policy", document));
         return new Entity.Version(number, document, call.now);
     }
 

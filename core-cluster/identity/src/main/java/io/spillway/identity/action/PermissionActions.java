@@ -9,7 +9,6 @@ import io.spillway.cluster.api.account.IamException;
 import io.spillway.identity.credential.ParsedPolicies;
 import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
-import io.spillway.policy.access.AccessPolicy;
 /** The inline and attached policies of users, groups or roles. */
 record PermissionActions(EntityKind kind) {
     /** This is AWS's highest quota of managed policies per user. */
@@ -19,7 +18,7 @@ record PermissionActions(EntityKind kind) {
         String name = call.parameters.name(EntityKind.POLICY);
         String document = call.parameters.document("PolicyDocument");
         Entity entity = call.resource(kind);
-        AccessPolicy _ = ParsedPolicies.identity(name, document);
+        ParsedPolicies.requireEnforceable(ParsedPolicies.identity(name, document));
         Map<String, String> inline = new HashMap<>(entity.inline());
         inline.put(name, document);
         ActionCall.requirePolicySize(inline.values(), kind.maxPolicyChars(), "the inline policies of a " + kind.noun());

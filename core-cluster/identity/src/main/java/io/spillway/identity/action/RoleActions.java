@@ -8,7 +8,6 @@ import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.credential.ParsedPolicies;
 import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
-import io.spillway.policy.access.AccessPolicy;
 /** The trust policy and settings of roles. */
 final class RoleActions {
     private static final int HOUR = 3600;
@@ -58,7 +57,7 @@ final class RoleActions {
     private static String trust(ActionCall call, String parameter) throws IamException {
         String document = call.parameters.document(parameter);
         ActionCall.requirePolicySize(List.of(document), MAX_TRUST_POLICY_CHARS, "a trust policy");
-        AccessPolicy _ = ParsedPolicies.trust(document);
+        ParsedPolicies.requireEnforceable(ParsedPolicies.trust(document));
         return document;
     }
 }

@@ -23,7 +23,6 @@ import io.spillway.identity.store.AccountEntities;
 import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
 import io.spillway.identity.store.EntityStore;
-import io.spillway.policy.access.AccessPolicy;
 
 /** One request to STS. It writes nothing. */
 final class StsCall {
@@ -111,7 +110,7 @@ final class StsCall {
             throws IamException {
         String policy = parameters.optional("Policy", ".{1,2048}").orElse("");
         if (!policy.isEmpty()) {
-            AccessPolicy _ = ParsedPolicies.identity("session policy", policy);
+            ParsedPolicies.requireEnforceable(ParsedPolicies.identity("session policy", policy));
         }
         List<String> managed = new ArrayList<>();
         for (String arn : parameters.list("PolicyArns", ".arn", "[!-~]{20,2048}")) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -31,12 +32,39 @@ public final class ParsedPolicies {
         return parse(new Source("trust policy", document, AccessPolicy.Kind.TRUST));
     }
 
+    /** Refuses a new policy that cannot be enforced as written. */
+    public static void requireEnforceable(AccessPolicy policy) throws IamException {
+        try {
+            policy.requireEnforceable();
+        } catch (MalformedPolicyException e) {
+            throw new IamException(Code.MALFORMED_POLICY, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns the faults of the documents in force that the entity itself holds. */
+    public static List<String> faults(Entity entity) throws IamException {
+        List<String> faults = new ArrayList<>();
+        for (Map.Entry<String, String> inline : new TreeMap<>(entity.inline()).entrySet()) {
+            faults.addAll(inline(entity, inline).faults());
+        }
+        if (entity.details() instanceof Entity.Role role) {
+            faults.addAll(trust(role.trust()).faults());
+        } else if (entity.details() instanceof Entity.Policy policy) {
+            faults.addAll(identity("managed policy " + entity.name(), policy.document()).faults());
+        }
+        return faults;
+    }
+
+    private static AccessPolicy inline(Entity entity, Map.Entry<String, String> policy) throws IamException {
+        return identity("policy " + policy.getKey() + " of " + entity.kind().noun() + " " + entity.name(),
+                policy.getValue());
+    }
+
     /** The inline and attached policies of an entity and of its groups. */
     static List<AccessPolicy> of(AccountEntities account, Entity entity) throws IamException {
         List<AccessPolicy> policies = new ArrayList<>(managed(account, entity.attached()));
         for (Map.Entry<String, String> inline : entity.inline().entrySet()) {
-            policies.add(identity("policy " + inline.getKey() + " of " + entity.kind().noun() + " " + entity.name(),
-                    inline.getValue()));
+            policies.add(inline(entity, inline));
         }
         for (Entity group : account.byIds(entity.groups()).toList()) {
             policies.addAll(of(account, group));

@@ -113,6 +113,7 @@ public final class AccessSettings {
             String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(readOptionalBody(call))).toString()
                     .replaceFirst("^\uFEFF", "");
             AccessPolicy policy = BucketAccess.parse(text);
+            policy.requireEnforceable();
             policy.requireResourcesIn(call.bucket().localName());
             requirePrincipals(policy, call.owner());
             if (policy.isPublic() && read(call).isBlockEnabled(Block.BlockPublicPolicy)) {
