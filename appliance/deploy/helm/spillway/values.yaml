@@ -38,7 +38,8 @@ config:
     limits: {memory: 512Mi}
 
 tls:
-  # A Secret of the type kubernetes.io/tls, for the S3 and admin ports.
+  # A Secret of the type kubernetes.io/tls, for the S3 and admin ports. Without it, S3 uses plain HTTP, and each pod
+  # generates a certificate for its admin port.
   existingSecret: ""
 
 persistence:

@@ -3,7 +3,6 @@
 {{- fail "replicas must be 1, or 3 or more: two nodes lose their quorum when either stops" }}
 {{- end }}
 {{- $rootKey := required "set rootKey.existingSecret to a Secret with the keys access-key and secret-key" .Values.rootKey.existingSecret }}
-{{- $scheme := ternary "HTTP" "HTTPS" (empty .Values.tls.existingSecret) }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -88,16 +87,16 @@ spec:
             - {name: raft, containerPort: 9323}
           # The admin port opens after the node has found its peers and copied the metadata: allow an hour.
           startupProbe:
-            httpGet: {path: /health/live, port: admin, scheme: {{ $scheme }}}
+            httpGet: {path: /health/live, port: admin}
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 720
           livenessProbe:
-            httpGet: {path: /health/live, port: admin, scheme: {{ $scheme }}}
+            httpGet: {path: /health/live, port: admin}
             timeoutSeconds: 10
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /health/ready, port: admin, scheme: {{ $scheme }}}
+            httpGet: {path: /health/ready, port: admin}
             periodSeconds: 5
             timeoutSeconds: 5
           # Kubernetes removes the endpoint while it stops the pod, so connections still arrive for some seconds.

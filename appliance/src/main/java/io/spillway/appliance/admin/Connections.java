@@ -26,6 +26,7 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.util.concurrent.Future;
 import io.spillway.gateway.s3.http.BoundedHeaders;
 import jakarta.inject.Singleton;
@@ -155,8 +156,6 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
                 return;
             }
             var _ = channel.closeFuture().addListener(_ -> removeConnection(connection));
-            rules.tls().ifPresent(
-                    tls -> channel.pipeline().addFirst("tls", tls.newHandler(channel.alloc())));
             // Micronaut cannot be told to bound the number of header lines.
             channel.pipeline().replace(ChannelPipelineCustomizer.HANDLER_HTTP_SERVER_CODEC,
                     ChannelPipelineCustomizer.HANDLER_HTTP_SERVER_CODEC,
@@ -166,6 +165,8 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
                     new RequestDeadline(connection));
             channel.pipeline().addAfter(ChannelPipelineCustomizer.HANDLER_HTTP_SERVER_CODEC, "lingering-close",
                     new LingeringClose(rules.timeout()));
+            rules.tls().ifPresent(tls -> channel.pipeline().addFirst("tls", new OptionalSslHandler(tls))
+                    .addAfter(ChannelPipelineCustomizer.HANDLER_HTTP_SERVER_CODEC, "require-tls", new RequireTls()));
         }
     }
 

@@ -11,6 +11,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cluster.api.account.CredentialsFile;
+import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.cluster.api.verdict.CopyClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -100,7 +101,7 @@ final class ImportCommand extends ConsoleCommand implements Callable<Integer> {
         region.ifPresent(name -> request.put("region", name));
         try {
             if (authorities.isPresent()) {
-                request.put("sourceCa", Files.readString(authorities.get()));
+                request.put("sourceCa", SmallFile.readString(authorities.get()));
             }
         } catch (IOException e) {
             throw new RefusedException("--source-ca " + authorities.get() + " cannot be read: " + e);

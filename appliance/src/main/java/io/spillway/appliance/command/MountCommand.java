@@ -22,6 +22,7 @@ import io.spillway.cloud.api.network.Network;
 import io.spillway.cloud.api.network.Route;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.CredentialsFile;
+import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.mount.Mount;
 import io.spillway.mount.file.BlockCache;
 import io.spillway.mount.s3.Endpoints;
@@ -118,7 +119,7 @@ final class MountCommand extends ConsoleCommand implements Callable<Integer> {
         }
         try {
             SSLContext tls = SSLContext.getInstance("TLS");
-            tls.init(null, new Network(Route.SDK_DEFAULT, Network.certificates(Files.readString(certificate.get())))
+            tls.init(null, new Network(Route.SDK_DEFAULT, Network.certificates(SmallFile.readString(certificate.get())))
                     .trustManagers(), null);
             return Optional.of(tls);
         } catch (IOException _) {

@@ -14,6 +14,7 @@ import io.spillway.cli.tiering.TargetOptions;
 import io.spillway.cloud.api.machine.RentedMachines.RestoreOrder;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.tiering.TierException;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
@@ -67,7 +68,7 @@ record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder order) {
                 return Base64.getEncoder().encodeToString(TargetOptions.credentials(type, file).entrySet().stream()
                         .map(Object::toString).collect(Collectors.joining("\n")).getBytes(UTF_8));
             }
-            return Base64.getEncoder().encodeToString(Files.readAllBytes(file));
+            return Base64.getEncoder().encodeToString(SmallFile.readBytes(file));
         } catch (CredentialsException e) {
             throw new RefusedException(String.valueOf(e.getMessage()));
         } catch (IOException _) {

@@ -1,6 +1,7 @@
 package io.spillway.appliance.configuration;
 
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,9 +26,22 @@ public record AdminConfiguration(HostPort address, Optional<Tls> tls, Metrics me
         return URI.create((tls.isPresent() ? "https://" : "http://") + address.withPort(port));
     }
 
-    static AdminConfiguration from(Settings settings) throws ConfigurationException {
-        return new AdminConfiguration(settings.get(Keys.ADMIN_ADDRESS),
-                S3Configuration.readTlsSettings(settings, Keys.ADMIN_TLS_CERTIFICATE, Keys.ADMIN_TLS_KEY),
-                settings.get(Keys.ADMIN_METRICS));
+    /** Whether TLS uses the certificate that the node generates in this data directory. */
+    public boolean hasGeneratedCertificate(Path data) {
+        return tls.equals(Optional.of(generatedFiles(data)));
+    }
+
+    private static Tls generatedFiles(Path data) {
+        return new Tls(data.toAbsolutePath().resolve("admin-tls.crt"), data.toAbsolutePath().resolve("admin-tls.key"));
+    }
+
+    static AdminConfiguration from(Settings settings, Path data) throws ConfigurationException {
+        HostPort address = settings.get(Keys.ADMIN_ADDRESS);
+        boolean remote = address.isRemote();
+        Optional<Tls> given = S3Configuration.readTlsSettings(settings, Keys.ADMIN_TLS_CERTIFICATE, Keys.ADMIN_TLS_KEY);
+        boolean encrypted = settings.get(Keys.ADMIN_TLS_ENABLED).orElse(remote || given.isPresent());
+        return new AdminConfiguration(address,
+                encrypted ? Optional.of(given.orElse(generatedFiles(data))) : Optional.empty(),
+                settings.get(Keys.ADMIN_METRICS).orElse(remote ? Metrics.TOKEN : Metrics.OPEN));
     }
 }

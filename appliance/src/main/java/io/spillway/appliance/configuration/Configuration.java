@@ -109,10 +109,11 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
             inOrder.addAll(options);
             Settings all = new Settings(inOrder);
             try {
-                return new Configuration(NodeConfiguration.from(all), StoreConfiguration.from(all),
+                NodeConfiguration node = NodeConfiguration.from(all);
+                return new Configuration(node, StoreConfiguration.from(all),
                         EncryptionConfiguration.from(all),
                         TierConfiguration.from(all), S3Configuration.from(all), SwiftConfiguration.from(all),
-                        AdminConfiguration.from(all),
+                        AdminConfiguration.from(all, node.data()),
                         SsoKeys.read(all),
                         LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all),
                         all.get(Keys.SITE_RPO), all.list(Keys.FUNCTION_HOSTS), all.get(Keys.CA_FILE),

@@ -1,5 +1,8 @@
 package io.spillway.appliance.configuration;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+
 /**
  * An address to listen on.
  *
@@ -25,6 +28,15 @@ public record HostPort(String host, int port) {
         }
         return new HostPort(bracketed ? host.substring(1, host.length() - 1) : host,
                 parsePort(text.substring(colon + 1)));
+    }
+
+    /** Whether other machines can reach the address. */
+    public boolean isRemote() {
+        try {
+            return !InetAddress.getByName(host).isLoopbackAddress();
+        } catch (UnknownHostException _) {
+            return true;
+        }
     }
 
     public HostPort withPort(int bound) {

@@ -239,13 +239,18 @@ final class Keys {
     static final Key<HostPort> ADMIN_ADDRESS = new Key<>("admin.address", SINGLE, ValueType.HOST_PORT,
             "127.0.0.1:9321",
             "Where the admin API and the dashboard listen.");
+    static final Key<Optional<Boolean>> ADMIN_TLS_ENABLED = new Key<>("admin.tls.enabled", SINGLE,
+            ValueType.optional(ValueType.YES_OR_NO), "",
+            "Whether the admin port requires TLS; say no behind a proxy that provides it. If unset, yes unless the port"
+                    + " is on loopback and has no certificate.");
     static final Key<Optional<Path>> ADMIN_TLS_CERTIFICATE = new Key<>("admin.tls.certificate", SINGLE, ValueType.FILE,
             "", "PEM file with the admin port's TLS certificate; reloaded when it changes.");
     static final Key<Optional<Path>> ADMIN_TLS_KEY = new Key<>("admin.tls.key", SINGLE, ValueType.FILE, "",
-            "PEM file with its private key. Without both files the admin port speaks plain HTTP.");
-    static final Key<AdminConfiguration.Metrics> ADMIN_METRICS = new Key<>("admin.metrics", SINGLE,
-            ValueType.oneOf(AdminConfiguration.Metrics.ALL), "open",
-            "Access to /metrics: open needs no authentication; token needs at least the viewer role.");
+            "PEM file with its private key. Without both files, TLS uses a generated certificate.");
+    static final Key<Optional<AdminConfiguration.Metrics>> ADMIN_METRICS = new Key<>("admin.metrics", SINGLE,
+            ValueType.optional(ValueType.oneOf(AdminConfiguration.Metrics.ALL)), "",
+            "Access to /metrics: open needs no authentication; token needs at least the viewer role. If unset, open on"
+                    + " loopback and token elsewhere.");
     static final Key<LogConfiguration.Level> LOG_LEVEL = new Key<>("log.level", SINGLE,
             ValueType.oneOf(List.of(LogConfiguration.Level.values())), "info",
             "The minimum severity of logged messages.");
@@ -288,7 +293,8 @@ final class Keys {
             S3_DOMAIN, S3_REGION, S3_OBJECT_OWNERSHIP, S3_TLS_CERTIFICATE, S3_TLS_KEY, S3_PRESIGNED_V2, S3_MAX_REQUESTS,
             S3_MAX_CONNECTIONS,
             S3_STORAGE_CLASSES, ADMIN_ADDRESS,
-            ADMIN_TLS_CERTIFICATE, ADMIN_TLS_KEY, ADMIN_METRICS, LOG_LEVEL, LOG_FORM, LOG_MESSAGES, LOG_REQUESTS,
+            ADMIN_TLS_ENABLED, ADMIN_TLS_CERTIFICATE, ADMIN_TLS_KEY, ADMIN_METRICS, LOG_LEVEL, LOG_FORM, LOG_MESSAGES,
+            LOG_REQUESTS,
             LOG_AUDIT, LOG_FOLDER, LOG_MAX_SIZE);
 
     /** Lists all configuration keys in the order of the reference table. */

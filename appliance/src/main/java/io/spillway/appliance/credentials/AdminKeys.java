@@ -2,7 +2,6 @@ package io.spillway.appliance.credentials;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -24,6 +23,7 @@ import java.util.stream.Collectors;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.digest.Digests;
+import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.cluster.datadirectory.AdminToken;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.cluster.datadirectory.SecretFiles;
@@ -81,7 +81,7 @@ public final class AdminKeys {
         public Map<String, String> read() throws IOException {
             Map<String, String> keys = new TreeMap<>();
             try {
-                for (String line : Files.readAllLines(path())) {
+                for (String line : SmallFile.readString(path()).lines().toList()) {
                     String[] words = line.split(" ", 2);
                     var _ = parse(words[0], words[1]);
                     keys.put(words[0], words[1]);

@@ -1,7 +1,6 @@
 package io.spillway.appliance.credentials;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -14,6 +13,7 @@ import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.CredentialsFile.IniFile;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +71,7 @@ public final class RootCredentials {
 
     private Optional<AccessKey> read() throws CredentialsException {
         try {
-            Map<String, String> section = IniFile.section(Files.readString(file), "default");
+            Map<String, String> section = IniFile.section(SmallFile.readString(file), "default");
             return Optional.of(toValidAccessKey(section.get("aws_access_key_id"), section.get("aws_secret_access_key"),
                     "aws_access_key_id in " + file, "aws_secret_access_key in " + file));
         } catch (NoSuchFileException _) {

@@ -1,8 +1,6 @@
 package io.spillway.appliance.doctor;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.cluster.api.text.DataSize;
@@ -100,7 +99,7 @@ public final class Doctor {
                     "name it with --data or --config, or make it: spillway node init");
         }
         checkPort("s3.address", configuration.s3().address(), configuration.s3().tls());
-        checkPort("admin.address", configuration.admin().address(), configuration.admin().tls());
+        checkAdminPort(data);
         process.ifPresent(this::checkOpenFiles);
         return List.copyOf(findings);
     }
@@ -223,21 +222,21 @@ public final class Doctor {
         }
     }
 
-    private void checkPort(String key, HostPort address, Optional<Tls> tls) {
-        if (tls.isPresent()) {
-            checkCertificate(key, tls.get());
-        } else if (isRemote(address)) {
-            recordProblem(Severity.WARNING, key + " " + address + " speaks plain HTTP to other machines",
-                    "set " + key.replace("address", "tls.certificate") + " and " + key.replace("address", "tls.key"));
+    private void checkAdminPort(Path data) {
+        AdminConfiguration admin = configuration.admin();
+        if (admin.hasGeneratedCertificate(data) && !Files.exists(admin.tls().orElseThrow().certificate())) {
+            recordSuccess("the next start generates the certificate of admin.address");
+        } else {
+            admin.tls().ifPresent(tls -> checkCertificate("admin.address", tls));
         }
     }
 
-    /** Whether other machines can reach an address. */
-    public static boolean isRemote(HostPort address) {
-        try {
-            return !InetAddress.getByName(address.host()).isLoopbackAddress();
-        } catch (UnknownHostException _) {
-            return true;
+    private void checkPort(String key, HostPort address, Optional<Tls> tls) {
+        if (tls.isPresent()) {
+            checkCertificate(key, tls.get());
+        } else if (address.isRemote()) {
+            recordProblem(Severity.WARNING, key + " " + address + " speaks plain HTTP to other machines",
+                    "set " + key.replace("address", "tls.certificate") + " and " + key.replace("address", "tls.key"));
         }
     }
 

@@ -11,7 +11,6 @@ import java.net.SocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +20,7 @@ import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cloud.api.network.Network;
 import io.spillway.cloud.api.network.Route;
 import io.spillway.cluster.api.access.InternalAddresses;
+import io.spillway.cluster.api.text.SmallFile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +38,8 @@ public final class OutgoingConnections {
             try {
                 // Without the zero bytes, UTF-16 is ASCII.
                 Network.trustEverywhere(
-                        Network.certificates(Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", "")));
+                        Network.certificates(
+                                new String(SmallFile.readBytes(file), StandardCharsets.ISO_8859_1).replace("\0", "")));
             } catch (IOException e) {
                 throw new StartException(
                         "network.ca-file: " + file + " cannot be read; check the path and its permissions", e);

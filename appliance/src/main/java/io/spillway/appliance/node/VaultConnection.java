@@ -1,7 +1,6 @@
 package io.spillway.appliance.node;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +9,7 @@ import javax.net.ssl.SSLContext;
 import io.spillway.appliance.configuration.EncryptionConfiguration;
 import io.spillway.cloud.api.network.Network;
 import io.spillway.cloud.api.network.Route;
+import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.keys.MasterKeySource;
 import io.spillway.keys.VaultKeyService;
 
@@ -28,7 +28,7 @@ public record VaultConnection(Optional<VaultKeyService> client, MasterKeySource 
     private static SSLContext buildSslContext(Optional<Path> authorities) throws StartException {
         try {
             return new Network(Route.SDK_DEFAULT,
-                    authorities.isEmpty() ? List.of() : Network.certificates(Files.readString(authorities.get())))
+                    authorities.isEmpty() ? List.of() : Network.certificates(SmallFile.readString(authorities.get())))
                     .tls();
         } catch (IOException | IllegalArgumentException e) {
             throw new StartException("encryption.vault.ca must name a PEM file with certificates: " + e, e);

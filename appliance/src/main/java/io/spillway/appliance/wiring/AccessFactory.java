@@ -12,9 +12,9 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedStateStore;
-import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
@@ -37,7 +37,8 @@ final class AccessFactory {
     }
 
     @Singleton
-    SealedAccessKeys accessKeys(MasterKey master, NodeFactory.RootAccess root) throws CredentialsException {
+    SealedAccessKeys accessKeys(MasterKey master, NodeFactory.RootAccess root)
+            throws CredentialsException, ObjectStoreException {
         SealedAccessKeys keys = SealedAccessKeys.open(directory, directory::accessKeys, master, clock, root.key().id());
         registerRootKey(root.key(), keys);
         return keys;
@@ -62,11 +63,17 @@ final class AccessFactory {
         return new Quotas(directory);
     }
 
-    /** Registers the root key at every start, since a crash may have come between writing and registering it. */
-    private static void registerRootKey(AccessKey root, AccessKeyRegister keys) throws CredentialsException {
+    /**
+     * Registers the root key at every start, since a crash may have come between writing and registering it. With a
+     * withdrawn key the node serves all other keys, and {@link AccessAlarms} reports it.
+     */
+    private static void registerRootKey(AccessKey root, SealedAccessKeys keys)
+            throws CredentialsException, ObjectStoreException {
         Optional<AccessKey> known = keys.find(root.id());
         if (known.isEmpty()) {
-            keys.add(root, Optional.empty());
+            if (!keys.wasWithdrawn(root)) {
+                keys.add(root, Optional.empty());
+            }
         } else if (!known.get().equals(root)) {
             throw new CredentialsException("the key " + root.id() + " in the file credentials has another secret or "
                     + "account than the cluster knows; put the file's own text back, or remove the file for a new key");

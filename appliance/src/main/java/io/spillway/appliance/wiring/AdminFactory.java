@@ -1,7 +1,7 @@
 package io.spillway.appliance.wiring;
 
 import java.io.IOException;
-import java.security.cert.CertificateException;
+import java.security.GeneralSecurityException;
 import java.time.Clock;
 import java.time.Duration;
 
@@ -13,6 +13,7 @@ import io.spillway.appliance.admin.ClusterAudit;
 import io.spillway.appliance.admin.SiteHistory;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.credentials.GeneratedCertificate;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.node.StartException;
 import io.spillway.cluster.ClusterNode;
@@ -62,10 +63,14 @@ final class AdminFactory {
 
     @Singleton
     AdminServer.ConnectionRules connectionRules() throws StartException {
+        AdminConfiguration admin = configuration.admin();
         try {
+            if (admin.hasGeneratedCertificate(configuration.node().data())) {
+                GeneratedCertificate.createIfMissing(admin.tls().orElseThrow(), admin.address());
+            }
             return shutdown.add("admin certificate",
-                    AdminServer.ConnectionRules.of(configuration.admin(), REQUEST_TIMEOUT));
-        } catch (CertificateException e) {
+                    AdminServer.ConnectionRules.of(admin, REQUEST_TIMEOUT));
+        } catch (GeneralSecurityException | IOException e) {
             throw new StartException("admin.tls: " + e.getMessage(), e);
         }
     }
@@ -83,7 +88,6 @@ final class AdminFactory {
         try {
             AdminServer server = shutdown.add("admin port", AdminServer.start(context, admin));
             membership.forwarding().setAdminHandler(server.administration());
-            Listeners.warnOfPlainHttp("admin", admin.address(), admin.tls().isPresent());
             return server;
         } catch (RuntimeException e) {
             throw Listeners.explainBindFailure("admin.address", admin.address(), e);

@@ -17,7 +17,6 @@ import io.spillway.appliance.admin.SiteHistory;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.credentials.AdminKeys;
-import io.spillway.appliance.doctor.Doctor;
 import io.spillway.appliance.job.JobAlarms;
 import io.spillway.appliance.log.Logs;
 import io.spillway.appliance.metrics.Metrics;
@@ -120,11 +119,13 @@ public final class Appliance implements AutoCloseable {
                     .start());
             watchQuarantines(context);
             watchJobs(context);
+            context.getBean(ShutdownStack.class).add("access alarms", PeriodicTask.diskBound("access-alarms",
+                    AccessAlarms.INTERVAL, () -> context.getBean(AccessAlarms.class).check()).startNow());
         }
         context.getBean(TransferRequests.class).jobs().start();
         context.getBean(FreeJobs.class).start();
         this.shutdown = context.getBean(ShutdownStack.class);
-        this.loginUri = Doctor.isRemote(context.getBean(AdminConfiguration.class).address())
+        this.loginUri = context.getBean(AdminConfiguration.class).address().isRemote()
                 ? Optional.empty()
                 : Optional.of(context.getBean(AdminServer.class)
                         .loginLink(context.getBean(NodeFactory.RootAccess.class).adminToken()));

@@ -27,6 +27,7 @@ import io.spillway.cluster.api.encryption.KeyService;
 import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.Authoriser;
+import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.VolumeOwner;
@@ -77,7 +78,7 @@ final class ClusterFactory {
         Path file = configuration.node().data().resolve(NodeFolders.MASTER_KEY);
         try {
             if (Files.isReadable(file) && MasterKey.isKeyFile(file)) {
-                vault.masterKeys().requireUsable(Files.readAllBytes(file));
+                vault.masterKeys().requireUsable(SmallFile.readBytes(file));
             }
             return vault.masterKeys();
         } catch (IOException e) {

@@ -6,7 +6,6 @@ import java.net.ServerSocket;
 import java.util.stream.Stream;
 
 import io.spillway.appliance.configuration.HostPort;
-import io.spillway.appliance.doctor.Doctor;
 import io.spillway.appliance.node.StartException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,13 +25,9 @@ final class Listeners {
     }
 
     static void warnOfPlainHttp(String port, HostPort address, boolean tls) {
-        if (!tls && Doctor.isRemote(address)) {
-            String keys = port.equals("swift") ? "s3" : port;
-            LOG.warn(
-                    "{}.address {} speaks plain HTTP to other machines, which can read {} on the way; set"
-                            + " {}.tls.certificate"
-                            + " and {}.tls.key",
-                    port, address, port.equals("admin") ? "the token" : "all objects", keys, keys);
+        if (!tls && address.isRemote()) {
+            LOG.warn("{}.address {} speaks plain HTTP to other machines, which can read all objects on the way; set"
+                    + " s3.tls.certificate and s3.tls.key", port, address);
         }
     }
 

@@ -34,7 +34,8 @@ class ApplianceTest {
     @Test
     void portsCloseFirstAndTheDataDirectoryIsUnlockedLast() throws Exception {
         try (Appliance appliance = start(0)) {
-            assertThat(appliance.stopOrder()).containsExactly("run file", "job alarms", "quarantine alarms",
+            assertThat(appliance.stopOrder()).containsExactly("run file", "access alarms", "job alarms",
+                    "quarantine alarms",
                     "offload schedules", "surveys",
                     "admin port",
                     "admin certificate",

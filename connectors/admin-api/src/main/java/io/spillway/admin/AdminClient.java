@@ -61,7 +61,7 @@ public final class AdminClient implements AutoCloseable {
     /**
      * Creates a client for the appliance at this address.
      *
-     * @param certificate the file of the only trusted certificate; if empty, the system trust store applies
+     * @param certificate the file of the only trusted certificates; if empty, the system trust store applies
      */
     public static AdminClient at(URI address, Secret token, Optional<Path> certificate) throws UnreachableException {
         boolean plain = certificate.isEmpty() && "http".equals(address.getScheme());
@@ -214,7 +214,8 @@ public final class AdminClient implements AutoCloseable {
                     + " minutes; the request may still complete, so check before retrying", e);
         } catch (SSLException e) {
             throw new UnreachableException("no trusted connection to " + address + " (" + e.getMessage()
-                    + "); name the file of its certificate with --certificate, or use http:// if it speaks no TLS", e);
+                    + "); name the file of its certificate with --certificate (a generated one is admin-tls.crt in its"
+                    + " data directory), or use http:// if it speaks no TLS", e);
         } catch (IOException e) {
             if ("http".equals(address.getScheme()) && String.valueOf(e.getMessage()).contains("received no bytes")) {
                 throw new UnreachableException(unreachable(e).getMessage() + ". If it runs with TLS, use https://", e);

@@ -1,42 +1,46 @@
 package io.spillway.admin;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.cluster.api.text.SmallFile;
 
 /**
- * Trusts only the certificate in one PEM file, ignoring its host name, so that local addresses and self-signed
+ * Trusts only the certificates in one PEM file, such as those of all nodes. It ignores host names, so that local addresses and self-signed
  * certificates work. On a mismatch the file is read again, because the appliance also reloads it.
  */
 final class PinnedCertificate extends X509ExtendedTrustManager {
     private final Path file;
-    private volatile Certificate pinned;
+    private volatile List<Certificate> pinned;
 
     private PinnedCertificate(Path file) throws CertificateException, IOException {
         this.file = file;
         this.pinned = read(file);
     }
 
-    private static Certificate read(Path file) throws CertificateException, IOException {
-        try (InputStream text = Files.newInputStream(file)) {
-            return CertificateFactory.getInstance("X.509").generateCertificate(text);
+    private static List<Certificate> read(Path file) throws CertificateException, IOException {
+        List<Certificate> all = List.copyOf(CertificateFactory.getInstance("X.509")
+                .generateCertificates(new ByteArrayInputStream(SmallFile.readBytes(file))));
+        if (all.isEmpty()) {
+            throw new CertificateException("it holds no certificate");
         }
+        return all;
     }
 
-    /** TLS that accepts this certificate alone. */
+    /** TLS that accepts only the certificates in this file. */
     static SSLContext context(Path file) throws UnreachableException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -48,12 +52,12 @@ final class PinnedCertificate extends X509ExtendedTrustManager {
     }
 
     private void check(X509Certificate[] chain) throws CertificateException {
-        if (chain.length > 0 && chain[0].equals(pinned)) {
+        if (chain.length > 0 && pinned.contains(chain[0])) {
             return;
         }
         try {
-            Certificate now = read(file);
-            if (chain.length > 0 && chain[0].equals(now)) {
+            List<Certificate> now = read(file);
+            if (chain.length > 0 && now.contains(chain[0])) {
                 pinned = now;
                 return;
             }

@@ -32,6 +32,7 @@ import io.spillway.cluster.api.encryption.EncryptionKey;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.schedule.Peers;
+import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.cluster.datadirectory.SecretFiles;
 import io.spillway.cluster.directory.SealedSecret;
@@ -228,7 +229,7 @@ public final class AccountKeys {
 
     private static Properties readProperties(Path file) throws IOException {
         Properties lines = new Properties();
-        lines.load(new StringReader(Files.readString(file)));
+        lines.load(new StringReader(SmallFile.readString(file)));
         return lines;
     }
 
@@ -593,7 +594,7 @@ public final class AccountKeys {
         Set<String> ids = new HashSet<>();
         for (String id : destroyed) {
             Path tombstone = folder.resolve(id + SecretFiles.TOMBSTONE_SUFFIX);
-            if (Files.exists(tombstone) && Files.readString(tombstone).equals(account.value())) {
+            if (Files.exists(tombstone) && SmallFile.readString(tombstone).equals(account.value())) {
                 ids.add(id);
             }
         }

@@ -2,12 +2,12 @@ package io.spillway.keys;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
+import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.cluster.datadirectory.PrivateFile;
 
 /**
@@ -19,7 +19,8 @@ record SupersededKeys(Set<String> ids) {
     static final SupersededKeys NONE = new SupersededKeys(Set.of());
 
     static SupersededKeys read(Path file) throws IOException {
-        return new SupersededKeys(Set.copyOf(Files.readAllLines(file, StandardCharsets.ISO_8859_1)));
+        return new SupersededKeys(
+                Set.copyOf(new String(SmallFile.readBytes(file), StandardCharsets.ISO_8859_1).lines().toList()));
     }
 
     /** Adds key IDs and writes the file. */

@@ -6,7 +6,6 @@ import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -30,6 +29,7 @@ import io.spillway.cluster.api.encryption.KeyService;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectStoreException.KeyRefused;
+import io.spillway.cluster.api.text.SmallFile;
 
 /** Uses the transit engine of HashiCorp Vault. Nothing is cached, so revoking a key or token takes effect at once. */
 public final class VaultKeyService implements KeyService, AutoCloseable {
@@ -140,7 +140,7 @@ public final class VaultKeyService implements KeyService, AutoCloseable {
 
     /** Validated here, because the HTTP client would quote a malformed token in its exception. */
     private String token() throws IOException {
-        String token = Files.readString(tokenFile).strip();
+        String token = SmallFile.readString(tokenFile).strip();
         if (!token.matches("\\p{Graph}+")) {
             throw new IOException("the token file must hold one token");
         }

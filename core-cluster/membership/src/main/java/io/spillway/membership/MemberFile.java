@@ -10,6 +10,7 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.cluster.link.NodeAddress;
 
@@ -40,7 +41,7 @@ record MemberFile(String name, NodeAddress address, List<NodeAddress> joining, S
             return Optional.empty();
         }
         Properties lines = new Properties();
-        lines.load(new StringReader(Files.readString(file)));
+        lines.load(new StringReader(SmallFile.readString(file)));
         try {
             return Optional.of(
                     new MemberFile(lines.getProperty("name", ""), NodeAddress.parse(lines.getProperty("address", "")),

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.state.StateLocation;
+import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.cluster.datadirectory.SecretFiles;
 import io.spillway.keys.MasterKey;
@@ -51,7 +52,7 @@ final class SecretReplication {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(all);
         for (Path file : files) {
-            byte[] bytes = Files.readAllBytes(file);
+            byte[] bytes = SmallFile.readBytes(file);
             out.writeUTF(data.relativize(file).toString());
             out.writeLong(modifiedMillis(file));
             out.writeInt(bytes.length);
@@ -83,7 +84,7 @@ final class SecretReplication {
         Map<String, ReceivedFile> files = decodeFiles(all);
         Path master = data.resolve(MASTER_KEY);
         if (files.containsKey(MASTER_KEY) && Files.exists(master)
-                && !MasterKey.containsCurrentKeyOf(files.get(MASTER_KEY).bytes, Files.readAllBytes(master))) {
+                && !MasterKey.containsCurrentKeyOf(files.get(MASTER_KEY).bytes, SmallFile.readBytes(master))) {
             // The sender has an outdated master key, which would make this node's secrets unreadable.
             files.remove(MASTER_KEY);
         }
@@ -106,7 +107,7 @@ final class SecretReplication {
             ReceivedFile sent = file.getValue();
             if (!Files.exists(path) && !isDestroyed(file.getKey(), files)
                     || Files.exists(path) && modifiedMillis(path) < sent.time
-                            && !Arrays.equals(Files.readAllBytes(path), sent.bytes)) {
+                            && !Arrays.equals(SmallFile.readBytes(path), sent.bytes)) {
                 if (file.getKey().equals(MASTER_KEY) && Files.exists(path) && !isUsable(sent)) {
                     continue;
                 }

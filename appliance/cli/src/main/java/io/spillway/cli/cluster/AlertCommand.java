@@ -1,7 +1,6 @@
 package io.spillway.cli.cluster;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -13,6 +12,7 @@ import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.text.TextTable;
+import io.spillway.cluster.api.text.SmallFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -92,7 +92,7 @@ public final class AlertCommand extends ConsoleCommand {
 
     private String readPassword(Path file) {
         try {
-            return Files.readString(file).strip();
+            return SmallFile.readString(file).strip();
         } catch (IOException e) {
             throw new ParameterException(spec.commandLine(), "--password-file " + file + " cannot be read: " + e, e);
         }

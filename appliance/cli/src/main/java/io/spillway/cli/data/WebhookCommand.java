@@ -1,7 +1,6 @@
 package io.spillway.cli.data;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,6 +14,7 @@ import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.text.TextTable;
+import io.spillway.cluster.api.text.SmallFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,7 +59,7 @@ public final class WebhookCommand extends ConsoleCommand {
 
     private String readToken(Path file) {
         try {
-            String token = Files.readString(file).strip();
+            String token = SmallFile.readString(file).strip();
             if (token.isEmpty() || token.contains("\n")) {
                 throw new ParameterException(spec.commandLine(),
                         "--token-file " + file + " has to hold one line, the token");

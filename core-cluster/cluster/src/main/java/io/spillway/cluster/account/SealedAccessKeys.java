@@ -31,6 +31,7 @@ import io.spillway.cluster.directory.NamespaceCommand.SealAccessKeys;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.RegistryCache;
 import io.spillway.cluster.directory.SealedSecret;
+import io.spillway.cluster.directory.SharedState;
 import io.spillway.cluster.directory.namespace.NamespaceFile.SealedKey;
 import io.spillway.keys.MasterKey;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
     private final MasterKey master;
     private final InstantSource clock;
     private final String rootKeyId;
+    private final DeletedRootKeys deleted;
     /** The decrypted keys, at most {@link #MAX_KEYS}. */
     private final RegistryCache<DecryptedKey> keys;
     /** Gives the site that manages a namespace's keys, if it is not this one. */
@@ -62,11 +64,13 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
         }
     }
 
-    private SealedAccessKeys(Directory directory, Supplier<List<SealedKey>> stored, MasterKey master,
+    private <D extends Directory & SharedState> SealedAccessKeys(D directory, Supplier<List<SealedKey>> stored,
+            MasterKey master,
             InstantSource clock, String rootKeyId) {
         this.directory = directory;
         this.keys = new RegistryCache<>(directory, () -> open(stored.get(), master));
         this.rootKeyId = rootKeyId;
+        this.deleted = new DeletedRootKeys(directory);
         this.master = master;
         this.clock = clock;
     }
@@ -76,7 +80,8 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
      *
      * @param rootKeyId the root key's ID; that key cannot be disabled or removed, which prevents a lockout
      */
-    public static SealedAccessKeys open(Directory directory, Supplier<List<SealedKey>> stored, MasterKey master,
+    public static <D extends Directory & SharedState> SealedAccessKeys open(D directory,
+            Supplier<List<SealedKey>> stored, MasterKey master,
             InstantSource clock, String rootKeyId) {
         return new SealedAccessKeys(directory, stored, master, clock, rootKeyId);
     }
@@ -137,6 +142,12 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
                 : Optional.of(known.key);
     }
 
+    /** Whether a key that {@link #find} does not return was disabled or deleted, rather than never registered. */
+    public boolean wasWithdrawn(AccessKey key) throws ObjectStoreException.Unavailable {
+        directory.awaitCurrent();
+        return keys.entries().containsKey(key.id()) || deleted.find(key).isPresent();
+    }
+
     /** When a key stops working; empty for never. One that was deleted has stopped. */
     public Optional<Instant> end(String id) {
         DecryptedKey known = keys.entries().get(id);
@@ -190,7 +201,9 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
 
     @Override
     public synchronized void remove(String id) {
-        requirePrimarySite(requireModifiable(id).key.account());
+        AccessKey key = requireModifiable(id).key;
+        requirePrimarySite(key.account());
+        deleted.mark(key, DeletedRootKeys.Cause.OPERATOR);
         removeHere(id);
     }
 
@@ -300,13 +313,18 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
         if (known != null && theirs.filter(same -> same.entry().rights().equals(known.entry.rights())
                 && same.entry().expires().equals(known.entry.expires())
                 && same.secret().equals(known.key.secret().reveal())).isEmpty()) {
+            deleted.mark(known.key, DeletedRootKeys.Cause.PEER);
             removeHere(id);
         }
         theirs.ifPresent(key -> {
             KeyEntry entry = key.entry();
             if (!keys.entries().containsKey(id)) {
-                add(new AccessKey(id, new Secret(key.secret()), account, entry.rights()), entry.expires(),
-                        Optional.empty(), Optional.empty());
+                var added = new AccessKey(id, new Secret(key.secret()), account, entry.rights());
+                if (deleted.find(added).equals(Optional.of(DeletedRootKeys.Cause.OPERATOR))) {
+                    // The peer missed the deletion, or has the key as its own root key.
+                    return;
+                }
+                add(added, entry.expires(), Optional.empty(), Optional.empty());
             }
             DecryptedKey now = requireModifiable(id);
             if (!now.entry.stopped().equals(entry.stopped())) {

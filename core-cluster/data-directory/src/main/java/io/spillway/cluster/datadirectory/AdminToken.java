@@ -9,6 +9,7 @@ import java.util.Base64;
 
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.text.SmallFile;
 
 /** The token of the administration API, in {@code admin-token} of the data directory. */
 public final class AdminToken {
@@ -33,7 +34,7 @@ public final class AdminToken {
     public static Secret read(Path dataDirectory) throws CredentialsException {
         Path file = dataDirectory.resolve(FILE_NAME);
         try {
-            String token = Files.readString(file).strip();
+            String token = SmallFile.readString(file).strip();
             if (token.isEmpty()) {
                 throw new CredentialsException(
                         "the token file " + file + " is empty; remove it, and the next start makes a new one");

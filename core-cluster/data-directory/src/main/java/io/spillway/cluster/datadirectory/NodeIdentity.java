@@ -2,7 +2,6 @@ package io.spillway.cluster.datadirectory;
 
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -13,6 +12,7 @@ import java.util.UUID;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 
 /**
@@ -40,7 +40,7 @@ public record NodeIdentity(int format, ClusterId cluster, NodeId node, Instant c
     static NodeIdentity read(Path file) throws DataDirectoryException {
         Properties properties = new Properties();
         try {
-            properties.load(new StringReader(Files.readString(file)));
+            properties.load(new StringReader(SmallFile.readString(file)));
             int format = Integer.parseInt(properties.getProperty("format", ""));
             if (format > FORMAT || (format < FormatLevel.BASE.number() && format != FIRST_FORMAT)) {
                 throw new DataDirectoryException(

@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.api.text.SmallFile;
 
 /** Small files that only their owner may read (mode 0600), written whole or not at all. */
 public final class PrivateFile {
@@ -30,7 +31,7 @@ public final class PrivateFile {
 
     /** Copies a file atomically and durably, with owner-only permissions. */
     public static void copy(Path from, Path to) throws IOException {
-        write(to, Files.readAllBytes(from));
+        write(to, SmallFile.readBytes(from));
     }
 
     /** Replaces a file atomically and durably. */

@@ -1,7 +1,6 @@
 package io.spillway.identity.sso;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -29,6 +28,7 @@ import com.unboundid.ldap.sdk.extensions.StartTLSExtendedRequest;
 import com.unboundid.util.ssl.HostNameSSLSocketVerifier;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
+import io.spillway.cluster.api.text.SmallFile;
 /**
  * An LDAP directory: finds a user and the user's groups with the service account, and checks the password by binding.
  */
@@ -153,7 +153,7 @@ public final class LdapProvider {
 
     private void bindService(LDAPConnection connection) throws LDAPException, IOException {
         if (settings.passwordFile().isPresent()) {
-            connection.bind(settings.bindDn(), Files.readString(settings.passwordFile().get()).strip());
+            connection.bind(settings.bindDn(), SmallFile.readString(settings.passwordFile().get()).strip());
         }
     }
 

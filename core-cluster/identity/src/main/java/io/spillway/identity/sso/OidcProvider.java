@@ -6,7 +6,6 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.text.ParseException;
 import java.time.InstantSource;
 import java.util.Base64;
@@ -48,6 +47,7 @@ import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.text.PrintableWriter;
+import io.spillway.cluster.api.text.SmallFile;
 import org.jspecify.annotations.Nullable;
 
 /** An OpenID Connect provider: verifies its tokens, and runs the authorization code flow with PKCE. */
@@ -125,7 +125,7 @@ public final class OidcProvider {
         // Okta refuses a client that names itself in both ways.
         if (settings.secretFile().isPresent()) {
             String client = encode(settings.clientId()) + ":"
-                    + encode(Files.readString(settings.secretFile().get()).strip());
+                    + encode(SmallFile.readString(settings.secretFile().get()).strip());
             authorization = Optional
                     .of("Basic " + Base64.getEncoder().encodeToString(client.getBytes(StandardCharsets.UTF_8)));
         } else {

@@ -1,9 +1,9 @@
 package io.spillway.identity.sso;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+
+import io.spillway.cluster.api.text.SmallFile;
 /**
  * The identity providers that the operator has named.
  *
@@ -79,7 +81,7 @@ public record SsoSettings(Optional<Oidc> oidc, Optional<Ldap> ldap, Optional<Pat
         }
         KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
         authorities.load(null, null);
-        try (InputStream pem = Files.newInputStream(caFile.get())) {
+        try (InputStream pem = new ByteArrayInputStream(SmallFile.readBytes(caFile.get()))) {
             for (var certificate : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
                 authorities.setCertificateEntry("ca" + authorities.size(), certificate);
             }

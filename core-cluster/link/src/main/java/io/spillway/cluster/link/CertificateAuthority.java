@@ -68,13 +68,13 @@ record CertificateAuthority(PrivateKeyEntry entry) {
                 new Certificate[]{sign(certificate, entry.getPrivateKey()), issuer});
     }
 
-    private static KeyPair newKeys() throws GeneralSecurityException {
+    static KeyPair newKeys() throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"));
         return generator.generateKeyPair();
     }
 
-    private static X509v3CertificateBuilder template(X500Principal issuer, X500Principal subject, KeyPair keys,
+    static X509v3CertificateBuilder template(X500Principal issuer, X500Principal subject, KeyPair keys,
             Duration validity) throws GeneralSecurityException, IOException {
         Instant from = Instant.now().minus(BACKDATING);
         return new JcaX509v3CertificateBuilder(issuer, new BigInteger(127, new SecureRandom()), Date.from(from),
@@ -83,7 +83,7 @@ record CertificateAuthority(PrivateKeyEntry entry) {
                         new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keys.getPublic()));
     }
 
-    private static X509Certificate sign(X509v3CertificateBuilder certificate, PrivateKey key)
+    static X509Certificate sign(X509v3CertificateBuilder certificate, PrivateKey key)
             throws GeneralSecurityException {
         try {
             return new JcaX509CertificateConverter()

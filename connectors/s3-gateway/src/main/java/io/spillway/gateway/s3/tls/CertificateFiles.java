@@ -20,6 +20,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.text.SmallFile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,8 +34,6 @@ public final class CertificateFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateFiles.class);
     /** Polling two small files is cheap, whereas watching a folder misses changes behind symbolic links. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
-    /** A certificate chain has a few KiB, so a larger file is the wrong one. */
-    private static final long MAX_BYTES = 1 << 20;
 
     private final Path certificateFile;
     private final Path keyFile;
@@ -115,10 +114,7 @@ public final class CertificateFiles implements AutoCloseable {
 
     private static byte[] read(Path file) throws CertificateException {
         try {
-            if (Files.size(file) > MAX_BYTES) {
-                throw new CertificateException(file + " is larger than 1 MiB, too large for a certificate or key");
-            }
-            return Files.readAllBytes(file);
+            return SmallFile.readBytes(file);
         } catch (NoSuchFileException _) {
             throw new CertificateException("there is no file " + file);
         } catch (IOException e) {

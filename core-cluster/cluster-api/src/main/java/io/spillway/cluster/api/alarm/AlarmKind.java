@@ -63,6 +63,11 @@ public enum AlarmKind {
             "Confirm the key; create a new one only if you have no copy"),
     ENCRYPTION_KEY(CRITICAL, "encryption key $1", "/targets",
             "$0 is damaged: its objects cannot be read", "Put back a good copy of the file, and restart"),
+    ROOT_KEY(WARNING, "root key $1", "/settings/configuration",
+            "$0 was deleted or revoked: clients that use the file credentials are refused",
+            "Remove that file, correct the environment, and restart the node"),
+    ACCESS_POLICY(WARNING, "access policy of $1", "/settings/configuration",
+            "a statement in the $0 fails closed: requests may be denied", "Correct the statement"),
     // Targets.
     TARGET(WARNING, "target $1", "/targets",
             "$0 is paused: moves wait",
