@@ -59,6 +59,7 @@
 <form hx-post="/targets/${name}/backup" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Back up metadata")</form>
 <button hx-get="/targets/${name}/branches" hx-target="next .answer">Backup branches</button>
 <form hx-post="/targets/${name}/audit" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Audit")</form>
+<button hx-get="/targets/${name}/audit" hx-target="next .answer">Last audit</button>
 <form hx-post="/targets/${name}/location" hx-target="next .answer" hx-confirm="${row.target().offSite() ? "Would target " + name + " be lost with this site?" : "Would target " + name + " survive the loss of this site? Spillway cannot check that."}"><input type="hidden" name="off-site" value="${row.target().offSite() ? "off" : "on"}">@template.part.deed(visit = visit, needs = "operator", label = row.target().offSite() ? "Declare at this site" : "Declare off-site")</form>
 <form hx-post="/targets/${name}/remove" hx-target="next .answer" hx-confirm="Remove target ${name}? Metadata backups to it stop. This is refused while objects or policies use it.">@template.part.deed(visit = visit, needs = "operator", label = "Remove", look = "danger")</form>
 @if(hasKeys)<button data-dialog="credentials-${name}">Replace credentials</button>@endif

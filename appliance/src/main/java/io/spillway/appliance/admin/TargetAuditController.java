@@ -11,6 +11,7 @@ import io.micronaut.http.annotation.Post;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.TargetAuditAnswer;
 import io.spillway.admin.TargetAuditAnswer.Stray;
 import io.spillway.admin.TargetAuditAnswer.Trouble;
@@ -40,7 +41,7 @@ public class TargetAuditController {
     @Needs(Role.VIEWER)
     List<TargetAuditAnswer> list() throws ObjectStoreException {
         return engine.auditor().reports().stream()
-                .filter(report -> RequestNamespace.contains(report.target())).map(TargetAuditController::toAnswer)
+                .filter(report -> RequestNamespace.contains(report.target())).map(this::toAnswer)
                 .toList();
     }
 
@@ -56,7 +57,7 @@ public class TargetAuditController {
                                 + " all targets. If it is read-only here, audit it at the site that owns it")));
     }
 
-    private static TargetAuditAnswer toAnswer(AuditReport report) {
+    private TargetAuditAnswer toAnswer(AuditReport report) {
         return new TargetAuditAnswer(report.target(), state(report), report.waits().orElse(null),
                 report.began().orElse(null), report.ended().orElse(null), report.count(Figure.OBJECTS),
                 report.count(Figure.BYTES), report.count(Figure.DIGESTS), report.count(Figure.SAMPLES),
@@ -68,7 +69,8 @@ public class TargetAuditController {
                 report.count(Figure.BYTES_READ),
                 report.troubles().stream().map(trouble -> new Trouble(
                         trouble.cause().name().toLowerCase(Locale.ROOT), trouble.objects(), trouble.versions(),
-                        trouble.example(), trouble.remedy().orElse(null))).toList());
+                        trouble.example(), trouble.remedy().orElse(null))).toList(),
+                report.count(Figure.COLD), AssessmentAnswer.of(engine.auditor().assess(report)));
     }
 
     private static WorkState state(AuditReport report) {

@@ -19,6 +19,7 @@ import io.micronaut.core.annotation.Nullable;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.appliance.command.ServeCommand.ConfigurationOptions;
 import io.spillway.appliance.configuration.NodeConfiguration;
 import io.spillway.appliance.node.NodeRestore;
@@ -28,7 +29,6 @@ import io.spillway.appliance.node.VaultConnection;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.MomentConverter;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cli.tiering.TargetOptions;
@@ -38,6 +38,8 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.AuditClaims;
 import io.spillway.keys.RecoveryKey;
 import io.spillway.tier.restore.Restore.PlainBackups;
 import io.spillway.tiering.TierException;
@@ -61,7 +63,7 @@ import picocli.CommandLine.Spec;
         "The data directory must be empty. After confirmation, the restore takes over all targets, so that"
                 + " the old appliance can no longer change them.",
         "--rehearse only reads the targets, and is safe while the appliance runs. It reports what a restore"
-                + " would recover and how long it would take.",
+                + " would recover and how long it would take, and verifies a sample of the packs.",
         "--read-only opens the backups beside the running appliance, for S3 reads and exports, and changes"
                 + " nothing there."},
         footer = {
@@ -178,10 +180,12 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                         purpose);
                 moved = watch.summary();
             }
-            RestoreAnswer result = toAnswer(restored, from.branchNotes(),
-                    Duration.ofNanos(System.nanoTime() - begun).toSeconds() + 1);
+            Assessment assessment = new RestoreAssessor(restored, Instant.now())
+                    .assess(rehearse ? AuditClaims.RESTORABLE : AuditClaims.RESTORED);
+            RestoreAnswer result = toAnswer(restored, assessment, from.branchNotes(),
+                    Duration.ofNanos(System.nanoTime() - begun).minus(restored.packs().readingTime()).toSeconds() + 1);
             answer.print(AdminClient.write(result), () -> formatSummary(result, node.data(), moved));
-            return result.complete() ? ExitCode.DONE : ExitCode.PARTLY;
+            return answer.conclude(assessment);
         }
     }
 
@@ -218,7 +222,8 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
         return rehearse ? NodeRestore.Purpose.REHEARSAL : NodeRestore.Purpose.NODE;
     }
 
-    private RestoreAnswer toAnswer(NodeRestore.RestoreResult restored, List<String> branches, long seconds) {
+    private RestoreAnswer toAnswer(NodeRestore.RestoreResult restored, Assessment assessment, List<String> branches,
+            long seconds) {
         RebuildResult rebuilt = restored.report().rebuilt();
         List<String> problems = RestoreProblems.of(restored);
         return new RestoreAnswer(restored.identity().cluster().toString(), restored.identity().node().toString(), name,
@@ -233,17 +238,16 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                         .toList(),
                 rebuilt.totals().objects(), rebuilt.totals().bytes(), rebuilt.totals().lost(),
                 rebuilt.totals().lostBytes(), restored.lostList().map(Path::toString).orElse(null), problems,
-                problems.isEmpty(), rehearse, seconds, restored.report().settingsAsOf().orElse(null),
+                assessment.holds(), rehearse, seconds, restored.report().settingsAsOf().orElse(null),
                 List.copyOf(restored.report().reach().fenced().keySet()),
                 Stream.concat(branches.stream(), RestoreProblems.notes(restored).stream()).toList(),
                 restored.view().map(ReadOnlyView::safeUntil).orElse(null),
-                earnsReceipt(restored) ? restored.receipt() : null);
+                earnsReceipt(restored) ? restored.receipt() : null, AssessmentAnswer.of(assessment));
     }
 
-    /** Objects that were never tiered do not count against a rehearsal, but unusable backups and packs do. */
     private boolean earnsReceipt(NodeRestore.RestoreResult restored) {
-        return rehearse && formerOwner.isEmpty() && restored.report().namespace().isPresent()
-                && restored.report().notBrought().isEmpty() && !restored.doubtful().containsKey(name);
+        return rehearse && formerOwner.isEmpty()
+                && new RestoreAssessor(restored, Instant.now()).assess(AuditClaims.ARCHIVE_RESTORABLE).holds();
     }
 
     private String formatSummary(RestoreAnswer restored, Path data, String moved) {
@@ -286,14 +290,15 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
      * The result of a restore; {@code problems} describes what was not restored. {@code newestCopy} is the time of the
      * newest backup, after which changes are unknown. {@code lostObjects} remain listed but unreadable, and are named
      * in the file {@code lostList}. A {@code rehearsal} restores nothing, and {@code seconds} is its estimate. Only a
-     * read-only view has {@code safeUntil}. A rehearsal that could use all backups has a {@code receipt}.
+     * read-only view has {@code safeUntil}. A rehearsal that could use all backups and packs has a {@code receipt}.
      */
     @Serdeable
     record RestoreAnswer(String cluster, String node, String target, long ownerEpoch, Instant newestCopy,
             List<Bucket> buckets, long objects, long bytes, long lostObjects, long lostBytes, @Nullable String lostList,
             List<String> problems, boolean complete, boolean rehearsal, long seconds, @Nullable Instant settingsAsOf,
             List<String> fencedTargets,
-            List<String> notes, @Nullable Instant safeUntil, @Nullable String receipt) {
+            List<String> notes, @Nullable Instant safeUntil, @Nullable String receipt,
+            AssessmentAnswer assessment) {
 
         /**
          * A restored bucket, as of its backup in {@code target}. A protected one has all writes before

@@ -89,7 +89,7 @@ final class RestoreProblems {
                 + " orphans: spillway target audit " + target));
         restored.doubtful()
                 .forEach((target, buckets) -> buckets.forEach(bucket -> problems.add("objects of bucket " + bucket
-                        + " whose packs are missing, or failed the last audit, in target " + target
+                        + " whose packs are missing or damaged in target " + target
                         + "; to name them, run spillway target audit " + target + ", then spillway object lost")));
         report.reach().lost()
                 .forEach((target, owner) -> problems
@@ -121,7 +121,7 @@ final class RestoreProblems {
         return restored.doubtful().entrySet().stream()
                 .filter(target -> target.getValue().contains(bucket.name().value())).findFirst()
                 .map(target -> "some of its packs are missing or damaged in target " + target.getKey())
-                .or(() -> Optional.ofNullable(restored.unread().get(bucket.ref()))
+                .or(() -> Optional.ofNullable(restored.packs().unread().get(bucket.ref()))
                         .map(target -> "some of its objects are only in target " + target + ", which was not read"));
     }
 
@@ -129,7 +129,7 @@ final class RestoreProblems {
             RebuildResult.Protected how) {
         RebuildResult rebuilt = restored.report().rebuilt();
         // Another bucket's loss may be the segments of this one's large objects.
-        boolean losses = rebuilt.totals().lost() > 0 || !restored.doubtful().isEmpty() || !restored.unread().isEmpty()
+        boolean losses = rebuilt.totals().lost() > 0 || !restored.doubtful().isEmpty() || !restored.packs().unread().isEmpty()
                 || rebuilt.findings().stream().anyMatch(Finding.WithoutFile.class::isInstance);
         return "bucket " + bucket.name()
                 + withdrawalReason(restored, bucket).map(" is incomplete: "::concat).or(() -> how.recoveryPoint()
@@ -161,8 +161,10 @@ final class RestoreProblems {
         report.rebuilt().containers()
                 .forEach(bucket -> bucket.protection().map(how -> describeProtection(restored, bucket, how))
                         .ifPresent(notes::add));
-        restored.unchecked().forEach((target, why) -> notes.add("target " + target
-                + " was not checked for missing packs (" + why + "); run: spillway target audit " + target));
+        if (restored.packs().archived() > 0) {
+            notes.add(Plural.count(restored.packs().archived(), "pack", "was", "were")
+                    + " found but not read, because an archive class needs a retrieval first");
+        }
         restored.view().ifPresent(view -> notes.add(view.notice()));
         if (restored.view().isPresent()
                 && report.rebuilt().findings().stream().anyMatch(Finding.WithoutFile.class::isInstance)) {

@@ -122,7 +122,7 @@ final class Keys {
             ValueType.numberInRange(10, 1_000_000_000), "100000",
             "The request budget per target and audit interval. A thousand objects need at least one request.");
     static final Key<DataSize> AUDIT_BYTES = new Key<>("tier.audit-bytes", SINGLE, ValueType.SIZE, "10GiB",
-            "The download budget per target and audit interval.");
+            "The download budget per cloud target and audit interval. A folder has none.");
     static final Key<Optional<Path>> PRICES_CONTRACT = new Key<>("prices.contract", SINGLE, ValueType.FILE, "",
             "A price book with your contract prices; validate it with \"spillway target prices check\".");
     static final Key<Duration> SITE_RPO = new Key<>("site.rpo", SINGLE, ValueType.DURATION, "5m",

@@ -10,6 +10,10 @@ import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.job.RecurringJobSettings;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.AuditClaims;
+import io.spillway.cluster.api.verdict.Check;
+import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.tier.audit.AuditJobs;
 import io.spillway.tier.audit.AuditReport;
 import io.spillway.tier.engine.TieringEngine;
@@ -52,7 +56,12 @@ record AuditSource(TieringEngine engine, BeanProvider<ClusterNode> node) impleme
                 });
         report.troubles().forEach(trouble -> view.addFailures(trouble.objects(),
                 "remote objects that are " + JobView.lowerCaseName(trouble.cause())));
-        return view;
+        Assessment audited = engine.auditor().assess(report);
+        Assessment job = JobClaims.assess(AuditClaims.AUDIT_DONE, audited.at(), view.id(), view.state(), report.waits());
+        for (Check check : AuditClaims.AUDITED.checks()) {
+            job = job.with(check, audited.result(check));
+        }
+        return view.withAssessment(job);
     }
 
     @Override

@@ -338,6 +338,7 @@ public final class StateMetrics {
         Map<Tags, Number> foreign = new LinkedHashMap<>();
         Map<Tags, Number> locked = new LinkedHashMap<>();
         Map<Tags, Number> ages = new LinkedHashMap<>();
+        Map<Tags, Number> passed = new LinkedHashMap<>();
         try {
             for (AuditReport report : sources.engine().auditor().reports()) {
                 Tags tags = Tags.of(TARGET_LABEL, report.target());
@@ -345,6 +346,7 @@ public final class StateMetrics {
                     unproven.put(tags.and("cause", cause.name().toLowerCase(Locale.ROOT)), report.troubles().stream()
                             .filter(trouble -> trouble.cause() == cause).mapToLong(FaultSummary::objects).sum());
                 }
+                passed.put(tags, sources.engine().auditor().assess(report).holds() ? 1 : 0);
                 unowned.put(tags, report.count(Figure.UNOWNED));
                 locked.put(tags, report.count(Figure.LOCKED));
                 foreign.put(tags, report.count(Figure.FOREIGN));
@@ -365,6 +367,8 @@ public final class StateMetrics {
         setGauge("target.locked.objects",
                 "Objects that a target keeps locked for longer than tier.erase-within, by the last audit.",
                 locked);
+        setGauge("target.audited", "1 if a target has passed its last audit; 0 if not, or while one is under way.",
+                passed);
         setGauge("target.audit.age.seconds", "Time since the last complete audit of a target, if there was one.", ages);
     }
 

@@ -31,7 +31,6 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
-import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.restore.RebuildResult;
@@ -98,14 +97,13 @@ public final class NodeRestore {
      * @param missingTargets that hold bytes or garbage of it, and that it has no record of
      * @param lostList the file that names every object whose bytes are gone; empty if there is none
     * @param doubtful by target, the buckets of which it lacks a pack, or its last audit could not read one
-     * @param unchecked by target, why it is not known whether it has all packs
-     * @param unread by bucket, a target that holds some of its packs and could not be read
+     * @param packs what the check of the packs has covered
      * @param receipt names the cluster, the target and the recovery key, for {@link Rehearsals}
     */
     public record RestoreResult(NodeIdentity identity, String from, RestoreReport report,
             List<RebuildResult.Target> missingTargets,
             Optional<Path> lostList, boolean newEndpoint, Map<String, List<String>> doubtful,
-            Map<String, String> unchecked, Map<ContainerRef, String> unread, boolean paired,
+            PackCheck.Coverage packs, boolean paired,
             Optional<ReadOnlyView> view, String receipt) {
         public RestoreResult {
             missingTargets = List.copyOf(missingTargets);
@@ -269,7 +267,7 @@ public final class NodeRestore {
                 view.get().write(data);
             }
             return new RestoreResult(identity, from.target().name(), report, known.missing(), lost.file(),
-                    from.hasNewEndpoint(), known.doubtful(), known.unchecked(), known.unread(), known.paired(), view,
+                    from.hasNewEndpoint(), known.doubtful(), known.packs(), known.paired(), view,
                     receipt);
         }
     }
@@ -296,7 +294,7 @@ public final class NodeRestore {
     }
 
     private record TargetFindings(List<RebuildResult.Target> missing, Map<String, List<String>> doubtful,
-            Map<String, String> unchecked, Map<ContainerRef, String> unread, boolean paired) {}
+            PackCheck.Coverage packs, boolean paired) {}
 
     /** Records the target with the epoch of its new claim, and returns what the restored node knows of its targets. */
     private TargetFindings registerTargets(Path data, RestoreReport report, RestoreSource from, RestoreTargets targets,
@@ -323,12 +321,16 @@ public final class NodeRestore {
             }
             targets.keys().importInto(AccountKeys.open(data, master, random, clock));
             new RestoreLosses(engine.stateStore(), data.resolve(NodeFolders.DIRECTORY)).publish();
-            PackCheck packs = targets.packCheck(report.reach());
+            PackCheck packs = targets.packCheck(report.reach(), data);
+            if (purpose instanceof Purpose.Rehearsal) {
+                packs.readSampleOf(engine.remoteObjects(),
+                        report.rebuilt().containers().stream().map(RebuildResult.Container::ref).toList());
+            }
             Map<String, List<String>> doubtful = findBucketsWithBadPacks(engine, records, packs,
                     report.rebuilt().containers());
             return new TargetFindings(expandPairs(report.others()).filter(other -> records.find(other.name())
                     .filter(record -> record.fingerprint().equals(other.fingerprint())).isEmpty()).toList(), doubtful,
-                    packs.unchecked(), packs.unread(),
+                    packs.coverage(),
                     engine.site(NamespaceName.of(name)).isPresent());
         } catch (IllegalStateException | IllegalArgumentException e) {
             throw new StartException("the restored directory cannot be used: " + e.getMessage()
@@ -347,12 +349,8 @@ public final class NodeRestore {
             Set<String> names = new HashSet<>();
             audited.entrySet().stream().filter(target -> target.getValue().contains(bucket.ref()))
                     .forEach(target -> names.add(target.getKey()));
-            try {
-                packs.targetsMissingPacks(engine.remoteObjects(), bucket.ref())
-                        .forEach(target -> names.addAll(TargetRecords.members(target)));
-            } catch (ObjectStoreException _) {
-                // A bucket without a usable backup is reported as such.
-            }
+            packs.targetsWithBadPacks(engine.remoteObjects(), bucket.ref(), bucket.name().value())
+                    .forEach(target -> names.addAll(TargetRecords.members(target)));
             names.forEach(
                     target -> doubtful.computeIfAbsent(target, _ -> new ArrayList<>()).add(bucket.name().value()));
         }

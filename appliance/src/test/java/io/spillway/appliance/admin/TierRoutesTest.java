@@ -682,6 +682,7 @@ class TierRoutesTest {
         RunAnswer run = run("archive", Instant.now().plus(Duration.ofDays(31)));
         client.post("/v1/policies/archive/runs/" + run.run() + "/settle", Map.of("seconds", 30));
         assertThat(audited().troubles()).isEmpty();
+        assertThat(tier.metrics(new OneObjectView()).scrape()).contains("spillway_target_audited{target=\"cold\"} 1");
         assertThat(lost()).isEmpty();
         try (Stream<Path> files = ChangingTree.files(folder.resolve("target"))) {
             for (Path pack : files.filter(file -> file.toString().endsWith(".pack.object")).toList()) {
@@ -692,6 +693,7 @@ class TierRoutesTest {
         TargetAuditAnswer audit = audited();
 
         assertThat(audit.state()).isEqualTo(WorkState.DONE);
+        assertThat(audit.assessment()).extracting(verdict -> verdict.holds()).isEqualTo(false);
         assertThat(audit.troubles()).extracting(TargetAuditAnswer.Trouble::cause,
                 TargetAuditAnswer.Trouble::versions).containsExactly(tuple("missing", 1L));
         assertThat(lost()).extracting(LostAnswer.Lost::bucket, LostAnswer.Lost::key, LostAnswer.Lost::target)

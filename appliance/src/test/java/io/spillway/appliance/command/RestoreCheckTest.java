@@ -83,6 +83,25 @@ class RestoreCheckTest extends DisasterScenario {
         assertThat(answer(restore("cold")).problems()).singleElement().asString().contains("bucket docs", "missing");
     }
 
+    @Test
+    void aRehearsalReadsThePacksAndIssuesNoReceiptForARottenOne() throws Exception {
+        node.close();
+        var sound = answer(restore("cold", "--rehearse"));
+        assertThat(sound.assessment().holds()).isTrue();
+        assertThat(sound.receipt()).isNotNull();
+        Path pack = files("cold", ".pack").getFirst();
+        var written = Files.getLastModifiedTime(pack);
+        byte[] bytes = Files.readAllBytes(pack);
+        bytes[bytes.length / 2] ^= 1;
+        Files.setLastModifiedTime(Files.write(pack, bytes), written);
+
+        var rotten = answer(restore("cold", "--rehearse"));
+
+        assertThat(rotten.assessment().holds()).isFalse();
+        assertThat(rotten.problems()).singleElement().asString().contains("bucket docs", "damaged");
+        assertThat(rotten.receipt()).isNull();
+    }
+
     private void auditAndCheck() throws Exception {
         var _ = node.routes().engine().auditor().requestAudit("cold");
         await(() -> node.routes().engine().auditor().reports().getFirst().over());

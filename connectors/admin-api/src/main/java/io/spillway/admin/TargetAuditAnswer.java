@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param foreign objects that somebody else has put there
  * @param locked objects that the target keeps locked for longer than {@code tier.erase-within}
  * @param refused deleted objects that the target does not remove
+ * @param archived objects that were not read, because they are in an archive class
  */
 @Serdeable
 public record TargetAuditAnswer(String target, WorkState state, @Nullable String problem, @Nullable Instant began,
         @Nullable Instant ended, long objects, long bytes, long digests, long samples, long whole, long movedAnew,
         long repaired, Stray unowned, Stray foreign, Stray locked, Stray refused, long requests, long bytesRead,
-        List<Trouble> troubles) {
+        List<Trouble> troubles, long archived, @Nullable AssessmentAnswer assessment) {
 
     /** Unneeded objects in a target, with one example key if there are any. */
     @Serdeable

@@ -6,8 +6,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import gg.jte.generated.precompiled.part.JtenoteGenerated;
+import gg.jte.generated.precompiled.targets.JteauditGenerated;
 import gg.jte.generated.precompiled.targets.JtebranchesGenerated;
 import gg.jte.generated.precompiled.targets.JteprobeGenerated;
 import gg.jte.generated.precompiled.targets.JteretentionGapsGenerated;
@@ -30,8 +32,10 @@ import io.spillway.admin.ProbeAnswer;
 import io.spillway.admin.RetentionGapAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.TargetAnswer;
+import io.spillway.admin.TargetAuditAnswer;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.TargetCalls;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Places;
 import io.spillway.dashboard.Visit;
@@ -151,9 +155,18 @@ public class TargetPages {
     @Post("/{name}/audit")
     HttpResponse<String> audit(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.currentVisit(request).execute(TargetCalls.startAudit(name));
-        return Visit.renderHtml(out -> JtenoteGenerated.render(out, null,
-                "The audit has begun. Any problem raises an alarm.", "/", "See the alarms"));
+        TargetAuditAnswer begun = PageAccess.currentVisit(request).call(TargetCalls.startAudit(name));
+        return Visit.renderHtml(out -> JteauditGenerated.render(out, null, name, begun));
+    }
+
+    @Get("/{name}/audit")
+    HttpResponse<String> lastAudit(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        TargetAuditAnswer last = Stream.of(PageAccess.currentVisit(request).call(TargetCalls.audits()))
+                .filter(audit -> NamespaceName.local(audit.target()).equals(NamespaceName.local(name))).findFirst()
+                .orElseThrow(() -> new RefusedException(
+                        "target " + name + " is not audited here; see the site that owns it"));
+        return Visit.renderHtml(out -> JteauditGenerated.render(out, null, name, last));
     }
 
     /** A target, and what it holds. */

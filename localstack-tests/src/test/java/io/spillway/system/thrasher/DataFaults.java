@@ -138,24 +138,12 @@ final class DataFaults {
                 new TargetProviders(on.folder.resolve("no-node"), List.of()));
     }
 
-    /** An audit replaces a lost namespace backup only in a target that also holds a bucket's backup. */
-    private static boolean holdsBucketBackup(Deployment on, Deployment.Target target) throws Exception {
-        try (RestoreSource source = open(on, target)) {
-            return source.target().store().listAll(ownBackups(on), 1000).stream().anyMatch(
-                    item -> item instanceof Listing.Stored stored && stored.key().value().matches(BUCKET_BACKUP));
-        }
-    }
-
     private static void deleteBackups(Deployment on) throws Exception {
         ClientActions.write(on);
         ProtectionActions.awaitRecoveryPoint(on);
         String pattern = on.any(List.of(".*", ".*/namespace/.*", BUCKET_BACKUP));
         for (Deployment.Target target : on.random.nextBoolean() ? on.targets : List.of(on.any(on.targets))) {
-            if (holdsBucketBackup(on, target)) {
-                deleteBackups(on, target, pattern);
-            } else {
-                on.note("spare " + target.name() + ", which holds no bucket's backup");
-            }
+            deleteBackups(on, target, pattern);
         }
         Claims.auditAndCheck(on);
     }

@@ -12,20 +12,21 @@ import io.spillway.admin.TargetAuditAnswer.Stray;
 import io.spillway.admin.WorkState;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.cli.common.ClientCommand;
-import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.Waiting;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.AuditClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "audit", description = {
         "Checks a target for missing and orphaned objects. Deletes no objects; only aborts unknown incomplete uploads.",
-        "Verifies the least recently verified objects, within tier.audit-requests and tier.audit-bytes."
+        "Reads all packs of a folder. In a cloud, it reads them in turn, within tier.audit-requests and"
+                + " tier.audit-bytes."
                 + " Audits also run automatically, every tier.audit-every.",
-        "The exit code is 4 if the audit finds damage that it cannot repair, or is incomplete."},
+        "The exit code is 4 if the audit finds damage that it cannot repair, skips packs, or is incomplete."},
         footer = {
                 "%nExamples:",
                 "  spillway target audit archive", "  spillway target audit archive --json"})
@@ -41,20 +42,26 @@ public final class TargetAuditCommand extends ClientCommand {
         try (AdminClient client = appliance.connect()) {
             TargetAuditAnswer begun = client.call(TargetCalls.startAudit(target));
             TargetAuditAnswer audit = Waiting.until(now -> now.state() != WorkState.RUNNING,
-                    System.nanoTime() + TIMEOUT.toNanos(), begun, () -> find(client),
+                    System.nanoTime() + TIMEOUT.toNanos(), begun, () -> find(client, begun),
                     now -> "%,d objects checked, %s read so far".formatted(now.objects(),
                             new DataSize(now.bytesRead())),
                     err());
             answer.print(AdminClient.write(audit), () -> formatAudit(audit));
-            return audit.state() == WorkState.DONE && audit.troubles().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
+            return answer.conclude(AuditClaims.AUDITED, audit.assessment());
         }
     }
 
-    private TargetAuditAnswer find(AdminClient client) throws UnreachableException, RefusedException {
-        return Arrays.stream(client.call(TargetCalls.audits()))
+    private TargetAuditAnswer find(AdminClient client, TargetAuditAnswer begun)
+            throws UnreachableException, RefusedException {
+        TargetAuditAnswer found = Arrays.stream(client.call(TargetCalls.audits()))
                 .filter(audit -> NamespaceName.local(audit.target()).equals(NamespaceName.local(target))).findFirst()
                 .orElseThrow(() -> new RefusedException(
                         "target " + target + " does not exist or is read-only here; see: spillway target list"));
+        // A restart or a new leader forgets a request that had saved no progress, and reports the audit before it.
+        if (found.began() == null || (begun.began() != null && found.began().isBefore(begun.began()))) {
+            throw new RefusedException("the audit was interrupted by a restart or a change of leader; run it again");
+        }
+        return found;
     }
 
     private static String formatAudit(TargetAuditAnswer audit) {
@@ -67,6 +74,9 @@ public final class TargetAuditCommand extends ClientCommand {
                         .formatted(audit.target(), Plural.count(audit.objects(), "object"), new DataSize(audit.bytes()),
                                 audit.whole(),
                                 audit.samples(), audit.digests())));
+        if (audit.archived() > 0) {
+            text.append("Not read, because they are in an archive class: %,d%n".formatted(audit.archived()));
+        }
         audit.troubles().forEach(trouble -> text.append(Paragraph.of(
                 "%s: %,d, with bytes of %,d of your objects; the first is %s".formatted(
                         trouble.cause().toUpperCase(Locale.ROOT), trouble.objects(), trouble.versions(),
@@ -91,9 +101,7 @@ public final class TargetAuditCommand extends ClientCommand {
         appendStrayObjects(text, audit.foreign(), "not written by Spillway");
         appendStrayObjects(text, audit.locked(), "locked there for longer than tier.erase-within");
         appendStrayObjects(text, audit.refused(), "deleted here, and not removed by the target");
-        return text.append(audit.problem() == null
-                ? ""
-                : Paragraph.of("the audit is incomplete: " + audit.problem())).toString();
+        return text.toString();
     }
 
     private static void appendStrayObjects(StringBuilder text, Stray stray, String what) {

@@ -19,14 +19,28 @@ final class AuditBudget {
 
     private final AuditSettings settings;
     private final AuditState state;
+    private final boolean metered;
 
     AuditBudget(AuditSettings settings, AuditState state) {
+        this(settings, state, true);
+    }
+
+    private AuditBudget(AuditSettings settings, AuditState state, boolean metered) {
         this.settings = settings;
         this.state = state;
+        this.metered = metered;
+    }
+
+    /** Returns a view of this budget for requests that cost nothing. */
+    AuditBudget unmetered() {
+        return new AuditBudget(settings, state, false);
     }
 
     /** Counts a request that has to be made. */
     void chargeRequest() throws AuditSuspendedException {
+        if (!metered) {
+            return;
+        }
         if (requestsLeft() < 1) {
             throw new AuditSuspendedException(
                     "the requests of tier.audit-requests are used up; the audit continues in the next"
@@ -88,14 +102,16 @@ final class AuditBudget {
         return settings.requests() - state.count(Figure.REQUESTS);
     }
 
-    private long bytesLeft() {
+    long bytesLeft() {
         return settings.bytes() - state.count(Figure.BYTES_READ);
     }
 
-    /** Totals of the remote objects that were last verified on one day. */
-    record DayTotals(long objects, long bytes) {
-        DayTotals plus(long length) {
-            return new DayTotals(objects + 1, bytes + length);
+    /** The number and size of some remote objects. */
+    record Totals(long objects, long bytes) {
+        static final Totals NONE = new Totals(0, 0);
+
+        Totals plus(long length) {
+            return new Totals(objects + 1, bytes + length);
         }
     }
 
@@ -103,37 +119,35 @@ final class AuditBudget {
      * Selects the least recently verified objects, as far as the budget allows.
      *
      * @param day objects last verified up to this day are selected
-     * @param fullReadFraction the fraction of them that can be read in full
      * @param lastDayLimit how many objects of that day are verified; one day's uploads can exceed the whole budget
      */
-    record VerificationPlan(long day, double fullReadFraction, long lastDayLimit) {}
+    record VerificationPlan(long day, long lastDayLimit) {}
 
     /**
-     * Plans which objects to verify.
+     * Returns how many objects the requests of the budget can verify.
      *
      * @param listing the requests needed by this listing and each later one
-     * @param each the requests per verification
-     * @param onlyWhole whether verification always reads all bytes
      */
-    VerificationPlan planVerification(SortedMap<Long, DayTotals> days, long listing, int each, boolean onlyWhole) {
+    long affordableVerifications(long listing) {
         // If even daily listings cost too much, they get half of the budget.
         long looks = Math.min(settings.every().dividedBy(pauseBetweenListings(listing, 0, Duration.ZERO)) * listing,
                 settings.requests() / 2 / listing * listing);
-        long proofs = (requestsLeft() - listing - looks) / each;
+        return Math.max(0, requestsLeft() - listing - looks) / AuditVerifier.MAX_REQUESTS_PER_OBJECT;
+    }
+
+    /** Plans which objects to sample, given their totals by the day of their last verification. */
+    static VerificationPlan planSamples(SortedMap<Long, Totals> days, long proofs) {
         long objects = 0;
-        long bytes = 0;
         long last = Long.MIN_VALUE;
         long lastDayLimit = 0;
         for (var day : days.entrySet()) {
-            if (objects >= proofs || (onlyWhole && bytes >= bytesLeft())) {
+            if (objects >= proofs) {
                 break;
             }
             lastDayLimit = Math.min(day.getValue().objects(), proofs - objects);
             objects += lastDayLimit;
-            bytes += (long) ((double) lastDayLimit / day.getValue().objects() * day.getValue().bytes());
             last = day.getKey();
         }
-        return new VerificationPlan(last, bytes == 0 ? 1 : Math.min(1, (double) Math.max(0, bytesLeft()) / bytes),
-                lastDayLimit);
+        return new VerificationPlan(last, lastDayLimit);
     }
 }

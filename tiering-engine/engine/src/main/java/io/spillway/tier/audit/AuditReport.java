@@ -43,7 +43,15 @@ public record AuditReport(String target, boolean over, Optional<Instant> began, 
         /** Verified remote objects that the target locks for longer than {@code tier.erase-within}. */
         LOCKED,
         /** Remote objects that nobody needs and that the target refuses to remove, such as locked ones. */
-        REFUSED
+        REFUSED,
+        /** The remote objects that the last audit had to cover. Listings between audits leave these four alone. */
+        DUE,
+        /** Those of them that it read in full, or found faulty. */
+        COVERED,
+        /** Those of them that are in an archive class, so that only their digest could be verified. */
+        COLD,
+        /** The buckets and remote objects that it could not examine. */
+        UNAUDITED
     }
 
     /**

@@ -46,6 +46,11 @@ final class AuditState {
     private static final String SUSPECT_PREFIX = "doubtful ";
     private static final String EXAMPLE_PREFIX = "example ";
     private static final String UNDELETE_KEY = "undelete";
+    /** The key after which the next audit continues to read. */
+    private static final String TURN_KEY = "turn";
+    /** What started the audit; absent if a release began it that did not count its coverage. */
+    private static final String ORIGIN_KEY = "origin";
+    private static final String ON_REQUEST = "request";
 
     /** The figures that each listing counts from zero. */
     private static final Set<Figure> LISTING_FIGURES = EnumSet.of(Figure.OBJECTS, Figure.BYTES, Figure.UNOWNED,
@@ -96,7 +101,8 @@ final class AuditState {
     /** Begins a new audit. Suspect containers stay suspect until they are verified. */
     synchronized void begin(Instant now) {
         values.keySet().removeIf(name -> !name.startsWith(SUSPECT_PREFIX) && !name.equals(ENDED_KEY)
-                && !name.equals(LAST_COMPLETE_LISTING_KEY));
+                && !name.equals(LAST_COMPLETE_LISTING_KEY) && !name.equals(TURN_KEY));
+        values.put(ORIGIN_KEY, "schedule");
         values.put(CURSOR_KEY, "");
         values.put(LISTING_BEGAN_KEY, now.toString());
         renewBudget(now);
@@ -138,6 +144,33 @@ final class AuditState {
     /** An operator has asked for the audit that is under way. After a restart it continues as a scheduled one. */
     synchronized void request() {
         requested = true;
+        if (!isListingOnly()) {
+            values.replace(ORIGIN_KEY, ON_REQUEST);
+        }
+    }
+
+    /** Whether an operator asked for the current or last audit, also before a restart. */
+    synchronized boolean wasRequested() {
+        return ON_REQUEST.equals(values.get(ORIGIN_KEY));
+    }
+
+    synchronized boolean countsCoverage() {
+        return values.containsKey(ORIGIN_KEY);
+    }
+
+    /** Records a bucket or object that the audit could not examine. */
+    synchronized void noteUnaudited(String what) {
+        if (!isListingOnly()) {
+            add(Figure.UNAUDITED, what);
+        }
+    }
+
+    synchronized String turn() {
+        return values.getOrDefault(TURN_KEY, "");
+    }
+
+    synchronized void setTurn(String key) {
+        values.put(TURN_KEY, key);
     }
 
     synchronized boolean isRequested() {

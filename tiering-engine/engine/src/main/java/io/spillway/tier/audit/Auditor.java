@@ -28,6 +28,8 @@ import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.AuditClaims;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.backup.BackupCheck;
@@ -164,6 +166,15 @@ public final class Auditor {
         return report.over() || !isPaused(target)
                 ? report
                 : report.withWaitReason("it is paused; spillway job resume continues it");
+    }
+
+    /** Returns the verdict of the audit that a report describes. */
+    public Assessment assess(AuditReport report) {
+        Instant now = ports.time().instant();
+        return ports.targets().find(report.target())
+                .map(target -> new AuditAssessor(settings, state(target), report, ports.backups().verdict(target))
+                        .assess(requestedTargets.contains(target.name()), now))
+                .orElseGet(() -> AuditClaims.AUDITED.assess(now));
     }
 
     /** Returns the audit status of every target, ordered by name. */

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.CloudException;
@@ -19,6 +20,7 @@ import io.spillway.cloud.api.CloudReader.UploadListing;
 import io.spillway.cloud.api.CloudStore.TargetFinding;
 import io.spillway.cloud.api.Listing.Item;
 import io.spillway.cloud.api.Listing.Stored;
+import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cluster.api.alarm.AlarmKind;
@@ -54,13 +56,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs or resumes one audit of a target, by merging its listing with the directory's references in key order. That
- * costs one request per thousand objects; the remaining budget verifies the least recently verified ones. A direct
- * request confirms every fault that the listing suggests.
+ * costs one request per thousand objects; the remaining budget reads packs in turn, and samples the least
+ * recently verified of the others. A direct request confirms every fault that the listing suggests.
  */
 final class TargetAudit {
 
     /** After this many keys, the audit saves its results and pauses. */
     private static final int KEYS_PER_BATCH = 1000;
+    /** It also does so after it has read this many bytes. */
+    private static final long BYTES_PER_BATCH = 1L << 30;
     private static final Duration CHECKPOINT_INTERVAL = Duration.ofMinutes(1);
     /**
      * The target has just verified the checksum of an upload this young, so a download would mostly add to the bill.
@@ -77,14 +81,28 @@ final class TargetAudit {
     private final AuditState state;
     private final AuditBudget budget;
     private final AuditVerifier verifier;
+    /** Present for a folder, where reading is free, so that each audit reads everything. */
+    private final Optional<AuditVerifier> folderVerifier;
     /** Objects newer than this may be uploads in progress, and are not counted as orphans. */
     private final Instant orphanCutoff;
     private final Map<ContainerRef, List<Note>> pendingResults = new HashMap<>();
     private final Checkpoint checkpoint;
     private final BooleanSupplier stopped;
-    private AuditBudget.VerificationPlan plan = new AuditBudget.VerificationPlan(Long.MIN_VALUE, 0, 0);
+    private AuditBudget.VerificationPlan plan = new AuditBudget.VerificationPlan(Long.MIN_VALUE, 0);
+    private Optional<ReadingTurn> turn = Optional.empty();
     private long seenOfLastDay;
     private long lastCheckpointNanos = System.nanoTime();
+
+    /** What an audit has learned of the bytes of one object. */
+    private enum Coverage {
+        /** All were read, or a fault was found. */
+        FULL,
+        /** The digest matches, and the bytes cannot be read without a retrieval. */
+        ARCHIVED,
+        PARTIAL,
+        /** The object was deleted or shredded, or the target has just verified its upload. */
+        NOT_DUE
+    }
 
     /** Saves the audit's progress, so that it resumes after a restart. */
     interface Checkpoint {
@@ -100,9 +118,12 @@ final class TargetAudit {
         this.budget = new AuditBudget(settings, state);
         // A shorter lock cannot keep deleted data beyond the erasure deadline.
         Instant erased = now().plus(settings.eraseWithin());
-        this.verifier = new AuditVerifier(target, budget, ports,
-                stored -> stored.lockedUntil().filter(erased::isBefore).filter(_ -> !state.isListingOnly())
-                        .ifPresent(_ -> state.add(Figure.LOCKED, stored.key().value())));
+        Consumer<StoredObject> noteLock = stored -> stored.lockedUntil().filter(erased::isBefore)
+                .filter(_ -> !state.isListingOnly()).ifPresent(_ -> state.add(Figure.LOCKED, stored.key().value()));
+        this.verifier = new AuditVerifier(target, budget, ports, noteLock);
+        this.folderVerifier = target.store().identity().isFolder() && verifier.statReadsAllBytes()
+                ? Optional.of(new AuditVerifier(target, budget.unmetered(), ports, noteLock))
+                : Optional.empty();
         this.orphanCutoff = now().minus(longestUpload);
         this.checkpoint = checkpoint;
         this.stopped = stopped;
@@ -120,10 +141,8 @@ final class TargetAudit {
         // A resumed audit does not see every referenced key, so it cancels no uploads.
         Map<CloudKey, List<UploadId>> uploads = state.cursor().isEmpty() ? listStaleUploads() : new HashMap<>();
         try (TargetReferences known = TargetReferences.scan(ports, target, state, ports.scratch())) {
-            if (!state.isListingOnly()) {
-                plan = budget.planVerification(known.totalsByDay(), AuditBudget.requestsToList(known.referencedCount()),
-                        verifier.statReadsAllBytes() ? 1 : AuditVerifier.MAX_REQUESTS_PER_OBJECT,
-                        verifier.statReadsAllBytes());
+            if (!state.isListingOnly() && folderVerifier.isEmpty()) {
+                planVerifications(known);
             }
             try {
                 compareListingWithReferences(known, new TargetListing(target, budget, state.cursor()),
@@ -131,10 +150,22 @@ final class TargetAudit {
             } finally {
                 saveResults();
             }
+            turn.ifPresent(ReadingTurn::finish);
             if (known.isComplete()) {
                 cancel(uploads);
             }
         }
+    }
+
+    private void planVerifications(TargetReferences known) {
+        long affordable = budget.affordableVerifications(AuditBudget.requestsToList(known.all().objects()));
+        if (!ObjectStat.isArchive(target.storageClass())) {
+            turn = Optional.of(
+                    new ReadingTurn(state, known.all(), known.aheadInTurn(), affordable, budget.bytesLeft()));
+        }
+        plan = AuditBudget.planSamples(known.totalsByDay(), known.all().objects() <= affordable
+                ? affordable
+                : affordable - turn.map(ReadingTurn::maxObjects).orElse(0L));
     }
 
     /** Raises an alarm for provider settings that would delete or change objects, while some can still be saved. */
@@ -182,6 +213,7 @@ final class TargetAudit {
         List<Item> items = listed.next();
         List<Reference> references = known.next();
         HalfDutyThrottle throttle = new HalfDutyThrottle();
+        long readBefore = state.count(Figure.BYTES_READ);
         for (int keys = 1; !items.isEmpty() || !references.isEmpty(); keys++) {
             int order = items.isEmpty()
                     ? 1
@@ -203,7 +235,8 @@ final class TargetAudit {
             state.setCursor(key.value());
             items = order <= 0 ? listed.next() : items;
             references = order >= 0 ? known.next() : references;
-            if (keys % KEYS_PER_BATCH == 0) {
+            if (keys % KEYS_PER_BATCH == 0 || state.count(Figure.BYTES_READ) - readBefore > BYTES_PER_BATCH) {
+                readBefore = state.count(Figure.BYTES_READ);
                 saveResults();
                 checkpointAndCheckStop();
                 throttle.pause();
@@ -250,14 +283,20 @@ final class TargetAudit {
     private void tryCheckReferenced(Reference reference, Reference.Required held, List<Item> items)
             throws CloudException, ObjectStoreException, AuditSuspendedException {
         try {
-            checkReferenced(reference, held, items);
+            Coverage coverage = checkReferenced(reference, held, items);
+            if (!state.isListingOnly() && coverage != Coverage.NOT_DUE) {
+                state.add(Figure.DUE, 1);
+                state.add(Figure.COVERED, coverage == Coverage.FULL ? 1 : 0);
+                state.add(Figure.COLD, coverage == Coverage.ARCHIVED ? 1 : 0);
+            }
         } catch (ObjectStoreException.Damaged e) {
+            state.noteUnaudited("object " + reference.key() + ": " + e.getMessage());
             LOG.warn("an object of bucket {} is not audited: {}", held.container(), e.getMessage());
         }
     }
 
     /** Verifies a referenced object if its listing entry is wrong or missing, or if the plan selects it. */
-    private void checkReferenced(Reference reference, Reference.Required held, List<Item> items)
+    private Coverage checkReferenced(Reference reference, Reference.Required held, List<Item> items)
             throws CloudException, ObjectStoreException, AuditSuspendedException {
         state.add(Figure.OBJECTS, 1);
         state.add(Figure.BYTES, held.length());
@@ -266,45 +305,61 @@ final class TargetAudit {
         boolean isListed = found.isPresent();
         // A lifecycle rule at the provider may have archived the object.
         boolean archived = found.filter(Stored::archived).isPresent() && !ObjectStat.isArchive(target.storageClass());
+        boolean inTurn = turn.isPresent() && turn.get().takes(reference.key(), held.length());
         if (!isListed || archived || held.doubtful()
                 || ports.watch().isBadMirror(target.name(), new CloudKey(reference.key()))) {
-            verify(reference, held, archived || held.doubtful() ? Grade.SAMPLE : Grade.DIGEST, !archived);
-        } else if (held.day() < plan.day() || (held.day() == plan.day() && seenOfLastDay++ < plan.lastDayLimit())) {
-            boolean whole = ports.random().nextDouble() < plan.fullReadFraction()
-                    && budget.allows(AuditVerifier.MAX_REQUESTS_PER_OBJECT, held.length());
-            if (whole) {
-                verify(reference, held, Grade.WHOLE, true);
-            } else if (!verifier.statReadsAllBytes() && budget.allows(AuditVerifier.MAX_REQUESTS_PER_OBJECT, 0)) {
-                verify(reference, held,
-                        budget.allows(AuditVerifier.MAX_REQUESTS_PER_OBJECT, AuditVerifier.MAX_SAMPLE_BYTES)
-                                ? Grade.SAMPLE
-                                : Grade.DIGEST,
-                        true);
-            }
+            Grade light = archived || held.doubtful() ? Grade.SAMPLE : Grade.DIGEST;
+            return verify(verifier, reference, held, inTurn && !archived ? Grade.WHOLE : light, !archived);
         }
+        if (folderVerifier.isPresent() && !state.isListingOnly()) {
+            return verify(folderVerifier.get(), reference, held, Grade.WHOLE, true);
+        }
+        if (inTurn) {
+            return verify(verifier, reference, held, Grade.WHOLE, true);
+        }
+        if ((held.day() < plan.day() || (held.day() == plan.day() && seenOfLastDay++ < plan.lastDayLimit()))
+                && (!verifier.statReadsAllBytes() || turn.isEmpty())
+                && budget.allows(AuditVerifier.MAX_REQUESTS_PER_OBJECT, 0)) {
+            boolean sample = budget.allows(AuditVerifier.MAX_REQUESTS_PER_OBJECT,
+                    AuditVerifier.MAX_SAMPLE_BYTES + turn.map(ReadingTurn::bytesToKeep).orElse(0L));
+            return verify(verifier, reference, held, sample ? Grade.SAMPLE : Grade.DIGEST, true);
+        }
+        return Coverage.PARTIAL;
     }
 
-    private void verify(Reference reference, Reference.Required known, Grade wanted, boolean keptItsClass)
-            throws CloudException, ObjectStoreException, AuditSuspendedException {
+    private Coverage verify(AuditVerifier by, Reference reference, Reference.Required known, Grade wanted,
+            boolean keptItsClass) throws CloudException, ObjectStoreException, AuditSuspendedException {
         // It may have been deleted since the directory was read.
         Optional<RemoteObjects.Held> found = ports.objects().find(known.container(), known.id());
         Optional<RemoteObjects.Held> held = found.flatMap(now -> TargetReferences.resolveInTarget(target, now))
                 .filter(now -> now.versions() > 0
                         && target.exactRef(now.object()).generation().toString().equals(reference.generation()));
-        // The objects of a shredded account are unreadable on purpose.
-        if (held.isEmpty() || !target.canDecrypt(held.get().object())) {
-            return;
+        if (held.isEmpty() || target.isShredded(held.get().object())) {
+            return Coverage.NOT_DUE;
+        }
+        if (!target.canDecrypt(held.get().object())) {
+            state.noteUnaudited("object " + reference.key() + ": this appliance lacks its encryption key");
+            return Coverage.NOT_DUE;
         }
         // Suspect objects are read in full, because a lighter check could miss the damage.
         boolean damaged = ports.watch().isBadMirror(target.name(), new CloudKey(reference.key()))
                 || held.get().proof().doubt().filter(doubt -> doubt.cause() != Cause.ARCHIVED).isPresent();
         boolean fresh = !state.isRequested() && held.get().first().at().plus(MIN_AGE_FOR_FULL_READ).isAfter(now());
         Grade grade = fresh && wanted == Grade.WHOLE ? Grade.SAMPLE : wanted;
-        Proof proof = verifier.verify(known.container(), held.get(), damaged ? Grade.WHOLE : grade, now());
+        Proof proof = by.verify(known.container(), held.get(), damaged ? Grade.WHOLE : grade, now());
+        Coverage coverage = Coverage.PARTIAL;
+        if (proof.doubt().isPresent() || proof.grade() == Grade.WHOLE) {
+            coverage = Coverage.FULL;
+        } else if (ObjectStat.isArchive(target.storageClass())) {
+            coverage = Coverage.ARCHIVED;
+        } else if (grade != wanted) {
+            coverage = Coverage.NOT_DUE;
+        }
         // Intelligent-Tiering archives packs by design.
         if (keptItsClass && ObjectStat.mayArchive(target.storageClass()) && !damaged
                 && proof.doubt().filter(doubt -> doubt.cause() == Cause.ARCHIVED).isPresent()) {
             proof = new Proof(Grade.DIGEST, now(), Optional.empty());
+            coverage = Coverage.ARCHIVED;
         }
         RemoteObject object = found.orElseThrow().object();
         if (!object.target().equals(target.name()) && (proof.doubt().isPresent() || known.doubtful())) {
@@ -322,6 +377,7 @@ final class TargetAudit {
         }
         pendingResults.computeIfAbsent(known.container(), _ -> new ArrayList<>())
                 .add(new Note(held.get().id(), object.key(), proof));
+        return coverage;
     }
 
     /**
@@ -422,6 +478,9 @@ final class TargetAudit {
             try {
                 saveResults(each.getKey(), each.getValue());
             } catch (ObjectStoreException.Damaged | ObjectStoreException.NoSuchContainer e) {
+                if (e instanceof ObjectStoreException.Damaged) {
+                    state.noteUnaudited("bucket " + each.getKey() + ": " + e.getMessage());
+                }
                 LOG.warn("the verification results of bucket {} were not saved: {}", each.getKey(), e.getMessage());
             }
         }

@@ -19,7 +19,7 @@ import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.TransitionState.Attempted;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.tier.audit.AuditBudget.DayTotals;
+import io.spillway.tier.audit.AuditBudget.Totals;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.ReferenceSorter.Reference;
 import io.spillway.tier.evidence.KeptVersions;
@@ -38,8 +38,9 @@ final class TargetReferences implements AutoCloseable {
     private final Target target;
     private final AuditState state;
     private final ReferenceSorter references;
-    private final SortedMap<Long, DayTotals> days = new TreeMap<>();
-    private long referencedCount;
+    private final SortedMap<Long, Totals> days = new TreeMap<>();
+    private Totals all = Totals.NONE;
+    private Totals aheadInTurn = Totals.NONE;
     private boolean complete = true;
     private final HalfDutyThrottle throttle = new HalfDutyThrottle();
 
@@ -81,6 +82,7 @@ final class TargetReferences implements AutoCloseable {
         } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
             complete = false;
             state.markListingIncomplete();
+            state.noteUnaudited("bucket " + container + ": " + e.getMessage());
             LOG.warn("the remote objects of bucket {} are not audited in full: {}", container, e.getMessage());
         }
     }
@@ -221,8 +223,11 @@ final class TargetReferences implements AutoCloseable {
                 Optional.of(new Reference.Required(container, object.id(), remote.length(), day,
                         object.proof().doubt().isPresent()))));
         if (added) {
-            referencedCount++;
-            days.merge(day, new DayTotals(1, remote.length()), (sum, one) -> sum.plus(one.bytes()));
+            all = all.plus(remote.length());
+            if (ReferenceSorter.compare(target.cloudKey(remote.key()).value(), state.turn()) > 0) {
+                aheadInTurn = aheadInTurn.plus(remote.length());
+            }
+            days.merge(day, new Totals(1, remote.length()), (sum, one) -> sum.plus(one.bytes()));
         }
     }
 
@@ -241,12 +246,17 @@ final class TargetReferences implements AutoCloseable {
     }
 
     /** Returns the totals of referenced objects by the day of their last verification. */
-    SortedMap<Long, DayTotals> totalsByDay() {
+    SortedMap<Long, Totals> totalsByDay() {
         return days;
     }
 
-    long referencedCount() {
-        return referencedCount;
+    Totals all() {
+        return all;
+    }
+
+    /** Returns the totals of the referenced objects that follow the last one that was read in its turn. */
+    Totals aheadInTurn() {
+        return aheadInTurn;
     }
 
     /** Returns whether all buckets were readable, so that unreferenced objects are orphans. */

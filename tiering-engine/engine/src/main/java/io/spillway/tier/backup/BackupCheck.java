@@ -62,8 +62,6 @@ public final class BackupCheck implements AutoCloseable {
     private static final int PAGE_SIZE = 200;
     /** A verdict must fit into one log entry. Past this number of damaged backups, it marks all backups as damaged. */
     private static final int MAX_LISTED_FOLDERS = 100;
-    /** The backup of half a million objects. A larger file is trusted to have the checksum that its provider keeps. */
-    private static final long MAX_DOWNLOAD = 256 << 20;
     private static final String ALL_FOLDERS = "*";
     private static final String NAMESPACE_FOLDER = "namespace";
     private static final String KEYS_FOLDER = "keys";
@@ -387,13 +385,11 @@ public final class BackupCheck implements AutoCloseable {
             throws ObjectStoreException, CloudException {
         Set<String> damaged = new LinkedHashSet<>();
         BackupListing listing = maker.listing(target);
-        boolean any = false;
         List<ContainerRef> page = containers.containers(Optional.empty(), PAGE_SIZE);
         for (; !page.isEmpty(); page = containers.containers(Optional.of(page.getLast()), PAGE_SIZE)) {
             for (ContainerRef bucket : page) {
                 try {
                     Optional<RemoteObject> recorded = recordedBackup(target, bucket);
-                    any |= recorded.isPresent();
                     // The shared listing may be older than the record, so a fresh listing must confirm the damage.
                     if (recorded.isPresent()
                             && !isIntact(target, findBackupChain(target, recorded.get(), listing.advanceTo(bucket)),
@@ -410,7 +406,7 @@ public final class BackupCheck implements AutoCloseable {
                 }
             }
         }
-        if (any && !hasNamespace(target, deep.test(NAMESPACE_FOLDER))) {
+        if (!hasNamespace(target, deep.test(NAMESPACE_FOLDER))) {
             damaged.add(NAMESPACE_FOLDER);
         }
         return damaged;
@@ -483,7 +479,7 @@ public final class BackupCheck implements AutoCloseable {
     private static boolean hasItsChecksum(Target target, StoredBackups.Entry file) throws CloudException {
         CloudRef ref = file.ref().ref();
         StoredObject recorded = target.store().recorded(ref);
-        if (target.store().identity().isFolder() || file.length() > MAX_DOWNLOAD || recorded.evidence().isEmpty()) {
+        if (target.store().identity().isFolder() || recorded.evidence().isEmpty()) {
             return target.store().stat(ref).provesSameAs(recorded);
         }
         Checksum expected = recorded.evidence().get();

@@ -180,6 +180,11 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
                 .isEmpty();
     }
 
+    /** Returns whether the object is unreadable on purpose, because the key of its account was destroyed. */
+    public boolean isShredded(RemoteObject remote) {
+        return PackName.of(cloudKey(remote.key())).flatMap(PackName::keyId).filter(keys::isDestroyed).isPresent();
+    }
+
     /** Verifies write access by uploading a one-byte probe, and tries to delete it. */
     public void verifyWritable() throws CloudException {
         try {

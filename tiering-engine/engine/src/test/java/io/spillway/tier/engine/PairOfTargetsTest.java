@@ -26,7 +26,6 @@ import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.audit.AuditReport;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
 import io.spillway.tier.audit.AuditReport.Figure;
-import io.spillway.tier.audit.AuditSettings;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.node.Policies;
@@ -527,14 +526,12 @@ class PairOfTargetsTest extends EngineScenario {
         everythingReads();
     }
 
-    /** There is no budget to read anything that nobody has missed. */
+    /** A listing between audits reads nothing that nobody has missed. */
     @Test
-    void aForgedCopyThatAReadHasFoundIsWrittenAnewByTheNextAudit() throws Exception {
-        node.close();
-        node = TestNode.open(folder, setup().withAudit(new AuditSettings(Duration.ofDays(30), 100, 1)));
+    void aForgedCopyThatAReadHasFoundIsWrittenAnewByTheNextListing() throws Exception {
         tierAll();
-        forge("deep");
         assertThat(audit("deep").count(Figure.REPAIRED)).isZero();
+        forge("deep");
         faults.onOpen((_, _, _) -> {
             throw new CloudException.Unavailable("away", Duration.ofSeconds(1));
         });
@@ -542,7 +539,11 @@ class PairOfTargetsTest extends EngineScenario {
         faults.none();
         assertThat(alarms()).contains("copies in target deep");
 
-        assertThat(audit("deep").count(Figure.REPAIRED)).isOne();
+        node.clock().advance(Duration.ofMinutes(11));
+        node.engine().auditor().runDueAudits();
+
+        assertThat(node.engine().auditor().reports()).filteredOn(report -> report.target().equals("deep"))
+                .extracting(report -> report.count(Figure.REPAIRED)).containsExactly(1L);
         assertThat(alarms()).containsExactly("objects repaired in target deep");
     }
 

@@ -41,6 +41,8 @@ import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Grade;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.RemoteObjects.Version;
+import io.spillway.cluster.api.verdict.AuditClaims;
+import io.spillway.cluster.api.verdict.Check;
 import io.spillway.tier.audit.AuditReport;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
 import io.spillway.tier.audit.AuditReport.Figure;
@@ -471,6 +473,7 @@ class TargetAuditTest extends EngineScenario {
         node.damage(node.bucket().ref());
 
         assertThat(audit().count(Figure.UNOWNED)).isZero();
+        assertThat(unmet(report())).contains(AuditClaims.COMPARED);
     }
 
     private void foreign(String key) throws Exception {
@@ -518,20 +521,19 @@ class TargetAuditTest extends EngineScenario {
         assertThat(audit().troubles()).extracting(FaultSummary::cause).containsExactly(Cause.ALTERED);
     }
 
-    /** The target vouches for its bytes, and there is too little budget to read all of them. */
+    /** The target vouches for its bytes, and a scheduled audit only samples a new upload. */
     @Test
     void ofAPlainObjectABlockIsComparedWithItsChecksum() throws Exception {
         readsAgain = false;
         restart(setup.withKeys(EncryptionKeys.NONE));
         release();
-        restart(setup.withAudit(new AuditSettings(Duration.ofDays(30), 100, 100_000)));
-        assertThat(audit().count(Figure.SAMPLES)).isOne();
+        assertThat(sample().count(Figure.SAMPLES)).isOne();
 
         for (int metachunk = 0; metachunk < 3; metachunk++) {
             flip(packs().getFirst(), metachunk * TestNode.METACHUNK + 5_000);
         }
 
-        assertThat(audit().troubles()).extracting(FaultSummary::cause).containsExactly(Cause.ALTERED);
+        assertThat(sample().troubles()).extracting(FaultSummary::cause).containsExactly(Cause.ALTERED);
     }
 
     @Test
@@ -546,11 +548,10 @@ class TargetAuditTest extends EngineScenario {
     }
 
     @Test
-    void withFewBytesASampleIsDecrypted() throws Exception {
+    void aSampleIsDecrypted() throws Exception {
         readsAgain = false;
         release();
-        restart(setup.withAudit(new AuditSettings(Duration.ofDays(30), 100, 100_000)));
-        assertThat(audit().count(Figure.SAMPLES)).isEqualTo(1);
+        assertThat(sample().count(Figure.SAMPLES)).isEqualTo(1);
         assertThat(held().getFirst().proof().grade()).isEqualTo(Grade.SAMPLE);
         byte[] bytes = Files.readAllBytes(packs().getFirst());
         for (int at = 72; at < bytes.length - 200; at += 1000) {
@@ -558,7 +559,67 @@ class TargetAuditTest extends EngineScenario {
         }
         Files.write(packs().getFirst(), bytes);
 
-        assertThat(audit().troubles()).extracting(FaultSummary::cause).containsExactly(Cause.ALTERED);
+        assertThat(sample().troubles()).extracting(FaultSummary::cause).containsExactly(Cause.ALTERED);
+    }
+
+    @Test
+    void aFolderIsReadInFullWhateverTheBudget() throws Exception {
+        node.put("other", OTHER);
+        release();
+        restart(setup.withAudit(new AuditSettings(Duration.ofDays(30), 10, 1)));
+        assertThat(unmet(audit())).isEmpty();
+        flip(packs().getLast(), 5000);
+
+        assertThat(unmet(audit())).containsExactly(AuditClaims.INTACT);
+    }
+
+    @Test
+    void anAuditThatItsBudgetCutsShortSaysSoAndTheNextReadsTheRest() throws Exception {
+        readsAgain = false;
+        node.put("other", OTHER);
+        release();
+        assertThat(unmet(audit())).isEmpty();
+        restart(setup.withAudit(new AuditSettings(Duration.ofDays(30), 1000, 1)));
+        flip(packs().getLast(), 5000);
+
+        assertThat(unmet(audit())).containsExactly(AuditClaims.READ);
+        restart(setup);
+        assertThat(unmet(report())).containsExactly(AuditClaims.READ);
+        assertThat(unmet(audit())).contains(AuditClaims.INTACT);
+    }
+
+    @Test
+    void anAuditChecksTheBackupOfTheSettingsInATargetWithoutBuckets() throws Exception {
+        assertThat(unmet(audit())).isEmpty();
+        List<Path> before = settingsBackups();
+        assertThat(before).isNotEmpty();
+        for (Path backup : before) {
+            flip(backup, 100);
+        }
+        node.clock().advance(Duration.ofMinutes(1));
+
+        assertThat(unmet(audit())).isEmpty();
+
+        assertThat(settingsBackups()).anyMatch(backup -> !before.contains(backup));
+    }
+
+    private List<Path> settingsBackups() throws Exception {
+        try (var files = Files.walk(folder.resolve("target"))) {
+            return files.filter(file -> Files.isRegularFile(file) && file.toString().contains("/namespace/")).toList();
+        }
+    }
+
+    private List<Check> unmet(AuditReport report) {
+        return node.engine().auditor().assess(report).unmet();
+    }
+
+    /** Runs a scheduled audit while the packs are so new that it only samples them. */
+    private AuditReport sample() throws Exception {
+        restart(setup.withAudit(new AuditSettings(Duration.ofMinutes(10), 100, 1 << 30)));
+        node.engine().auditor().runDueAudits();
+        node.clock().advance(Duration.ofMinutes(11));
+        node.engine().auditor().runDueAudits();
+        return report();
     }
 
     @Test

@@ -1,21 +1,22 @@
 package io.spillway.tiering.targets;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
-import java.util.stream.LongStream;
 
+import io.spillway.cloud.api.Checksum;
+import io.spillway.cloud.api.ChecksumCalculation;
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.CloudRef.ExactRef;
-import io.spillway.cloud.api.Listing;
-import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -25,96 +26,177 @@ import io.spillway.tier.evidence.PackEvidence;
 import io.spillway.tier.targets.Target;
 
 /**
- * Finds out whether the targets still have the packs that restored metadata points to. It lists each target once. For
- * one thread.
+ * Finds out whether the targets still have the packs that restored metadata points to. It lists each target once, and
+ * for a rehearsal it also reads packs. For one thread.
  */
 public final class PackCheck {
-    /** 200,000 packs, 3 TiB at their usual size: about a minute of listing, which a restore may cost. */
-    private static final int MAX_PAGES = 200;
+    /** A rehearsal reads about this much, and at least one pack of each bucket in each target. */
+    private static final long SAMPLE_BYTES = 1L << 30;
 
     private final Map<String, Target> targets;
-    /** Maps each target to the sorted digests of its listed objects. */
-    private final Map<String, long[]> listed = new HashMap<>();
+    private final Path scratch;
+    private final Map<String, ListedPacks> listed = new HashMap<>();
+    private final Map<String, String> failedTargets = new HashMap<>();
     private final Map<String, String> unchecked = new TreeMap<>();
     private final Map<ContainerRef, String> unread = new HashMap<>();
+    /** Every so many packs one is read; 0 if none is. */
+    private long stride;
+    private long packs;
+    private long read;
+    private long archived;
+    private Duration readingTime = Duration.ZERO;
 
-    PackCheck(Map<String, Target> targets) {
+    /**
+     * What the check has covered.
+     *
+     * @param packs the packs that the restored buckets need, in the targets that could be opened
+     * @param read those that were read and verified
+     * @param archived those that were to be read, but are in an archive class
+     * @param unchecked by target or bucket, why its packs were not all checked
+     * @param unread by bucket, a target that holds some of its packs and could not be read
+     */
+    public record Coverage(long packs, long read, long archived, Duration readingTime, Map<String, String> unchecked,
+            Map<ContainerRef, String> unread) {}
+
+    /** The state of one copy of a pack, from best to worst. A mirrored pack has that of its better copy. */
+    private enum State {
+        READ,
+        LISTED,
+        ARCHIVED,
+        SHREDDED,
+        UNKNOWN,
+        BAD
+    }
+
+    PackCheck(Map<String, Target> targets, Path scratch) {
         this.targets = targets;
+        this.scratch = scratch;
     }
 
-    /** Returns the targets, or pairs, that lack a pack which the bucket needs. */
-    public Set<String> targetsMissingPacks(RemoteObjects objects, ContainerRef bucket) throws ObjectStoreException {
-        Set<String> lacking = new TreeSet<>();
-        List<RemoteObjects.Held> page = objects.page(bucket, 0, RemoteObjects.PAGE_SIZE);
-        while (!page.isEmpty()) {
-            for (RemoteObjects.Held held : page) {
-                RemoteObject pack = held.object();
-                if (held.versions() > 0 && !lacking.contains(pack.target())
-                        && (held.proof().doubt().isPresent()
-                                || TargetRecords.members(pack.target()).stream()
-                                        .allMatch(member -> isPackMissing(member, pack)))) {
-                    lacking.add(pack.target());
-                }
-                if (held.versions() > 0
-                        && TargetRecords.members(pack.target()).stream().noneMatch(targets::containsKey)) {
-                    unread.put(bucket, pack.target());
-                }
+    /** Makes the check read all packs of these buckets, or an evenly spread sample if they are large. */
+    public void readSampleOf(RemoteObjects objects, List<ContainerRef> buckets) {
+        long bytes = 0;
+        for (ContainerRef bucket : buckets) {
+            try {
+                bytes += objects.usageByTarget(bucket).values().stream().mapToLong(RemoteObjects.RemoteUsage::bytes)
+                        .sum();
+            } catch (ObjectStoreException _) {
+                // The check of that bucket reports it.
             }
-            page = objects.page(bucket, page.getLast().id(), RemoteObjects.PAGE_SIZE);
         }
-        return lacking;
+        stride = Math.max(1, Math.ceilDiv(bytes, SAMPLE_BYTES));
     }
 
-    /** Returns, for each bucket, a target that holds some of its packs and that the restore could not read. */
-    public Map<ContainerRef, String> unread() {
-        return unread;
-    }
-
-    /** Returns, for each unchecked target, the reason why its packs were not checked. */
-    public Map<String, String> unchecked() {
-        return unchecked;
-    }
-
-    private boolean isPackMissing(String name, RemoteObject pack) {
-        Target target = targets.get(name);
-        if (target == null || unchecked.containsKey(name)) {
-            return false;
-        }
-        // A shredded account's packs are lost on purpose.
-        Optional<ExactRef> ref = target.resolve(pack).filter(target::canDecrypt).map(target::exactRef);
+    /** Returns the targets, or pairs, in which a pack that the bucket needs is missing or damaged. */
+    public Set<String> targetsWithBadPacks(RemoteObjects objects, ContainerRef bucket, String name) {
+        Set<String> bad = new TreeSet<>();
+        Set<String> elsewhere = new HashSet<>();
+        Map<String, Long> seen = new HashMap<>();
         try {
-            return ref.isPresent() && Arrays.binarySearch(listing(target), digest(ref.get(), pack.length())) < 0
-                    && !PackEvidence.isStored(target, pack);
-        } catch (CloudException e) {
-            unchecked.put(name, e.getMessage());
+            List<RemoteObjects.Held> page = objects.page(bucket, 0, RemoteObjects.PAGE_SIZE);
+            for (; !page.isEmpty(); page = objects.page(bucket, page.getLast().id(), RemoteObjects.PAGE_SIZE)) {
+                for (RemoteObjects.Held held : page.stream().filter(each -> each.versions() > 0).toList()) {
+                    String target = held.object().target();
+                    long index = seen.merge(target, 1L, Long::sum) - 1;
+                    State state = held.proof().doubt().isPresent()
+                            ? State.BAD
+                            : check(held.object(), stride > 0 && index % stride == 0);
+                    if (state == State.BAD) {
+                        bad.add(target);
+                    } else if (state == State.UNKNOWN) {
+                        elsewhere.add(target);
+                    }
+                    packs += state == State.SHREDDED || state == State.UNKNOWN ? 0 : 1;
+                    read += state == State.READ ? 1 : 0;
+                    archived += state == State.ARCHIVED ? 1 : 0;
+                }
+            }
+        } catch (ObjectStoreException e) {
+            unchecked.put("bucket " + name, String.valueOf(e.getMessage()));
+        }
+        for (String target : elsewhere) {
+            unread.put(bucket, target);
+            TargetRecords.members(target).stream().filter(failedTargets::containsKey)
+                    .forEach(member -> unchecked.put("target " + member, failedTargets.get(member)));
+        }
+        return bad;
+    }
+
+    public Coverage coverage() {
+        return new Coverage(packs, read, archived, readingTime, unchecked, unread);
+    }
+
+    private State check(RemoteObject pack, boolean reads) {
+        State best = State.BAD;
+        for (String member : TargetRecords.members(pack.target())) {
+            State state = checkCopy(member, pack, reads);
+            if (state == State.READ || state == State.LISTED) {
+                return state;
+            }
+            best = state.compareTo(best) < 0 ? state : best;
+        }
+        return best;
+    }
+
+    private State checkCopy(String name, RemoteObject pack, boolean reads) {
+        Target target = targets.get(name);
+        Optional<RemoteObject> copy = target == null ? Optional.empty() : target.resolve(pack);
+        if (target == null || copy.isEmpty() || failedTargets.containsKey(name)) {
+            return State.UNKNOWN;
+        }
+        if (!target.canDecrypt(copy.get())) {
+            return target.isShredded(copy.get()) ? State.SHREDDED : State.UNKNOWN;
+        }
+        ExactRef ref = target.exactRef(copy.get());
+        try {
+            boolean isListed = listing(target).contains(ref, pack.length());
+            if (!isListed && !PackEvidence.isStored(target, pack)) {
+                return State.BAD;
+            }
+            // The repair of a mirror writes a new generation.
+            return reads
+                    ? read(target, isListed || pack.target().equals(name) ? ref.ref() : CloudRef.newest(ref.key()), pack)
+                    : State.LISTED;
+        } catch (CloudException | IOException e) {
+            failedTargets.put(name, String.valueOf(e.getMessage()));
+            return State.UNKNOWN;
+        }
+    }
+
+    private State read(Target target, CloudRef ref, RemoteObject pack) throws CloudException {
+        long begun = System.nanoTime();
+        try {
+            return hasItsChecksum(target, ref, pack) ? State.READ : State.BAD;
+        } catch (CloudException.Archived _) {
+            return State.ARCHIVED;
+        } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt _) {
+            return State.BAD;
+        } finally {
+            readingTime = readingTime.plusNanos(System.nanoTime() - begun);
+        }
+    }
+
+    /** Reads every byte. Those of an encrypted pack are authenticated on the way. */
+    private static boolean hasItsChecksum(Target target, CloudRef ref, RemoteObject pack) throws CloudException {
+        Optional<Checksum> stored = target.store().recorded(ref).evidence();
+        try {
+            return stored.isPresent() && ChecksumCalculation
+                    .like(stored.get(), target.reader().storedSource(ref, pack.length(), pack.crc32c()))
+                    .equals(stored.get());
+        } catch (IOException e) {
+            if (e.getCause() instanceof CloudException cause) {
+                throw cause;
+            }
             return false;
         }
     }
 
-    private long[] listing(Target target) throws CloudException {
-        long[] known = listed.get(target.name());
+    private ListedPacks listing(Target target) throws CloudException, IOException {
+        ListedPacks known = listed.get(target.name());
         if (known == null) {
-            LongStream.Builder digests = LongStream.builder();
-            Optional<ListCursor> at = Optional.of(ListCursor.START);
-            for (int pages = 0; at.isPresent(); pages++) {
-                if (pages == MAX_PAGES) {
-                    throw new CloudException.Refused("listing it", "it is too large to wait for");
-                }
-                Listing page = target.store().list("", at.get(), RemoteObjects.PAGE_SIZE);
-                for (Listing.Item item : page.items()) {
-                    if (item instanceof Listing.Stored stored) {
-                        digests.add(digest(stored.ref(), stored.length()));
-                    }
-                }
-                at = page.next();
-            }
-            known = digests.build().sorted().toArray();
+            known = new ListedPacks(target.store(), scratch, ListedPacks.RUN_SIZE);
             listed.put(target.name(), known);
         }
         return known;
-    }
-
-    private static long digest(ExactRef ref, long length) {
-        return UUID.nameUUIDFromBytes((ref + " " + length).getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits();
     }
 }

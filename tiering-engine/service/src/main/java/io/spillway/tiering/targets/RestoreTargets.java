@@ -1,6 +1,7 @@
 package io.spillway.tiering.targets;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -157,12 +158,12 @@ public final class RestoreTargets implements EncryptionKeys, AutoCloseable {
     }
 
     /** Returns a pack check over the targets that the restore has read. */
-    public PackCheck packCheck(RestoreReport.TargetOutcomes reach) {
+    public PackCheck packCheck(RestoreReport.TargetOutcomes reach, Path scratch) {
         Map<String, Target> read = new HashMap<>();
         opened.forEach((record, source) -> read.put(record.name(), source.target()));
         read.put(named.target().name(), named().target());
         read.keySet().removeAll(reach.unread().keySet());
-        return new PackCheck(read);
+        return new PackCheck(read, scratch);
     }
 
     public RecoveredKeys keys() {

@@ -31,6 +31,7 @@ public final class JobClaims {
             case "import" -> CopyClaims.IMPORTED;
             case "offload" -> CopyClaims.OFFLOADED;
             case "export", "put-back" -> CopyClaims.EXPORTED;
+            case "audit" -> AuditClaims.AUDIT_DONE;
             case "recall", "batch" -> SELECTION_DONE;
             default -> DONE;
         };
