@@ -129,7 +129,8 @@ final class RestoreProblems {
             RebuildResult.Protected how) {
         RebuildResult rebuilt = restored.report().rebuilt();
         // Another bucket's loss may be the segments of this one's large objects.
-        boolean losses = rebuilt.totals().lost() > 0 || !restored.doubtful().isEmpty() || !restored.packs().unread().isEmpty()
+        boolean losses = rebuilt.totals().lost() > 0 || !restored.doubtful().isEmpty()
+                || !restored.packs().unread().isEmpty()
                 || rebuilt.findings().stream().anyMatch(Finding.WithoutFile.class::isInstance);
         return "bucket " + bucket.name()
                 + withdrawalReason(restored, bucket).map(" is incomplete: "::concat).or(() -> how.recoveryPoint()

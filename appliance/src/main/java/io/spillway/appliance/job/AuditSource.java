@@ -57,7 +57,8 @@ record AuditSource(TieringEngine engine, BeanProvider<ClusterNode> node) impleme
         report.troubles().forEach(trouble -> view.addFailures(trouble.objects(),
                 "remote objects that are " + JobView.lowerCaseName(trouble.cause())));
         Assessment audited = engine.auditor().assess(report);
-        Assessment job = JobClaims.assess(AuditClaims.AUDIT_DONE, audited.at(), view.id(), view.state(), report.waits());
+        Assessment job = JobClaims.assess(AuditClaims.AUDIT_DONE, audited.at(), view.id(), view.state(),
+                report.waits());
         for (Check check : AuditClaims.AUDITED.checks()) {
             job = job.with(check, audited.result(check));
         }

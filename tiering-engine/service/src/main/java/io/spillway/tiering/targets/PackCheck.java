@@ -155,7 +155,8 @@ public final class PackCheck {
             }
             // The repair of a mirror writes a new generation.
             return reads
-                    ? read(target, isListed || pack.target().equals(name) ? ref.ref() : CloudRef.newest(ref.key()), pack)
+                    ? read(target, isListed || pack.target().equals(name) ? ref.ref() : CloudRef.newest(ref.key()),
+                            pack)
                     : State.LISTED;
         } catch (CloudException | IOException e) {
             failedTargets.put(name, String.valueOf(e.getMessage()));
