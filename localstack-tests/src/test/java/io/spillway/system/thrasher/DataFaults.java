@@ -166,7 +166,7 @@ final class DataFaults {
         ProtectionActions.awaitRecoveryPoint(on);
         List<Path> backups = new ArrayList<>();
         for (Deployment.Target target : on.targets) {
-            if (target.folder().isPresent() && holdsBucketBackup(on, target)) {
+            if (target.folder().isPresent()) {
                 backups.addAll(files(List.of(target.folder().get()), ".*/" + ownBackups(on) + ".*"));
             }
         }
