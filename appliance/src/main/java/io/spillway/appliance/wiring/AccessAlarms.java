@@ -24,7 +24,7 @@ import io.spillway.identity.IdentityAdministration;
 import io.spillway.policy.access.AccessPolicy;
 import jakarta.inject.Singleton;
 
-/** Raises alarms for stored policies that fail closed, and for a withdrawn root key. One thread calls it. */
+/** Raises alarms for stored policies that fail closed, and for a withdrawn root key. */
 @Singleton
 final class AccessAlarms {
     static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -54,7 +54,7 @@ final class AccessAlarms {
         this.clock = clock;
     }
 
-    void check() throws IamException {
+    synchronized void check() throws IamException {
         Map<AlarmSubject, String> found = new HashMap<>();
         if (keys.end(rootKeyId).filter(end -> !end.isAfter(clock.instant())).isPresent()) {
             found.put(AlarmKind.ROOT_KEY.of(rootKeyId), "A node was started with this key, which stays invalid."

@@ -84,7 +84,7 @@ public final class Appliance implements AutoCloseable {
 
     private final ShutdownStack shutdown;
     private final RunFile runFile;
-    private final Router router;
+    private final ApplicationContext context;
     private final Optional<URI> swiftUri;
     private final Path data;
     private final Optional<URI> loginUri;
@@ -99,7 +99,7 @@ public final class Appliance implements AutoCloseable {
             context.getBean(Bootstrap.class).createBuckets(context.getBean(ClusterNode.class));
         }
         LISTENER_BEANS.forEach(context::getBean);
-        this.router = context.getBean(Router.class);
+        this.context = context;
         context.getBean(Bootstrap.class).finish(context.getBean(ClusterMembership.class));
         // Data moves only once nothing can fail the start.
         if (view.isPresent()) {
@@ -197,7 +197,12 @@ public final class Appliance implements AutoCloseable {
     }
 
     Router router() {
-        return router;
+        return bean(Router.class);
+    }
+
+    /** Lets tests store what only an earlier release would have accepted. */
+    <T> T bean(Class<T> type) {
+        return context.getBean(type);
     }
 
     List<String> stopOrder() {
