@@ -79,7 +79,8 @@ final class PolicyTestCommand extends ConsoleCommand implements Callable<Integer
                 outcome.line(), outcome.failure().orElse(null))).toList(), result.coverage().undecided(), result
                         .coverage().parts());
         answer.print(AdminClient.write(found), () -> formatResults(beside, result));
-        return answer.concludeQuietly(CommandClaims.test(result.passed(), "the policy does not pass its cases"));
+        return answer.concludeQuietly(CommandClaims.test(result.passed(), "the policy does not pass its cases")
+.require(CommandClaims.PASSES, !result.outcomes().isEmpty(), beside + " has no cases"));
     }
 
     private TargetPrices prices() throws TierException {

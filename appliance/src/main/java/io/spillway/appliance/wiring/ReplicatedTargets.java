@@ -87,7 +87,7 @@ public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, 
             throw new IOException("the sites are paired for namespace " + namespace + " only");
         }
         try {
-            rotation.destroyHere(account);
+            rotation.shredAtSecondary(account);
         } catch (TierException e) {
             throw new IOException(e.getMessage(), e);
         }

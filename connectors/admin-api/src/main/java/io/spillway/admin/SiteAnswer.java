@@ -1,5 +1,6 @@
 package io.spillway.admin;
 
+import java.util.Objects;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -49,7 +50,7 @@ public record SiteAnswer(Role role, @Nullable String name, @Nullable String endp
     /** Returns a sentence for each thing that the secondary would lack as the primary, apart from the latest writes. */
     public List<String> promotionWarnings() {
         return Stream.concat(
-                Stream.ofNullable(losses).flatMap(List::stream)
+                Objects.requireNonNullElse(losses, List.<String>of()).stream()
                         .map(loss -> Character.toUpperCase(loss.charAt(0)) + loss.substring(1) + "."),
                 Stream.ofNullable(excluded).filter(names -> role == Role.FOLLOWS && !names.isEmpty())
                         .map(names -> "These buckets are excluded from replication, and stay read-only at site " + name

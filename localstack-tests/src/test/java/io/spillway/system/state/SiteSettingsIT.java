@@ -1,5 +1,6 @@
 package io.spillway.system.state;
 
+import java.util.stream.Stream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -179,6 +180,26 @@ class SiteSettingsIT extends SiteScenario {
                 () -> restored.cli.run("status --json").out().contains("run here: spillway site remove"));
         restored.cli.done("site remove --yes");
         put(restored.s3(), "files", "new", "text");
+    }
+
+    @Test
+    void aShredReachesATargetThatOnlyTheSecondaryUses() throws Exception {
+        Site a = start("a");
+        Site b = start("b");
+        AwsCredentialsProvider key = a.newKey("lab");
+        put(a.s3(key), "files", "plain", "text");
+        putEncrypted(a.s3(key), "secret");
+        a.pair(b, "*");
+        b.cli.done("target add own --type directory --path", folder.resolve("own"));
+        b.cli.done("backup --to own");
+        List<Path> wrapped;
+        try (Stream<Path> files = Files.walk(folder.resolve("own"))) {
+            wrapped = files.filter(file -> Files.isRegularFile(file) && file.toString().contains("/keys/")).toList();
+        }
+
+        a.cli.done("account shred lab --yes");
+
+        assertThat(wrapped).anyMatch(Files::notExists);
     }
 
     @Test

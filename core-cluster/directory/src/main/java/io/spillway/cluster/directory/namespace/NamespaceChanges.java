@@ -1,5 +1,8 @@
 package io.spillway.cluster.directory.namespace;
 
+import io.spillway.cluster.directory.SealedSite;
+import java.time.Instant;
+import java.util.function.Predicate;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.Origin;
@@ -33,9 +36,20 @@ final class NamespaceChanges {
 
     /** Freed space counts as a setting, so that it is backed up at once: a restored node cannot count it again. */
     static boolean changesSettings(NamespaceCommand command) {
-        return changedEntity(command).isPresent() || command instanceof NamespaceCommand.KeepSetting(String name, var _)
+        return changedEntity(command).isPresent() || changesPairing(command) || command instanceof NamespaceCommand.KeepSetting(String name, var _)
                 && StateKind.ofRow(name).filter(kind -> kind.site().isSetting() || kind == StateKind.FREED_SPACE)
                         .isPresent();
+    }
+
+    /**
+     * A restore must know of a pairing, or it would accept writes beside the other site. Once the pair has a recovery
+     * point, its row changes too often to start a backup.
+     */
+    private static boolean changesPairing(NamespaceCommand command) {
+        Predicate<SealedSite> isNew = site -> site.complete().equals(Instant.EPOCH);
+        return command instanceof NamespaceCommand.RemoveSite
+                || (command instanceof NamespaceCommand.PutSite(var site) && isNew.test(site))
+                || (command instanceof NamespaceCommand.PairNamespace pair && pair.site().stream().allMatch(isNew));
     }
 
     private static Optional<Entity> changedEntity(NamespaceCommand command) {

@@ -1,5 +1,8 @@
 package io.spillway.cluster.directory.namespace;
 
+import io.spillway.cluster.directory.SealedSite;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -15,5 +18,14 @@ class NamespaceChangesTest {
                 .filteredOn(row -> NamespaceChanges
                         .changesSettings(new NamespaceCommand.KeepSetting(row, Optional.of("value"))))
                 .containsExactly("freed/archive/1", "rehearsal/cold");
+    }
+
+    @Test
+    void theStartAndTheEndOfAPairingAreBackedUpAtOnce() {
+        assertThat(Stream.of(Instant.EPOCH, Instant.ofEpochSecond(1)))
+                .filteredOn(complete -> NamespaceChanges.changesSettings(new NamespaceCommand.PutSite(
+                        new SealedSite("b", null, Optional.empty(), null, null, 1, List.of(), complete, List.of()))))
+                .containsExactly(Instant.EPOCH);
+        assertThat(NamespaceChanges.changesSettings(new NamespaceCommand.RemoveSite())).isTrue();
     }
 }

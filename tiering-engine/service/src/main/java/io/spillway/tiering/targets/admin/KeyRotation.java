@@ -174,8 +174,28 @@ public final class KeyRotation {
         return new Changed<>(account, problems);
     }
 
+    /**
+     * Shreds an account at the secondary, also in the targets that only this site writes.
+     *
+     * @throws IOException if such a target may still have a copy of the key
+     */
+    public synchronized void shredAtSecondary(AccountName account)
+            throws IOException, TierException, ObjectStoreException {
+        destroyHere(account);
+        Supplier<List<String>> removal = () -> applyToOwnTargets(target -> {
+            for (String id : keys.destroyedIdsOf(account)) {
+                target.remove(id);
+            }
+        }, "its target %s may still have a copy of the key: %s");
+        // A target that the primary has taken over fails once, and is read-only from then on.
+        List<String> problems = removal.get().isEmpty() ? List.of() : removal.get();
+        if (!problems.isEmpty()) {
+            throw new IOException(String.join("; ", problems));
+        }
+    }
+
     /** Destroys this site's keys of an account, unless it has a locked version. The targets keep their copies. */
-    public synchronized void destroyHere(AccountName account) throws IOException, TierException, ObjectStoreException {
+    private void destroyHere(AccountName account) throws IOException, TierException, ObjectStoreException {
         Optional<ObjectRef> kept = lockedObjectFinder.anyOf(account);
         if (kept.isPresent()) {
             throw new TierException("nothing was destroyed: account " + account + " has locked objects, such as "
