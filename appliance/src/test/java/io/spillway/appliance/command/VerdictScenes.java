@@ -1,5 +1,6 @@
 package io.spillway.appliance.command;
 
+import io.spillway.cluster.api.verdict.AuditClaims;
 import java.nio.file.Files;
 import java.util.HexFormat;
 import java.util.List;
@@ -72,7 +73,6 @@ final class VerdictScenes {
             policy diff: BillCommandsTest
             policy rollback: PolicyAuthorTest
             backup restore: RestoreCommandTest
-            target audit: ClaimsCommandTest
             site launch: RentedSiteIT
             site settings credentials: SiteSettingsIT
             site fail-back: SecondSiteIT
@@ -164,6 +164,7 @@ final class VerdictScenes {
                 scene("bucket protection", "kept --wait", ProtectionClaims.BUCKET_PROTECTED, "absent", "local"),
                 scene("bucket protection", "", ProtectionClaims.ALL_PROTECTED),
                 scene("backup create", "--to cold", JobClaims.DONE, "--to absent"),
+                scene("target audit", "cold", AuditClaims.AUDITED, "absent", "stuck"),
                 scene("policy run", "cold --wait", JobClaims.DONE, "absent --wait", "stuck --wait --timeout 1s"),
                 scene("object recall", "cold/file0 --wait", JobClaims.DONE, "cold/absent --wait"),
                 scene("object recall", "cold --prefix file --yes --wait", JobClaims.SELECTION_DONE,
