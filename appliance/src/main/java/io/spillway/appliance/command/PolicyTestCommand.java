@@ -80,7 +80,7 @@ final class PolicyTestCommand extends ConsoleCommand implements Callable<Integer
                         .coverage().parts());
         answer.print(AdminClient.write(found), () -> formatResults(beside, result));
         return answer.concludeQuietly(CommandClaims.test(result.passed(), "the policy does not pass its cases")
-.require(CommandClaims.PASSES, !result.outcomes().isEmpty(), beside + " has no cases"));
+                .require(CommandClaims.PASSES, !result.outcomes().isEmpty(), beside + " has no cases"));
     }
 
     private TargetPrices prices() throws TierException {

@@ -351,7 +351,7 @@ class FreeSourceTest {
         team.set(FileAcls.POSIX, Base64.getEncoder().encodeToString(HexFormat.of().parseHex(
                 "0200000001000700ffffffff02000000e803000004000500ffffffff10000500ffffffff20000500ffffffff")));
         succeed("node", "folder", "add", "--export", share);
-        String report = succeed("bucket", "export", bucket, share, "--wait");
+        String report = succeed("bucket", "export", bucket, share, "--wait", "--accept", "acl");
         assertThat(team.readAll()).containsKey(FileAcls.POSIX);
         assertThat(report).contains("--overwrite");
     }

@@ -2,7 +2,6 @@ package io.spillway.appliance.command;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
@@ -16,16 +15,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AssessmentAnswer;
+import io.spillway.admin.SiteAnswer;
 import io.spillway.appliance.text.GeneratedDocument;
 import io.spillway.cli.common.Verdict;
 import io.spillway.cluster.api.verdict.Assessment;
@@ -49,7 +45,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Isolated
 class VerdictContractTest {
-    private static final ObjectMapper JSON = new ObjectMapper();
+
     private static final Path ROOT = Path.of("..");
     private static final PrintWriter NOWHERE = new PrintWriter(Writer.nullWriter());
 
@@ -157,7 +153,7 @@ class VerdictContractTest {
             for (Check check : claim.checks()) {
                 passed = passed.require(check, true, "");
             }
-            String sent = "{\"assessment\": " + AdminClient.write(AssessmentAnswer.of(passed)) + "}";
+            String sent = AdminClient.write(AssessmentAnswer.of(passed));
             assertThat(exitCode(claim, sent)).isZero();
             for (Map.Entry<String, UnaryOperator<String>> fault : faults(claim).entrySet()) {
                 assertThat(exitCode(claim, fault.getValue().apply(sent))).as("%s, %s", claim.id(), fault.getKey())
@@ -167,48 +163,23 @@ class VerdictContractTest {
     }
 
     private static int exitCode(Claim claim, String json) throws Exception {
-        JsonNode sent = JSON.readTree(json).get("assessment");
-        return Verdict.concludeQuietly(
-                AssessmentAnswer.read(claim,
-                        sent.isNull() ? null : AdminClient.read(sent.toString(), AssessmentAnswer.class)),
+        return Verdict.concludeQuietly(AssessmentAnswer.read(claim, AdminClient.read(json, AssessmentAnswer.class)),
                 new CommandLine(CommandLine.Model.CommandSpec.create()).setOut(NOWHERE).setErr(NOWHERE));
     }
 
     /** Returns each way in which the evidence for a claim can fall short, as a change of an answer. */
     private static Map<String, UnaryOperator<String>> faults(Claim claim) {
         Map<String, UnaryOperator<String>> faults = new LinkedHashMap<>();
-        faults.put("no assessment", edit(claim, answer -> answer.putNull("assessment")));
+        faults.put("no assessment", json -> json.replace("\"claim\":\"" + claim.id() + "\"", "\"claim\":\"another\""));
         for (Check check : claim.checks()) {
+            String name = "\"check\":\"" + check.id() + "\"";
+            faults.put(check.id() + " missing", json -> json.replace(name, "\"check\":\"another\""));
             faults.put(check.id() + " failed",
-                    edit(claim, check, result -> result.put("state", "failed").put("reason", "a fault")));
-            faults.put(check.id() + " missing", edit(claim, check, result -> result.put("check", "another")));
-            faults.put(check.id() + " covers nothing",
-                    edit(claim, check, result -> result.put("state", "passed").put("checked", 0).put("total", 1)));
+                    json -> json.replaceAll("(" + name + "[^}]*\"state\":)\"\\w+\"", "$1\"failed\""));
+            faults.put(check.id() + " covers nothing", json -> json
+                    .replaceAll("(" + name + "[^}]*)\"checked\":\\d+,\"total\":\\d+", "$1\"checked\":0,\"total\":1"));
         }
         return faults;
-    }
-
-    private static UnaryOperator<String> edit(Claim claim, Check check, Consumer<ObjectNode> change) {
-        return edit(claim, answer -> answer.at("/assessment/checks").forEach(result -> {
-            if (result.get("check").asText().equals(check.id())) {
-                change.accept((ObjectNode) result);
-            }
-        }));
-    }
-
-    /** Changes each object in an answer that has an assessment of the claim. */
-    private static UnaryOperator<String> edit(Claim claim, Consumer<ObjectNode> change) {
-        return json -> {
-            try {
-                JsonNode root = JSON.readTree(json);
-                root.findParents("assessment").stream()
-                        .filter(answer -> answer.at("/assessment/claim").asText().equals(claim.id()))
-                        .forEach(answer -> change.accept((ObjectNode) answer));
-                return root.toString();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        };
     }
 
     static List<VerdictScenes.Concluding> scenes() {
@@ -229,7 +200,8 @@ class VerdictContractTest {
             primary.share("files", 2, 100);
             primary.must("bucket import @/files files --wait");
             primary.must("site add second --endpoint " + secondary.appliance.s3() + " --invitation "
-                    + JSON.readTree(secondary.admin.post("/v1/site/invitations", Map.of())).get("token").asText());
+                    + AdminClient.read(secondary.admin.post("/v1/site/invitations", Map.of()),
+                            SiteAnswer.InvitationAnswer.class).token());
             assertThat(List.of(primary.run("site verify"), primary.run("site drill"), secondary.run("site drill")))
                     .as("no bucket is replicated").allMatch(run -> run.code() == 4);
             primary.must("site replicate --buckets *");

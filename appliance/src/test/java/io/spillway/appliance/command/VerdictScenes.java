@@ -1,6 +1,5 @@
 package io.spillway.appliance.command;
 
-import io.spillway.cluster.api.verdict.AuditClaims;
 import java.nio.file.Files;
 import java.util.HexFormat;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.verdict.AuditClaims;
 import io.spillway.cluster.api.verdict.Claim;
 import io.spillway.cluster.api.verdict.ClusterClaims;
 import io.spillway.cluster.api.verdict.CommandClaims;

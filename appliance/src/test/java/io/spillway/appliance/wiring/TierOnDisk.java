@@ -311,7 +311,7 @@ public final class TierOnDisk implements AutoCloseable {
         var planned = plans.plan(routes().policies().newest(policy).orElseThrow().policy(),
                 routes().records().activeVersion(policy).orElseThrow().text(), Optional.empty());
         while (planned.state() instanceof BackgroundScans.State.Running) {
-            Thread.yield();
+            Thread.sleep(10);
             planned = plans.find(planned.id()).orElseThrow();
         }
         plans.apply(planned);

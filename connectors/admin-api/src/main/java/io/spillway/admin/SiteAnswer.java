@@ -1,8 +1,8 @@
 package io.spillway.admin;
 
-import java.util.Objects;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 import io.micronaut.serde.annotation.Serdeable;

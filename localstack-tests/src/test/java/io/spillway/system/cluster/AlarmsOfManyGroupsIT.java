@@ -16,14 +16,12 @@ import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Ransomware on five nodes, whose buckets have different leaders. */
-@Tag("faults")
 class AlarmsOfManyGroupsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int NODES = 5;

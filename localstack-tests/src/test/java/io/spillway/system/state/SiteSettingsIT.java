@@ -1,12 +1,12 @@
 package io.spillway.system.state;
 
-import java.util.stream.Stream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.Poll;

@@ -55,6 +55,7 @@ public final class TargetProbeCommand extends ClientCommand {
     private Optional<Path> report = Optional.empty();
 
     private int shownSteps;
+    private String answered = "";
 
     @Override
     public Integer call() throws Exception {
@@ -66,16 +67,19 @@ public final class TargetProbeCommand extends ClientCommand {
             if (line) {
                 request.put("line", true);
             }
-            String answered = client.json(TargetCalls.startProbe(request));
+            answered = client.json(TargetCalls.startProbe(request));
             if (line && !answer.json()) {
                 out().println(Paragraph.of("The last step measures the line. " + LineAnswer.COST));
             }
             ProbeAnswer begun = AdminClient.read(answered, ProbeAnswer.class);
             ProbeAnswer ended = Waiting.until(ProbeAnswer::over, Waiting.deadlineNanos(Optional.empty()),
                     printNewSteps(begun),
-                    () -> printNewSteps(client.call(TargetCalls.probe(begun.id()))), _ -> "",
+                    () -> {
+                        answered = client.json(TargetCalls.probe(begun.id()));
+                        return printNewSteps(AdminClient.read(answered, ProbeAnswer.class));
+                    }, _ -> "",
                     new PrintWriter(Writer.nullWriter()));
-            answer.print(AdminClient.write(ended), () -> format(ended));
+            answer.print(answered, () -> format(ended));
             if (full || report.isPresent()) {
                 writeReport(ended, client.call(TargetCalls.list()));
             }

@@ -1,14 +1,14 @@
 package io.spillway.cluster.directory.namespace;
 
-import io.spillway.cluster.directory.SealedSite;
 import java.time.Instant;
-import java.util.function.Predicate;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.registry.PolicyRecords.LifecyclePause;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** The namespace's change log, which records the entity that each command changed. */
@@ -36,9 +36,11 @@ final class NamespaceChanges {
 
     /** Freed space counts as a setting, so that it is backed up at once: a restored node cannot count it again. */
     static boolean changesSettings(NamespaceCommand command) {
-        return changedEntity(command).isPresent() || changesPairing(command) || command instanceof NamespaceCommand.KeepSetting(String name, var _)
-                && StateKind.ofRow(name).filter(kind -> kind.site().isSetting() || kind == StateKind.FREED_SPACE)
-                        .isPresent();
+        return changedEntity(command).isPresent() || changesPairing(command)
+                || command instanceof NamespaceCommand.KeepSetting(String name, var _)
+                        && StateKind.ofRow(name)
+                                .filter(kind -> kind.site().isSetting() || kind == StateKind.FREED_SPACE)
+                                .isPresent();
     }
 
     /**

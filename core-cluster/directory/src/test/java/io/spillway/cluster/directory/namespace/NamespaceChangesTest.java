@@ -1,12 +1,12 @@
 package io.spillway.cluster.directory.namespace;
 
-import io.spillway.cluster.directory.SealedSite;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.SealedSite;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
