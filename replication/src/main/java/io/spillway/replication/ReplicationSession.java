@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -567,8 +566,6 @@ final class ReplicationSession implements AutoCloseable {
             return replicator.sendShred(account);
         })) {
             case Message.KeyReport report -> report;
-            // A secondary that has never been the primary has no keys but those that it was sent.
-            case Message.Ack _ when site.epoch() == 1 -> new Message.KeyReport(Set.of());
             case Message.Failed(String reason) -> throw new IOException(reason);
             case Response _ -> throw new IOException("its release does not report its keys; upgrade it");
         };

@@ -96,18 +96,17 @@ public class EncryptionController {
     }
 
     /**
-     * Records that the {@code recoveryKey} that came with a {@code target} was written to a file, in the file system
+     * Records that the {@code recoveryKey} was written to a file, in the file system
      * {@code device} of the kernel whose boot ID is {@code machine}.
      */
     @Post("/recovery/saves")
     @Needs(Role.OPERATOR)
     void save(@Body SavedKey saved) throws IOException, TierException {
-        if (saved.recoveryKey() == null || saved.target() == null || saved.machine() == null
+        if (saved.recoveryKey() == null || saved.machine() == null
                 || saved.device() == null) {
-            throw new TierException("name the recoveryKey, its target, and the machine and device of its file");
+            throw new TierException("name the recoveryKey, and the machine and device of its file");
         }
-        targets.recordSavedKey(RequestNamespace.qualify(saved.target()),
-                Parameter.read(RecoveryKey::parse, saved.recoveryKey()).publicHalf(),
+        targets.recordSavedKey(Parameter.read(RecoveryKey::parse, saved.recoveryKey()).publicHalf(),
                 new FileSystemId(saved.machine(), saved.device(), Boolean.TRUE.equals(saved.inMemory())));
     }
 
@@ -207,11 +206,11 @@ public class EncryptionController {
     }
 
     @Serdeable
-    record SavedKey(@Nullable String recoveryKey, @Nullable String target, @Nullable String machine,
+    record SavedKey(@Nullable String recoveryKey, @Nullable String machine,
             @Nullable Long device, @Nullable Boolean inMemory) {
         @Override
         public String toString() {
-            return "SavedKey[" + target + "]";
+            return "SavedKey";
         }
     }
 

@@ -22,7 +22,7 @@ import io.netty.util.ReferenceCountUtil;
  * unencrypted.
  */
 final class RequireTls extends ChannelInboundHandlerAdapter {
-    private static final Pattern HEALTH_CHECK = Pattern.compile("(GET|HEAD) /health/(live|ready)/?(\\?.*)?");
+    private static final Pattern HEALTH_CHECK = Pattern.compile("(GET|HEAD) /health/(live|ready|primary)/?(\\?.*)?");
     private static final String REFUSAL = """
             {"error":"this port requires TLS; use https://, or set admin.tls.enabled to no behind a proxy"}""";
 

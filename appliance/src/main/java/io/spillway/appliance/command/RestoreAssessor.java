@@ -44,7 +44,12 @@ record RestoreAssessor(NodeRestore.RestoreResult restored, Instant now) {
                     : new Result.Failed("packs are missing or damaged in target "
                             + String.join(", ", restored.doubtful().keySet()));
         }
-        return check.equals(AuditClaims.READ) ? read(packs) : losses(packs);
+        if (check.equals(AuditClaims.READ)) {
+            return read(packs);
+        }
+        return check.equals(AuditClaims.NOTHING_LOST)
+                ? losses(packs)
+                : new Result.Unknown("there is no evidence that " + check.title());
     }
 
     private Result read(PackCheck.Coverage packs) {

@@ -55,7 +55,9 @@ record ProtectionAssessor(Targets targets, PolicyRegistry policies, AccountKeys 
                 .examined(ProtectionClaims.SOLE_WRITER, members.size(),
                         members.stream().filter(member -> member.ownership().holdsDeletions())
                                 .map(member -> "another copy of this appliance may be using target "
-                                        + NamespaceName.local(member.name()) + "; see: spillway status")
+                                        + NamespaceName.local(member.name())
+                                        + "; if none is, run: spillway target take-over "
+                                        + NamespaceName.local(member.name()))
                                 .distinct().toList())
                 .require(ProtectionClaims.RECOVERY_KEY, !needsKey || keys.isRecoveryKeyChecked(),
                         keys.recovery().isPresent()

@@ -181,7 +181,7 @@ class ClientCommandTest {
         assertThat(added.err()).isEmpty();
         assertThat(added.out().replaceAll("\\s+", " "))
                 .isEqualTo("target archive is " + place + "; its S3 storage class is ARCHIVE; encryption is off: names"
-                        + " and data are stored as plaintext from now on The folder is in the same file system as the node's data."
+                        + " and data are stored as plaintext from now on The folder is on a disk of this node."
                         + " If it should be a share or another disk, that was not mounted. ");
         String list = CommandRun.of("target", "list", "--data", data).out();
         assertThat(list).containsPattern("archive +this node ");

@@ -53,6 +53,8 @@ class SafeAccessTest {
 
             assertThat(get(http, "http" + at + "/health/live", "none").statusCode()).isEqualTo(200);
             assertThat(get(http, "http" + at + "/health/ready", "none").statusCode()).isEqualTo(200);
+            assertThat(get(http, "http" + at + "/health/primary?namespace=default", "none").statusCode())
+                    .isEqualTo(200);
             for (String path : new String[]{"/metrics", "/v1/status", "/login", "/health/live/../../v1/status"}) {
                 assertThat(get(http, "http" + at + path, token).body()).contains("requires TLS");
             }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param details how it is reached, and how uploads are verified
  * @param line the network measurement; null if there is none
  * @param offSite whether it counts as surviving the loss of this site
- * @param onNodeDisk whether it is a folder that shared a file system with the node's data when it was added
+ * @param onNodeDisk whether it is a folder that was on a disk of the node when it was added
  * @param awaitsRecoveryKey whether local copies stay and offloads wait until the recovery key is confirmed
  */
 @Serdeable

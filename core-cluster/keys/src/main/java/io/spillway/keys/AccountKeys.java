@@ -355,16 +355,17 @@ public final class AccountKeys {
         return right.isPresent();
     }
 
-    /** Returns whether {@link #supplyRecoveryKey} would take this key. */
+    /** Returns whether {@link #supplyRecoveryKey} would take this key. A key that a rotation has replaced never returns. */
     public boolean acceptsRecoveryKey(RecoveryKey given) {
-        return recovery.filter(pair -> pair.confirmed().isPresent() && !pair.publicHalf().equals(given.publicHalf()))
+        return !retired.contains(given.publicHalf().hex()) && recovery
+                .filter(pair -> pair.confirmed().isPresent() && !pair.publicHalf().equals(given.publicHalf()))
                 .isEmpty();
     }
 
     /**
      * Makes an operator's own key the confirmed recovery key. It replaces a key that nobody has confirmed.
      *
-     * @return false if another key is confirmed already
+     * @return false if another key is confirmed already, or has replaced this one
      */
     public synchronized boolean supplyRecoveryKey(RecoveryKey given) throws IOException {
         boolean accepted = acceptsRecoveryKey(given);

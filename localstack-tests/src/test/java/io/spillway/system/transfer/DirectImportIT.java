@@ -159,7 +159,8 @@ class DirectImportIT {
         JsonNode job = operator.await(second, now -> now.hasNonNull("problem") || now.hasNonNull("ended"));
         assertThat(job.get("problem").asText()).contains("not backed up to target owed", "keep the source");
         Files.move(home.resolve("away"), home.resolve("owed"));
-        assertThat(objects(operator.ask("transfers", "show", second, "--wait"), "/report/identical"))
+        // Its verdict depends on whether it has sampled the pack while the target was away.
+        assertThat(objects(operator.await(second, now -> now.hasNonNull("ended")), "/report/identical"))
                 .isEqualTo(DUE + 3);
     }
 

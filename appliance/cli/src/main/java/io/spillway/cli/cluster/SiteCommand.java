@@ -280,7 +280,7 @@ public final class SiteCommand extends ConsoleCommand {
         if (confirmation.isGiven()) {
             answer.printNotice(warning);
         }
-        confirmation.require(warning);
+        confirmation.requireAfterShowing(warning);
     }
 
     @Command(name = "fail-back", description = {
@@ -386,7 +386,7 @@ public final class SiteCommand extends ConsoleCommand {
                 out().println(Paragraph.wrapLongLines(warning));
                 out().flush();
             }
-            confirmation.require(warning);
+            confirmation.requireAfterShowing(warning);
             client.execute(SiteCalls.remove());
         }
         out().println("this site is no longer paired");

@@ -31,21 +31,27 @@ public final class Verdict {
                 return ExitCode.FAILED;
             }
         }
+        boolean takesLosses = command.getCommandSpec().findOption("--accept") != null;
         if (!quiet) {
-            command.getOut().append(text(assessment)).flush();
+            command.getOut().append(text(assessment, takesLosses)).flush();
         } else if (!assessment.holds()) {
-            command.getErr().append(text(assessment)).flush();
+            command.getErr().append(text(assessment, takesLosses)).flush();
         }
         return assessment.holds() ? ExitCode.DONE : ExitCode.PARTLY;
     }
 
     /** Returns the headline and its reasons, for a report that shows a verdict and does not end with it. */
     public static String text(Assessment assessment) {
-        return Paragraph.of("verdict: ", assessment.headline()) + assessment.claim().checks().stream()
-                .map(check -> line(check, assessment.result(check))).distinct().collect(Collectors.joining());
+        return text(assessment, true);
     }
 
-    private static String line(Check check, Result result) {
+    private static String text(Assessment assessment, boolean takesLosses) {
+        return Paragraph.of("verdict: ", assessment.headline()) + assessment.claim().checks().stream()
+                .map(check -> line(check, assessment.result(check), takesLosses)).distinct()
+                .collect(Collectors.joining());
+    }
+
+    private static String line(Check check, Result result, boolean takesLosses) {
         return switch (result) {
             case Result.Passed passed -> passed.checked() < passed.total()
                     ? Paragraph.of("  sampled:  ", reason(check, result))
@@ -54,7 +60,7 @@ public final class Verdict {
             case Result.Unknown _ -> Paragraph.of("  unknown:  ", reason(check, result));
             // The option has a line of its own, so that wrapping never splits it.
             case Result.Failed _ -> Paragraph.of("  failed:   ", reason(check, result))
-                    + (check.kind() == Check.Kind.ACCEPTABLE
+                    + (takesLosses && check.kind() == Check.Kind.ACCEPTABLE
                             ? "            To accept this loss, add: --accept " + check.id() + "\n"
                             : "");
         };

@@ -15,7 +15,6 @@ import io.spillway.admin.call.AccessCalls;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cluster.api.name.FileSystemId;
-import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import picocli.CommandLine.Option;
 
@@ -92,8 +91,7 @@ final class RecoveryKeyOptions {
             throws RefusedException, UnreachableException {
         try {
             PrivateFile.write(file.toAbsolutePath(), key + "\n");
-            client.execute(AccessCalls.recordSavedRecoveryKey(key, NamespaceName.local(added.name()),
-                    FileSystemId.of(file)));
+            client.execute(AccessCalls.recordSavedRecoveryKey(key, FileSystemId.of(file)));
         } catch (IOException e) {
             throw new RefusedException("the target was added, but its recovery key was not saved to " + file + " (" + e
                     + "); make another one: spillway key recovery rotate");

@@ -101,7 +101,7 @@ public final class TargetCommand extends ConsoleCommand {
 
     private static String diskNotice(TargetAnswer target) {
         return target.onNodeDisk()
-                ? Paragraph.of("The folder is in the same file system as the node's data. If it should be a share or"
+                ? Paragraph.of("The folder is on a disk of this node. If it should be a share or"
                         + " another disk, that was not mounted.")
                 : "";
     }

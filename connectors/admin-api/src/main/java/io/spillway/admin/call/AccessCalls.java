@@ -94,9 +94,9 @@ public final class AccessCalls {
         return Call.post(RecoveryAnswer.class, "/v1/recovery/supplies").with(Map.of("recoveryKey", recoveryKey));
     }
 
-    public static Call<Void> recordSavedRecoveryKey(String recoveryKey, String target, FileSystemId file) {
-        return Call.post(Void.class, "/v1/recovery/saves").with(Map.of("recoveryKey", recoveryKey, "target", target,
-                "machine", file.machine(), "device", file.device(), "inMemory", file.inMemory()));
+    public static Call<Void> recordSavedRecoveryKey(String recoveryKey, FileSystemId file) {
+        return Call.post(Void.class, "/v1/recovery/saves").with(Map.of("recoveryKey", recoveryKey, "machine",
+                file.machine(), "device", file.device(), "inMemory", file.inMemory()));
     }
 
     public static Call<RecoveryAnswer> rotateRecoveryKey() {

@@ -1,6 +1,5 @@
 package io.spillway.tiering.targets;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,12 +95,6 @@ public final class TargetProviders {
 
     public static boolean isFolder(String type) {
         return type.equals("directory");
-    }
-
-    /** Returns whether the folder shares a file system with the data directory or a volume. */
-    public boolean isOnNodeDisk(Path folder) throws IOException {
-        FileSystemId there = FileSystemId.of(folder);
-        return reserved.stream().anyMatch(there::holds);
     }
 
     /** Returns whether a file system would be lost with the node. Its system disk counts, and so does its memory. */

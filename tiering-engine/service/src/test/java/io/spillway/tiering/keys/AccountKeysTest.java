@@ -76,7 +76,8 @@ class AccountKeysTest {
         RecoveryKey next = keys.rotateRecoveryKey();
         assertThat(keys.recordSavedCopy(made.publicHalf(), AccountKeys.SavedCopy.APART)).isFalse();
         assertThat(custodyByLocation(openKeys())).containsOnly(KeyCustody.UNCONFIRMED);
-        assertThat(keys.supplyRecoveryKey(made)).isTrue();
+        assertThat(keys.supplyRecoveryKey(made)).as("a key that was rotated out does not return").isFalse();
+        assertThat(keys.supplyRecoveryKey(RecoveryKey.create(new SecureRandom()))).isTrue();
         assertThat(custodyByLocation(openKeys())).containsOnly(KeyCustody.CHECKED);
         assertThat(keys.supplyRecoveryKey(next)).as("a confirmed key is not replaced").isFalse();
     }

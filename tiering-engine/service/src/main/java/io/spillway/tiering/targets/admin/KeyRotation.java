@@ -107,7 +107,8 @@ public final class KeyRotation {
     /** Refuses a key that {@link #supply} would refuse. */
     public void requireAcceptable(RecoveryKey given) throws TierException {
         if (!keys.acceptsRecoveryKey(given)) {
-            throw new TierException("the appliance has another recovery key, which is confirmed; give that one, or"
+            throw new TierException("the appliance has another recovery key, which is confirmed or newer;"
+                    + " give that one, or"
                     + " first run: spillway key recovery rotate").forOption("recovery-key");
         }
     }

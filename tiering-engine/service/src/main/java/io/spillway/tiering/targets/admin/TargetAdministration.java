@@ -1,7 +1,6 @@
 package io.spillway.tiering.targets.admin;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -223,13 +222,9 @@ public final class TargetAdministration {
      *
      * @throws TierException if that is not the current key
      */
-    public void recordSavedKey(String target, RecoveryKey.RecoveryPublicKey key, FileSystemId file)
+    public void recordSavedKey(RecoveryKey.RecoveryPublicKey key, FileSystemId file)
             throws TierException, IOException {
-        // A file beside the target is lost only together with it.
-        boolean besideTarget = records.find(target).filter(record -> TargetProviders.isFolder(record)
-                && !record.settings().containsKey(TargetRequest.NODE_DISK)
-                && file.holds(Path.of(record.settings().getOrDefault(TargetOptions.PATH, "")))).isPresent();
-        if (!keys.recordSavedCopy(key, providers.isLostWithNode(file) && !besideTarget
+        if (!keys.recordSavedCopy(key, providers.isLostWithNode(file)
                 ? AccountKeys.SavedCopy.WITH_NODE
                 : AccountKeys.SavedCopy.APART)) {
             throw new TierException("the saved key is not the newest recovery key; run: spillway key recovery rotate");

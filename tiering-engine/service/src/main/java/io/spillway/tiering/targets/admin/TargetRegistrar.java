@@ -28,6 +28,7 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.FileSystemId;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -170,7 +171,7 @@ final class TargetRegistrar {
                 settings.put(TargetRequest.ENCRYPTION, Encryption.OFF.toString());
             }
             if (TargetProviders.isFolder(provider.type())
-                    && providers.isOnNodeDisk(Path.of(place.getOrDefault(TargetOptions.PATH, "")))) {
+                    && providers.isLostWithNode(FileSystemId.of(Path.of(place.getOrDefault(TargetOptions.PATH, ""))))) {
                 settings.put(TargetRequest.NODE_DISK, "on");
             }
             if (request.setting(TargetOptions.DETECT).isPresent()) {
