@@ -1,7 +1,6 @@
 package io.spillway.appliance.command;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

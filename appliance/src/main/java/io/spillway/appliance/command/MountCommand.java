@@ -3,7 +3,6 @@ package io.spillway.appliance.command;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
