@@ -99,7 +99,9 @@ public final class Upgrade {
         }
         recordLevel();
         DataDirectory.deleteFormat1Files(data);
-        return status();
+        Status after = status();
+        // The leader has applied the new level, which a follower may not have done yet.
+        return new Status(Math.max(after.level(), after.newest()), after.newest(), after.nodes(), after.format1Files());
     }
 
     /** Writes the current format level to this node's identity file. */

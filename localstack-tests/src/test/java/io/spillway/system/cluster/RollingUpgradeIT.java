@@ -61,7 +61,7 @@ class RollingUpgradeIT {
             nodes.awaitEqualFiles();
             underLoad(nodes, 2, "finish", () -> {
                 upgradeToEmbedded(nodes, 1);
-                assertThat(ask(nodes.data(1), "upgrade", "finish", "--yes").code()).isZero();
+                assertThat(ask(nodes.data(1), "upgrade", "finish", "--yes")).matches(finish -> finish.code() == 0);
             });
             nodes.awaitEqualFiles();
 
