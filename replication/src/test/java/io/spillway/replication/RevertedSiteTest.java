@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.directory.SealedSite.Role;
+import io.spillway.replication.protocol.DivergenceQuery;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -119,9 +121,13 @@ class RevertedSiteTest extends TwoSites {
 
         assertThat(behind(a)).containsExactly("common", "overwritten");
         var taken = b.pair().leftBehind().recover(ALL_LEFT, Optional.empty(), Optional.empty());
+        assertThat(taken.kept()).satisfiesExactly(
+                skipped -> assertThat(skipped.toString()).contains("name=deleted", "clients may have"),
+                skipped -> assertThat(skipped.toString()).contains("overwritten", "is newer"));
         assertThat(b.read(BUCKET, "common")).isEqualTo(text("common"));
+        var _ = b.pair().leftBehind().recover(new DivergenceQuery(Optional.of(new ContainerName("deleted")),
+                Optional.of(new ObjectKey("key")), "", Optional.empty()), Optional.empty(), Optional.empty());
         assertThat(b.read("deleted", "key")).isEqualTo(text("original"));
-        assertThat(taken.kept()).singleElement().asString().contains("overwritten", "is newer");
         assertThat(b.read(BUCKET, "overwritten")).isEqualTo(text("clone"));
         var _ = b.pair().leftBehind().recover(named("overwritten"), Optional.empty(), Optional.empty());
         assertThat(b.read(BUCKET, "overwritten")).isEqualTo(bytes(50_000, 1));

@@ -2,7 +2,6 @@ package io.spillway.system.tier;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -65,8 +64,8 @@ final class RetentionTierIT {
             put("ledger", LEDGER);
             tierAll();
             Path policy = policy("{ tier: cold }");
-            Files.writeString(policy, "protect: { target: cold, history: 7d, lock: true }\n",
-                    StandardOpenOption.APPEND);
+            Files.writeString(policy, Files.readString(policy).replace("hold: {}", "hold: { copy: false }")
+                    + "protect: { target: cold, history: 7d, lock: true }\n");
             done(spillway("policy", "apply", policy, "--yes"));
             Poll.awaitThat("the namespace, which comes last, is locked", PATIENCE,
                     () -> quietly(
