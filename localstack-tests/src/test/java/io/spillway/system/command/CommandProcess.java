@@ -46,9 +46,19 @@ public record CommandProcess(int code, String out, String err) {
 
     private static CommandProcess run(Duration patience, Map<String, String> environment, Object... arguments)
             throws IOException, InterruptedException {
+        return run(patience, builder(environment, arguments));
+    }
+
+    /** Runs the command line of the release that has these jars. */
+    public static CommandProcess ofRelease(Path lib, Object... arguments) throws IOException, InterruptedException {
+        return run(PATIENCE, builder(lib, Map.of(), arguments));
+    }
+
+    private static CommandProcess run(Duration patience, ProcessBuilder builder)
+            throws IOException, InterruptedException {
         Path out = Files.createTempFile("command-", ".out");
         Path err = Files.createTempFile("command-", ".err");
-        Process process = builder(environment, arguments).redirectOutput(out.toFile()).redirectError(err.toFile())
+        Process process = builder.redirectOutput(out.toFile()).redirectError(err.toFile())
                 .start();
         try {
             if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -63,10 +73,14 @@ public record CommandProcess(int code, String out, String err) {
     }
 
     public static ProcessBuilder builder(Map<String, String> environment, Object... arguments) {
+        return builder(PackagedAppliance.lib(), environment, arguments);
+    }
+
+    private static ProcessBuilder builder(Path lib, Map<String, String> environment, Object... arguments) {
         Cache cache = arguments.length > 0 && HAVE_A_DIRECTORY.contains(arguments[0].toString())
                 ? Cache.STARTUP
                 : Cache.COMMANDS;
-        List<String> command = PackagedAppliance.command(cache,
+        List<String> command = PackagedAppliance.command(lib, cache,
                 List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m"));
         for (Object argument : arguments) {
             command.add(argument.toString());

@@ -43,9 +43,16 @@ final class SampleTargets implements AutoCloseable {
     private final Path folder;
     private final URI endpoint;
     private final S3Client s3;
+    private final Commands commands;
     private final Random random = new Random(1);
 
-    SampleTargets(Path folder, URI endpoint) throws IOException {
+    /** The command line of the release that writes the sample. */
+    interface Commands {
+        CommandProcess run(Object... arguments) throws IOException, InterruptedException;
+    }
+
+    SampleTargets(Path folder, URI endpoint, Commands commands) throws IOException {
+        this.commands = commands;
         this.folder = folder;
         this.endpoint = endpoint;
         s3 = client(endpoint, folder.resolve("data"));
@@ -168,7 +175,7 @@ final class SampleTargets implements AutoCloseable {
     }
 
     /** Imports more than 1 MiB of inline objects, so that the bucket's later backups are incremental. */
-    private void importFolder() throws IOException {
+    private void importFolder() throws Exception {
         for (int i = 0; i < 150; i++) {
             content("files", "many/" + i, 8000);
         }
@@ -184,7 +191,7 @@ final class SampleTargets implements AutoCloseable {
     }
 
     /** Tiers a bucket of another namespace to an S3 bucket. */
-    private void writeNativeLayout(URI cloud, Path cloudData) throws IOException {
+    private void writeNativeLayout(URI cloud, Path cloudData) throws Exception {
         run("namespace", "create", "lab", "--region", "us-east-1");
         var key = new ObjectMapper()
                 .readTree(run("key", "create", "--account", "default", "--namespace", "lab", "--json"));
@@ -256,12 +263,12 @@ final class SampleTargets implements AutoCloseable {
         return folder.resolve("expected").resolve(bucket).resolve(key);
     }
 
-    private String addFolderTarget(String name, String encryption) throws IOException {
+    private String addFolderTarget(String name, String encryption) throws Exception {
         return run("target", "add", name, "--type", "directory", "--path", Files.createDirectory(folder.resolve(name)),
                 "--encryption", encryption, "--json");
     }
 
-    private void tier(String policy, String target, String buckets, String... options) throws IOException {
+    private void tier(String policy, String target, String buckets, String... options) throws Exception {
         Path file = Files.writeString(folder.resolve("policy.yaml"), """
                 apiVersion: spillway/v1
                 policy: %s
@@ -273,9 +280,9 @@ final class SampleTargets implements AutoCloseable {
                 Stream.of(options)).toArray());
     }
 
-    private String run(Object... words) {
-        var result = CommandProcess
-                .within(Stream.concat(Stream.of(words), Stream.of("--data", folder.resolve("data"))).toArray());
+    private String run(Object... words) throws Exception {
+        var result = commands
+                .run(Stream.concat(Stream.of(words), Stream.of("--data", folder.resolve("data"))).toArray());
         assertThat(result.code()).as("%s: %s", Arrays.toString(words), result).isZero();
         return result.out();
     }

@@ -9,6 +9,7 @@ import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.RunningAppliance;
+import io.spillway.system.command.CommandProcess;
 import io.spillway.system.python.PythonTool;
 import io.spillway.system.release.Release;
 import org.junit.jupiter.api.Test;
@@ -23,27 +24,27 @@ class TargetReaderIT {
 
     @Test
     void readsWhatThisBuildWrote() throws Exception {
-        writeAndRead(EmbeddedAppliance::start);
+        writeAndRead(EmbeddedAppliance::start, CommandProcess::within);
     }
 
     @Test
     void readsWhatFormat25Wrote() throws Exception {
         Path jars = Release.FORMAT_25.lib();
-        writeAndRead(launch -> ApplianceProcess.start(launch.of(jars)));
+        writeAndRead(launch -> ApplianceProcess.start(launch.of(jars)), words -> CommandProcess.ofRelease(jars, words));
     }
 
     private interface Starter {
         RunningAppliance start(Launch launch) throws Exception;
     }
 
-    private void writeAndRead(Starter starter) throws Exception {
+    private void writeAndRead(Starter starter, SampleTargets.Commands commands) throws Exception {
         int swiftPort = FreePorts.reserve();
         Launch launch = Launch.on(folder.resolve("data")).with("s3.sse-c-over-http=true", "metachunk.size=1MiB",
                 "tier.release-grace=0s", "tier.interval=200ms", "tier.beside-clients=1GiB",
                 "swift.address=127.0.0.1:" + swiftPort);
         Path cloudData = folder.resolve("cloud");
         try (var cloud = EmbeddedAppliance.start(Launch.on(cloudData))) {
-            try (var node = starter.start(launch); var sample = new SampleTargets(folder, node.s3())) {
+            try (var node = starter.start(launch); var sample = new SampleTargets(folder, node.s3(), commands)) {
                 sample.write(swiftPort, cloud.s3(), cloudData);
             }
             SampleTargets.download(folder, cloud.s3(), cloudData);
