@@ -23,6 +23,7 @@ import io.spillway.admin.Call;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.appliance.configuration.Configuration;
+import io.spillway.cluster.api.name.FileSystemId;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class AdminCallsTest {
     private static final Map<Class<?>, Object> SAMPLES = Map.of(String.class, "name.1", long.class,
             1L, int.class, 1, boolean.class, true, List.class, List.of(), Map.class, Map.of(), Instant.class,
-            Instant.EPOCH);
+            Instant.EPOCH, FileSystemId.class, new FileSystemId("machine", 1, false));
 
     @Test
     void everyCallMatchesItsController() throws Exception {

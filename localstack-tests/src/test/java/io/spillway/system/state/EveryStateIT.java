@@ -76,7 +76,9 @@ class EveryStateIT extends SiteScenario {
         Site b = startProcess("b");
         configure(a);
         a.cli.done("object link create hot-notes/a");
-        a.pair(b, "hot-*");
+        a.startPairing(b, "hot-*");
+        a.cli.done("site replicate --end unreplicated --yes");
+        a.sync();
         a.cli.done("master-key renew");
         a.cli.done("policy run archive --wait");
         a.sync();

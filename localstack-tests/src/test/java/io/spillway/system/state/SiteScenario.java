@@ -114,10 +114,14 @@ abstract class SiteScenario {
         }
 
         void pair(Site secondary, String buckets, Object... options) throws IOException {
+            startPairing(secondary, buckets, options);
+            sync();
+        }
+
+        void startPairing(Site secondary, String buckets, Object... options) throws IOException {
             cli.done("site add b --endpoint " + secondary.node.s3() + " --invitation "
                     + secondary.cli.json("site invite").get("token").asText(), options);
             cli.done("site replicate --buckets", buckets);
-            sync();
         }
 
         void sync() throws IOException {

@@ -296,7 +296,9 @@ class DirectoryRebuilderTest extends RebuildScenario {
         assertThat(rebuild(Set.of(), DROPPED, 0, Optional.of(second)).dropped().accessKeys())
                 .containsExactly("AKIA1");
         assertThat(directory.accessKeys()).isEmpty();
-        assertThat(directory.site(NamespaceName.DEFAULT)).isEmpty();
+        SealedSite fenced = directory.site(NamespaceName.DEFAULT).orElseThrow();
+        assertThat(fenced.role()).as("writes stay refused without the master key").isEqualTo(SealedSite.Role.RESTORED);
+        assertThat(fenced.secret()).isEqualTo(new SealedSecret(new byte[0]));
     }
 
     @Test
