@@ -88,7 +88,7 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         return new Policy(name, applies, replicate, strict, run, window, budget, minStay, brake, other, rules);
     }
 
-    /** Returns the first hold that keeps objects from this policy's protection without saying so. */
+    /** Returns the first hold rule that does not say whether {@code protect} may copy its objects. */
     public Optional<Rule> findAmbiguousHold() {
         return rules.stream().filter(rule -> protect.target().isPresent() && rule.then().equals(new Action.Hold()))
                 .findFirst();

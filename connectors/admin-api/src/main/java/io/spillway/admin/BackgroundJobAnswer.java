@@ -40,7 +40,7 @@ public record BackgroundJobAnswer(String id, String kind, String title, WorkStat
         return AssessmentAnswer.read(JobClaims.of(kind), assessment);
     }
 
-    /** The state for people, which shows a job as simply done only if its claim holds. */
+    /** Returns the state to display. A finished job reads "done" only if its claim holds. */
     public String outcome() {
         if (state == WorkState.RUNNING && problem != null) {
             return "waiting";

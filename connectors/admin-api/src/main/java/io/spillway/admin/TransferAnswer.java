@@ -96,7 +96,7 @@ public record TransferAnswer(String transfer, String kind, String source, @Nulla
         return AssessmentAnswer.read(JobClaims.of(kind), assessment);
     }
 
-    /** The state for people, which shows a job as simply done only if its claim holds. */
+    /** Returns the state to display. A finished transfer reads "done" only if its claim holds. */
     public String outcome() {
         return state == WorkState.DONE && !verdict().holds() ? "done with errors" : state.label();
     }

@@ -476,7 +476,7 @@ public final class Replicator implements AutoCloseable {
                     there.add(account);
                 } else {
                     others.add(container.ref());
-                    // A read-only copy leaves nothing behind, since the other site has its original.
+                    // A read-only replica is not reported as unreplicated: the other site has the original.
                     if (stream.isWriting(container.ref())) {
                         (replicatedBuckets.isReplicaRetained(container) ? excluded : unselected).add(container);
                     }

@@ -4,7 +4,7 @@ package io.spillway.cluster.api.alarm;
 enum AlarmOrigin {
     /** Each node raises and clears it by itself. */
     ANY_NODE,
-    /** Each node that leads a metadata group raises and clears it. */
+    /** The leader of each metadata group raises and clears it. */
     GROUP_LEADER,
     /** A group's leader raises it, and only further work on the same buckets clears it. */
     BUCKET_WORK,
