@@ -368,7 +368,11 @@ final class ReplicationSession implements AutoCloseable {
                 case Message.BeginDrill(long number) -> new Message.DrillResult(drill.startOrPoll(number,
                         roles.recoveryPoint()));
                 case Message.VerifySiteReplicas asked -> copies.verifyReplicas(asked);
-                case Message.ListDivergent wanted -> leftBehind.handle(wanted);
+                case Message.ListDivergent wanted -> {
+                    // A site that has just stepped down may still be setting its writes aside.
+                    roles.applyRole();
+                    yield leftBehind.handle(wanted);
+                }
                 case Message.ListChanges(var wanted, var after) ->
                     new Message.ChangePage(leftBehind.changes().page(wanted, after));
                 case Message.ResolveChanges request -> leftBehind.changes().settle(request);

@@ -34,6 +34,7 @@ class RefusedBucketTest extends TwoSites {
         select(BUCKET);
         var _ = b.pair().verify();
         b.pair().stopReplicating(List.of(TAKEN));
+        awaitRecoveryPoint();
     }
 
     private void select(String buckets) throws Exception {

@@ -2,7 +2,6 @@ package io.spillway.replication;
 
 import java.nio.file.Files;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -110,9 +109,13 @@ class RevertedSiteTest extends TwoSites {
         snapshot(a);
         a.delete(BUCKET, "common", Optional.empty());
         a.put(BUCKET, "overwritten", text("clone"));
+        // The secondary learns of the bucket's deletion before it learns that the bucket was emptied.
+        b.cutOff();
         a.delete("deleted", "key", Optional.of(VersionId.NULL));
         a.store().deleteContainer(SiteOnDisk.context(), new ContainerName("deleted"));
+        b.fail(SiteOnDisk.Fault.NONE);
         awaitRecoveryPoint();
+        assertThat(b.node().directory().findContainer(new ContainerName("deleted"))).isEmpty();
 
         revert(a);
         await("the secondary notices", () -> b.alarms().containsKey("site a, timeline"));
@@ -144,12 +147,6 @@ class RevertedSiteTest extends TwoSites {
         assertThat(a.read(BUCKET, "later")).isEqualTo(text("later"));
         assertThat(behind(a)).containsExactly("after-1", "after-2");
         await("the alarm ends", () -> !a.alarms().containsKey("site b, timeline"));
-    }
-
-    private void awaitRecoveryPoint() throws Exception {
-        Instant now = Instant.now();
-        await("the recovery point",
-                () -> b.pair().status().filter(status -> status.complete().isAfter(now)).isPresent());
     }
 
     private void snapshot(SiteOnDisk site) throws Exception {

@@ -117,6 +117,7 @@ class SettingsSyncTest extends TwoSites {
         b.pair().resolve("identities/partner/both", SettingsSync.Side.SECONDARY);
         assertThat(b.identities().documents(PARTNER)).containsEntry("both", "of a")
                 .isEqualTo(a.identities().documents(PARTNER));
+        awaitRecoveryPoint();
         assertThat(b.pair().drill(List.of()).assessment().holds()).isTrue();
     }
 

@@ -23,6 +23,7 @@ class SiteAssessorTest extends TwoSites {
         a.create(BUCKET);
         a.create("payroll");
         a.pairWith(b, "none");
+        awaitRecoveryPoint();
         for (SiteOnDisk site : List.of(a, b)) {
             assertThat(site.pair().drill(ACCEPT_UNREPLICATED).assessment().unmet())
                     .containsExactly(SiteClaims.ANY_BUCKET);
@@ -30,6 +31,7 @@ class SiteAssessorTest extends TwoSites {
 
         a.pair().replicate(List.of(BUCKET), List.of(), List.of());
         assertThat(a.pair().assess(a.pair().verify()).unmet()).containsExactly(SiteClaims.ALL_BUCKETS);
+        awaitRecoveryPoint();
         for (SiteOnDisk site : List.of(a, b)) {
             assertThat(site.pair().drill(List.of()).assessment().unmet()).containsExactly(SiteClaims.ALL_BUCKETS);
         }

@@ -293,6 +293,10 @@ final class SiteOnDisk implements AutoCloseable {
         }
     }
 
+    Instant now() {
+        return new PairClock().instant();
+    }
+
     /** Has the pair believe that so much time has passed. */
     void skip(Duration time) {
         ahead = ahead.plus(time);

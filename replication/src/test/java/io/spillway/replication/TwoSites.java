@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -77,6 +78,13 @@ abstract class TwoSites {
     void close() {
         a.close();
         b.close();
+    }
+
+    /** Waits until both sites know that the secondary has all that was written so far. */
+    void awaitRecoveryPoint() throws Exception {
+        Instant now = (a.pair().isPrimary() ? a : b).now();
+        SiteOnDisk.await("the recovery point", () -> Stream.of(a, b)
+                .allMatch(site -> site.pair().status().filter(status -> status.complete().isAfter(now)).isPresent()));
     }
 
     static byte[] bytes(int size, long seed) {

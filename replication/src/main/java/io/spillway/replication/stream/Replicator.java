@@ -197,6 +197,10 @@ public final class Replicator implements AutoCloseable {
             due.put(container, there.isAfter(since) ? there : since);
             send(container);
         }
+        if (laggingSince.keySet().stream().anyMatch(bucket -> !due.containsKey(bucket) && isDeleted(bucket))) {
+            // The peer deletes a bucket only once it is empty there, and the recovery point covers that deletion.
+            announcementIncomplete = !announceAccounts(site);
+        }
         laggingSince = due;
         meter.estimate(this::seeding);
         lastRoundAt = now;
