@@ -143,6 +143,19 @@ class ClaimsCommandTest extends DisasterScenario {
         assertThat(protection()).contains("possibly everything", "is not confirmed: target cold");
     }
 
+    @Test
+    void anAuditSaysThatItHasReplacedKeys() throws Exception {
+        run(0, "target add safe --type directory --path " + folder.resolve("safe"));
+        run(0, "backup create --to safe");
+        assertThat(run(0, "target audit safe")).doesNotContain("written again");
+        for (Path key : files("safe", "/keys/")) {
+            Files.delete(key);
+        }
+
+        assertThat(run(0, "target audit safe")).contains("written again: 1, such as the copy of an encryption key");
+        assertThat(run(0, "status")).contains("backups replaced in target safe");
+    }
+
     private String protection() {
         CommandRun said = CommandRun.of("bucket", "protection", "films", "--data", node.data());
         String text = said.out().replaceAll("\\s+", " ");

@@ -19,14 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param locked objects that the target keeps locked for longer than {@code tier.erase-within}
  * @param refused deleted objects that the target does not remove
  * @param archived objects that were not read, because they are in an archive class
+ * @param replacedBackups backups and keys that were missing or damaged, and were written again
  */
 @Serdeable
 public record TargetAuditAnswer(String target, WorkState state, @Nullable String problem, @Nullable Instant began,
         @Nullable Instant ended, long objects, long bytes, long digests, long samples, long whole, long movedAnew,
         long repaired, Stray unowned, Stray foreign, Stray locked, Stray refused, long requests, long bytesRead,
-        List<Trouble> troubles, long archived, @Nullable AssessmentAnswer assessment) {
+        List<Trouble> troubles, long archived, Stray replacedBackups, @Nullable AssessmentAnswer assessment) {
 
-    /** Unneeded objects in a target, with one example key if there are any. */
+    /** A count of objects in a target, with one example if there are any. */
     @Serdeable
     public record Stray(long objects, long bytes, @Nullable String example) {}
 
@@ -38,10 +39,5 @@ public record TargetAuditAnswer(String target, WorkState state, @Nullable String
      * @param remedy how to undelete one of them, if the target still keeps it
      */
     @Serdeable
-    public record Trouble(String cause, long objects, long versions, String example, @Nullable String remedy) {
-        /** The constructor of format 25. */
-        public Trouble(String cause, long objects, long versions, String example) {
-            this(cause, objects, versions, example, null);
-        }
-    }
+    public record Trouble(String cause, long objects, long versions, String example, @Nullable String remedy) {}
 }

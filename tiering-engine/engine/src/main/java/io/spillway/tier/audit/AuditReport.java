@@ -34,6 +34,8 @@ public record AuditReport(String target, boolean over, Optional<Instant> began, 
         MOVED_ANEW,
         /** Remote objects that were missing or altered in one target of a pair, and were repaired from the other. */
         REPAIRED,
+        /** Backups and wrapped keys that were missing or damaged, and were written again. */
+        BACKUPS_REPLACED,
         /** Remote objects that Spillway once wrote and nothing refers to. */
         UNOWNED,
         UNOWNED_BYTES,

@@ -395,9 +395,10 @@ public final class Auditor {
                     .run();
             ports.breaker().recordResponse(target);
             if (state.isRequested()) {
-                ports.backups().audit(target);
-            } else if (!state.isListingOnly()) {
-                ports.backups().list(target);
+                ports.backups().acknowledgeReplacements(target);
+            }
+            if (state.isRequested() || !state.isListingOnly()) {
+                ports.backups().audit(target).forEach(what -> state.add(Figure.BACKUPS_REPLACED, what));
             }
             clearFailure(target);
             return Optional.empty();

@@ -1,5 +1,7 @@
 package io.spillway.tier.backup;
 
+import java.util.ArrayList;
+import java.util.stream.Collectors;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -219,21 +221,24 @@ public final class BackupCheck implements AutoCloseable {
         }
     }
 
-    /** Checks in this thread, by listings alone. The scheduled backups compare checksums every day. */
-    public void list(Target target) throws ObjectStoreException, CloudException {
-        checker(target).check(target, verdict(target)::isDamaged, () -> {});
+    /**
+     * Checks in this thread, and also compares the checksum of each file.
+     *
+     * @return what was missing or damaged, and was written again
+     */
+    public List<String> audit(Target target) throws ObjectStoreException, CloudException {
+        return checker(target).check(target, _ -> true, () -> {});
     }
 
-    /** Checks in this thread, and also compares the checksum of each file. */
-    public void audit(Target target) throws ObjectStoreException, CloudException {
+    /** Ends the alarm about replaced backups, which lasts until an operator audits the target. */
+    public void acknowledgeReplacements(Target target) {
         alarms.clear(replacedSubject(target.name()));
-        checker(target).check(target, _ -> true, () -> {});
     }
 
     /** Checks in this thread, and compares the checksums of the files that a restore of one bucket reads. */
     public void verifyBucket(Target target, ContainerRef bucket) throws ObjectStoreException, CloudException {
         Predicate<String> needed = Set.of(bucket.value(), NAMESPACE_FOLDER, KEYS_FOLDER)::contains;
-        checker(target).check(target, needed.or(verdict(target)::isDamaged), () -> markPacksSuspect(target.name()));
+        var _ = checker(target).check(target, needed.or(verdict(target)::isDamaged), () -> markPacksSuspect(target.name()));
     }
 
     /** Puts the audit's stored findings into the target, where a restore reads them. */
@@ -292,7 +297,7 @@ public final class BackupCheck implements AutoCloseable {
             try {
                 try {
                     if (breaker.admits(target)) {
-                        check(target, verdict(target)::isDamaged, () -> markPacksSuspect(target.name()));
+                        var _ = check(target, verdict(target)::isDamaged, () -> markPacksSuspect(target.name()));
                         failures.set(unfinished || verdict(target).problem().isPresent() ? failures.get() + 1 : 0);
                         return;
                     }
@@ -309,8 +314,9 @@ public final class BackupCheck implements AutoCloseable {
         /**
          * @param deep selects the folders whose checksums are compared too
          * @param onNewLoss runs before a bucket's backup is replaced for the first time
+         * @return what was missing or damaged, and was written again
          */
-        synchronized void check(Target target, Predicate<String> deep, LossListener onNewLoss)
+        synchronized List<String> check(Target target, Predicate<String> deep, LossListener onNewLoss)
                 throws ObjectStoreException, CloudException {
             Instant begun = clock.instant();
             target.ownership().verify();
@@ -328,14 +334,28 @@ public final class BackupCheck implements AutoCloseable {
             if (!damaged.isEmpty()) {
                 saveVerdict(target, before.followedBy(begun, damaged, fault + ", and are being replaced", skipped));
             }
-            if (deep.test(KEYS_FOLDER) || !keys.equals(Optional.of(listKeys(target)))) {
+            List<Listing.Item> listedKeys = listKeys(target);
+            Set<CloudKey> knownKeys = Stream.concat(listedKeys.stream(), keys.stream().flatMap(List::stream))
+                    .map(Listing.Item::key).collect(Collectors.toSet());
+            if (deep.test(KEYS_FOLDER) || !keys.equals(Optional.of(listedKeys))) {
                 damaged.add(KEYS_FOLDER);
             }
             String cause = "";
+            List<String> replaced = new ArrayList<>();
             for (String folder : List.copyOf(damaged)) {
                 try {
                     repair(target, folder);
                     damaged.remove(folder);
+                    // The first copy of a new key, and the first backup in a new target, replace nothing.
+                    boolean existed = switch (folder) {
+                        case KEYS_FOLDER -> keys.orElseThrow().stream()
+                                .anyMatch(key -> knownKeys.contains(key.key()) && !listedKeys.contains(key));
+                        case NAMESPACE_FOLDER -> before.at().isPresent() && !before.isDamaged(folder);
+                        default -> true;
+                    };
+                    if (existed) {
+                        replaced.add(describe(folder));
+                    }
                 } catch (IOException | ObjectStoreException e) {
                     cause = String.valueOf(e.getMessage());
                 } catch (CloudException e) {
@@ -351,6 +371,20 @@ public final class BackupCheck implements AutoCloseable {
             } else {
                 alarms.raise(missingSubject(target.name()), "cannot be replaced, so a restore would fail: " + cause);
             }
+            if (!replaced.isEmpty()) {
+                alarms.raise(replacedSubject(target.name()), replaced.getFirst()
+                        + " was missing or damaged, and was made again. Find out what changes the target, then run:"
+                        + " spillway target audit " + target.name());
+            }
+            return replaced;
+        }
+
+        private String describe(String folder) {
+            return switch (folder) {
+                case KEYS_FOLDER -> "the copy of an encryption key";
+                case NAMESPACE_FOLDER -> "the backup of the settings";
+                default -> "the backup of bucket " + maker.bucketName(new ContainerRef(folder));
+            };
         }
 
         private void repair(Target target, String folder) throws CloudException, IOException, ObjectStoreException {
@@ -369,10 +403,7 @@ public final class BackupCheck implements AutoCloseable {
                         throw new IOException(
                                 "the new backup of bucket " + maker.bucketName(bucket) + " is not intact");
                     }
-                    alarms.raise(replacedSubject(target.name()), "the backup of bucket " + maker.bucketName(bucket)
-                            + " was missing or damaged, and was made again. Find out what changes the target, then run:"
-                            + " spillway target audit " + target.name());
-                }
+                    }
             }
         }
     }

@@ -603,6 +603,23 @@ class TargetAuditTest extends EngineScenario {
         assertThat(settingsBackups()).anyMatch(backup -> !before.contains(backup));
     }
 
+    @Test
+    void aScheduledAuditReadsTheBackupsAndSaysWhichItReplaced() throws Exception {
+        assertThat(audit().count(Figure.BACKUPS_REPLACED)).as("the first backup replaces none").isZero();
+        assertThat(alarms()).isEmpty();
+        for (Path backup : settingsBackups()) {
+            flip(backup, 100);
+        }
+        node.clock().advance(Duration.ofDays(31));
+
+        node.engine().auditor().runDueAudits();
+
+        assertThat(report().examples()).containsEntry(Figure.BACKUPS_REPLACED, "the backup of the settings");
+        assertThat(alarms()).extracting(Alarm::subject).containsExactly("backups replaced in target cold");
+        assertThat(audit().count(Figure.BACKUPS_REPLACED)).isZero();
+        assertThat(alarms()).isEmpty();
+    }
+
     private List<Path> settingsBackups() throws Exception {
         try (var files = Files.walk(folder.resolve("target"))) {
             return files.filter(file -> Files.isRegularFile(file) && file.toString().contains("/namespace/")).toList();
