@@ -1,5 +1,7 @@
 package io.spillway.appliance.command;
 
+import io.spillway.admin.call.ClusterCalls;
+import java.util.Optional;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -22,6 +24,8 @@ import java.util.stream.Stream;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.SiteAnswer;
+import io.spillway.admin.ServicesAnswer.VolumeService;
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.appliance.text.GeneratedDocument;
 import io.spillway.cli.common.Verdict;
 import io.spillway.cluster.api.verdict.Assessment;
@@ -88,8 +92,7 @@ class VerdictContractTest {
     @Test
     void everyCommandSaysWhetherItConcludes() {
         Set<String> concluding = new TreeSet<>(VerdictScenes.ELSEWHERE.keySet());
-        Stream.concat(VerdictScenes.all().stream(), VerdictScenes.ofSites().stream())
-                .forEach(one -> concluding.add(one.command()));
+        VerdictScenes.all().forEach(one -> concluding.add(one.command()));
 
         assertThat(Stream.concat(concluding.stream(), VerdictScenes.WITHOUT_CLAIM.stream()))
                 .as("add each new command to VerdictScenes").containsExactlyInAnyOrderElementsOf(commands().keySet());
@@ -182,14 +185,14 @@ class VerdictContractTest {
         return faults;
     }
 
-    static List<VerdictScenes.Concluding> scenes() {
-        return VerdictScenes.all();
+    static List<Concluding> scenes() {
+        return VerdictScenes.ofOneNode();
     }
 
     @ParameterizedTest
     @MethodSource("scenes")
     @Tag("slow")
-    void aCommandExitsWithZeroOnlyOnEvidence(VerdictScenes.Concluding concluding) throws Exception {
+    void aCommandExitsWithZeroOnlyOnEvidence(Concluding concluding) throws Exception {
         check(scene(), concluding);
     }
 
@@ -207,30 +210,110 @@ class VerdictContractTest {
             primary.must("site replicate --buckets *");
             secondary.await("site drill");
 
-            for (VerdictScenes.Concluding concluding : VerdictScenes.ofSites()) {
-                check(concluding.command().equals("site verify") ? primary : secondary, concluding);
+            Map<String, Concluding> scenes = VerdictScenes.ofSites();
+            check(primary, scenes.get("site verify"));
+            check(primary, scenes.get("site settings credentials"));
+            check(secondary, scenes.get("site drill"));
+            check(secondary, scenes.get("site promote"));
+            primary.await("site drill");
+            check(primary, scenes.get("site fail-back"));
+            secondary.await("site drill");
+
+            secondary.stop();
+            primary.must("bucket import @/files files/alone --wait");
+            primary.must("key admin create anna --role viewer");
+            primary.stop();
+            secondary.restart();
+            secondary.must("site promote --lost --yes");
+            secondary.must("key admin create anna --role author");
+            primary.restart();
+            secondary.await("site divergent list --json", list -> Stream.of("alone/file0", "alone/file1").allMatch(list::contains));
+            secondary.await("site settings list --json", list -> list.contains("admin-keys/anna"));
+            for (String command : List.of("site settings resolve", "site divergent take", "site divergent drop")) {
+                check(secondary, scenes.get(command));
             }
         }
     }
 
-    private static void check(Scene on, VerdictScenes.Concluding concluding) throws Exception {
+    @Test
+    @Tag("slow")
+    void theCommandsOfAClusterExitWithZeroOnlyOnEvidence(@TempDir Path nodes) throws Exception {
+        try (var first = node(nodes, Optional.empty())) {
+            first.share("files", 2, 100_000);
+            first.must("bucket import @/files files --wait");
+            try (var _ = node(nodes, Optional.of(first));
+                    var _ = node(nodes, Optional.of(first));
+                    var last = node(nodes, Optional.of(first))) {
+                first.await("cluster groups", groups -> groups.lines().filter(line -> line.contains(" healthy")).count() == 5);
+                VolumeService volume = first.admin.call(ClusterCalls.services()).volumes().stream()
+                        .filter(one -> Path.of(one.folder()).startsWith(last.folder)).findFirst().orElseThrow();
+                first.values.putAll(Map.of("VOLUME", volume.volume(), "NODE", volume.node()));
+                for (Concluding concluding : VerdictScenes.ofCluster()) {
+                    check(first, concluding);
+                }
+            }
+        }
+    }
+
+    private static Scene node(Path nodes, Optional<Scene> inviting) throws Exception {
+        return new Scene(Files.createTempDirectory(nodes, "node"), inviting.map(member -> member.field("node invite", "token")),
+                "cluster.address=127.0.0.1:" + FreePorts.reserve(), "volumes=@/data/one,@/data/two");
+    }
+
+    @Test
+    @Tag("slow")
+    void theCommandsOfARecoveryExitWithZeroOnlyOnEvidence(@TempDir Path node) throws Exception {
+        try (var on = new Scene(node)) {
+            for (Concluding concluding : VerdictScenes.ofRecovery()) {
+                check(on, concluding);
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aSalvageExitsWithZeroOnlyOnEvidence(@TempDir Path node) throws Exception {
+        try (var on = new Scene(node)) {
+            on.share("files", 2, 100_000);
+            on.must("bucket import @/files files --wait");
+            on.stop();
+            try (Stream<Path> files = Files.walk(node.resolve("data/directory/containers"))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    Files.delete(file);
+                }
+            }
+            on.restart();
+            check(on, VerdictScenes.ofLostBucket());
+        }
+    }
+
+    private static void check(Scene on, Concluding concluding) throws Exception {
+        concluding.preparation().run(on);
+        String data = concluding.needsAppliance() ? " --data @/data" : "";
         for (String fault : concluding.faults()) {
-            assertThat(on.run(concluding.command() + " " + fault)).as(fault)
-                    .matches(run -> run.code() == 1 || run.code() == 4, "exits with 1 or 4");
+            assertThat(CommandRun.of((Object[]) on.words(concluding.command() + " " + fault + data)))
+                    .as("%s %s", concluding.command(), fault).matches(run -> run.code() == 1 || run.code() == 4, "exits with 1 or 4");
         }
         on.cancelOpenTransfers();
-        String line = (concluding.command() + " " + concluding.arguments()).strip();
+        if (concluding.sent().isPresent()) {
+            checkWithEachCheckFailedOrMissing(on, concluding, concluding.sent().get());
+        } else {
+            assertThat(CommandRun.of((Object[]) on.words(concluding + data))).as("%s", concluding)
+                    .matches(run -> run.code() == 0, "exits with 0");
+        }
+    }
+
+    private static void checkWithEachCheckFailedOrMissing(Scene on, Concluding concluding, Claim claim) throws Exception {
         try (var replayed = new ReplayedAppliance(on.appliance.admin())) {
-            Object[] words = on.words(line + " --admin " + replayed.address() + " --token "
+            Object[] words = on.words(concluding + " --admin " + replayed.address() + " --token "
                     + AdminToken.read(on.appliance.data()).reveal());
-            assertThat(CommandRun.of(words)).as("on a healthy appliance").matches(run -> run.code() == 0,
+            assertThat(CommandRun.of(words)).as("%s on a healthy appliance", concluding).matches(run -> run.code() == 0,
                     "exits with 0");
             replayed.replay(UnaryOperator.identity());
-            assertThat(CommandRun.of(words)).as("in a replay").matches(run -> run.code() == 0, "exits with 0");
-
-            faults(concluding.claim()).forEach((name, fault) -> {
+            assertThat(CommandRun.of(words)).as("%s in a replay", concluding).matches(run -> run.code() == 0, "exits with 0");
+            faults(claim).forEach((name, fault) -> {
                 replayed.replay(fault);
-                assertThat(CommandRun.of(words)).as(name).matches(run -> run.code() == 1 || run.code() == 4,
+                assertThat(CommandRun.of(words)).as("%s with %s", concluding, name).matches(run -> run.code() == 1 || run.code() == 4,
                         "exits with 1 or 4");
             });
         }

@@ -1,5 +1,6 @@
 package io.spillway.appliance.command;
 
+import java.util.Collection;
 import java.nio.file.Files;
 import java.util.HexFormat;
 import java.util.List;
@@ -8,13 +9,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.verdict.AuditClaims;
-import io.spillway.cluster.api.verdict.Claim;
 import io.spillway.cluster.api.verdict.ClusterClaims;
 import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.cluster.api.verdict.CopyClaims;
 import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.cluster.api.verdict.ProtectionClaims;
 import io.spillway.cluster.api.verdict.SiteClaims;
+
+import static io.spillway.appliance.command.Concluding.assessed;
+import static io.spillway.appliance.command.Concluding.comparing;
+import static io.spillway.appliance.command.Concluding.offline;
 
 /** Says of every command whether it concludes, and sets the scenes in which the concluding ones are tried. */
 final class VerdictScenes {
@@ -49,78 +53,22 @@ final class VerdictScenes {
             volume lock, volume unlock, volume abandon, volume list
             """.strip().split(", |\n")).toList();
 
-    /**
-     * These conclude from local files or from a sum of answers, or need machines that one process lacks. The named test
-     * has their scenes; their claims are tried here like all others.
-     */
-    static final Map<String, String> ELSEWHERE = Stream.of("""
-            job activity: TierRoutesTest
-            config diff: ConfigFolderIT
-            bucket free-source: FreeSourceTest
-            bucket put-back: FreeSourceTest
-            bucket salvage: SalvageCommandIT
-            object expired drop: ExpiryIT
-            object expired restore: ExpiryIT
-            function test: FunctionsIT
-            target probe: ClientCommandTest
-            target extract: PackExtractTest
-            target prices check: BillCommandsTest
-            policy survey: PolicySurveyTest
-            policy check: PolicyAuthorTest
-            policy plan: PolicyAuthorTest
-            policy test: PolicyAuthorTest
-            policy simulate: BillCommandsTest
-            policy diff: BillCommandsTest
-            policy rollback: PolicyAuthorTest
-            backup restore: RestoreCommandTest
-            site launch: RentedSiteIT
-            site settings credentials: SiteSettingsIT
-            site fail-back: SecondSiteIT
-            site divergent drop: SecondSiteIT
-            site divergent take: SecondSiteIT
-            site settings resolve: SiteSettingsIT
-            account shred: EncryptionKeysIT
-            key revoke: IamIT
-            key recovery check: EncryptionKeysIT
-            key recovery rotate: EncryptionKeysIT
-            cluster move: ScaleOutIT
-            cluster rebalance: ScaleOutIT
-            node decommission: ScaleOutIT
-            node drain: ScaleOutIT
-            node doctor: DoctorTest
-            volume decommission: JobsIT
-            volume drain: JobsIT
-            """.strip().split("\n")).map(line -> line.split(": ", 2))
-            .collect(Collectors.toMap(line -> line[0], line -> line[1]));
+    /** These need a machine that this test cannot set up. The named test has their scenes. */
+    static final Map<String, String> ELSEWHERE = Map.of("site launch", "RentedSiteIT", "node doctor", "DoctorTest");
 
     private static final String SLOWLY = " --rate 1KB --wait --timeout 1s";
     /** (module (memory (export "memory") 1) (func (export "_start"))) */
     private static final String IDLE_FUNCTION = "0061736d01000000010401600000030201000503010001071302066d656d6f7279"
             + "0200065f737461727400000a040102000b";
 
-    /**
-     * A command that exits with 0 for its arguments.
-     *
-     * @param faults arguments with which its scope is empty, or its job does not finish
-     */
-    record Concluding(String command, String arguments, Claim claim, List<String> faults) {
-        @Override
-        public String toString() {
-            return command + " " + claim.id();
-        }
-    }
-
     private VerdictScenes() {}
-
-    private static Concluding scene(String command, String arguments, Claim claim, String... faults) {
-        return new Concluding(command, arguments, claim, List.of(faults));
-    }
 
     /** The target of the bucket {@code stuck} is unreachable, so that no work with it finishes. */
     static void prepare(Scene scene) throws Exception {
         Files.createDirectory(scene.folder.resolve("empty"));
         scene.must("node folder add @");
         scene.must("node folder add --export @");
+        scene.must("node folder add --free @");
         for (String name : List.of("cold", "leaving", "stuck")) {
             scene.tieredImport(name, 3, 100_000);
         }
@@ -130,58 +78,170 @@ final class VerdictScenes {
         scene.targetWithPolicy("offloaded");
         Files.move(scene.folder.resolve("stuck-target"), scene.folder.resolve("away"));
         scene.must("bucket import @/cold kept --wait");
-        Files.writeString(scene.folder.resolve("kept.yaml"), """
-                apiVersion: spillway/v1
-                policy: kept
-                applies: { containers: [kept] }
-                protect: { target: cold, every: 10s, history: 7d }
-                """);
         scene.must("target off-site cold");
-        scene.must("policy apply --yes @/kept.yaml");
+        scene.applyPolicy("kept", "protect: { target: cold, every: 10s, history: 7d }");
         scene.await("bucket rollback kept --to 0s --plan");
         Files.write(scene.folder.resolve("idle.wasm"), HexFormat.of().parseHex(IDLE_FUNCTION));
         scene.must("function deploy --name idle @/idle.wasm");
     }
 
-    static List<Concluding> all() {
-        return List.of(
-                scene("bucket list", "", CommandClaims.REPORT_COMPLETE),
-                scene("bucket insights", "", CommandClaims.REPORT_COMPLETE, "--bucket absent"),
-                scene("cluster audit", "", CommandClaims.REPORT_COMPLETE),
-                scene("object lost", "", CommandClaims.NOTHING_LOST),
-                scene("target cache clear", "", CommandClaims.CHANGE_COMPLETE),
-                scene("policy pause", "s3-lifecycle", CommandClaims.CHANGE_COMPLETE, "absent"),
-                scene("policy resume", "s3-lifecycle", CommandClaims.CHANGE_COMPLETE, "absent"),
-                scene("cluster upgrade finish", "--yes", ClusterClaims.UPGRADED),
-                scene("bucket import", "@/cold cold --wait", CopyClaims.IMPORTED, "@/empty nothing --yes --wait",
-                        "@/cold excluded --exclude * --wait", "@/cold slow" + SLOWLY),
-                scene("bucket offload", "@/cold offloaded --yes --wait", CopyClaims.OFFLOADED,
-                        "@/empty offloaded/none --yes --wait", "@/cold offloaded" + SLOWLY),
-                scene("bucket export", "cold @/back --wait", CopyClaims.EXPORTED, "cold/absent @/none --wait",
-                        "local @/slow" + SLOWLY),
-                scene("bucket rollback", "kept --to 0s --key file0 --yes --wait", CommandClaims.SELECTION_CHANGED,
-                        "kept --to 0s --key absent --yes --wait", "kept --to 0s --prefix absent/ --yes --wait"),
-                scene("bucket protection", "kept --wait", ProtectionClaims.BUCKET_PROTECTED, "absent", "local"),
-                scene("bucket protection", "", ProtectionClaims.ALL_PROTECTED),
-                scene("backup create", "--to cold", JobClaims.DONE, "--to absent"),
-                scene("target audit", "cold", AuditClaims.AUDITED, "absent", "stuck"),
-                scene("policy run", "cold --wait", JobClaims.DONE, "absent --wait", "stuck --wait --timeout 1s"),
-                scene("object recall", "cold/file0 --wait", JobClaims.DONE, "cold/absent --wait"),
-                scene("object recall", "cold --prefix file --yes --wait", JobClaims.SELECTION_DONE,
-                        "cold --prefix absent --yes --wait", "cold --tag absent=1 --yes --wait",
-                        "stuck --prefix file --yes --wait --timeout 1s"),
-                scene("function batch", "idle local --yes --wait", JobClaims.SELECTION_DONE,
-                        "idle local/absent --yes --wait"),
-                scene("target evacuate", "leaving --to cold --yes --wait", JobClaims.TARGET_EMPTY, "cold --wait",
-                        "stuck --to offloaded --yes --wait --timeout 1s", "stuck --pause --wait",
-                        "stuck --stop --wait"),
-                scene("job wait", "evacuation:leaving", JobClaims.DONE, "absent", "evacuation:stuck"),
-                scene("key master rotate", "", CommandClaims.CHANGE_COMPLETE));
+    /** These run on a pair of sites, which the test takes through a switchover and a failover. */
+    static Map<String, Concluding> ofSites() {
+        return byCommand(assessed("site verify", "", SiteClaims.IN_SYNC), assessed("site drill", "", SiteClaims.FAILOVER_READY),
+                assessed("site settings credentials", "share", SiteClaims.SETTING_CHANGED),
+                assessed("site promote", "--yes", SiteClaims.PROMOTED),
+                assessed("site fail-back", "--yes", SiteClaims.PROMOTED),
+                assessed("site settings resolve", "admin-keys/anna --keep secondary", SiteClaims.SETTING_CHANGED,
+                        "admin-keys/absent --keep secondary"),
+                assessed("site divergent take", "files alone/file0", SiteClaims.DIVERGENCE_RESOLVED, "files absent",
+                        "files --prefix absent/"),
+                assessed("site divergent drop", "files alone/file1 --yes", SiteClaims.DIVERGENCE_RESOLVED,
+                        "files absent --yes", "files --prefix absent/ --yes"));
     }
 
-    /** These run in this order on a pair of sites. */
-    static List<Concluding> ofSites() {
-        return List.of(scene("site verify", "", SiteClaims.IN_SYNC), scene("site drill", "", SiteClaims.FAILOVER_READY),
-                scene("site promote", "--yes", SiteClaims.PROMOTED));
+    private static Map<String, Concluding> byCommand(Concluding... scenes) {
+        return Stream.of(scenes).collect(Collectors.toMap(Concluding::command, scene -> scene));
+    }
+
+    /** These run in this order on four nodes. The last node has two volumes, and the bucket is in the root group. */
+    static List<Concluding> ofCluster() {
+        String absent = "ffffffff --wait";
+        return List.of(assessed("cluster rebalance", "--wait", ClusterClaims.REBALANCED),
+                assessed("cluster move", "files --to GROUP --wait", ClusterClaims.BUCKET_MOVED, "absent --to 1 --wait",
+                        "files --to 99 --wait").after(on -> on.values.put("GROUP",
+                                on.must("cluster groups --buckets-of 1").out().contains("files") ? "2" : "1")),
+                assessed("volume drain", "VOLUME --wait", ClusterClaims.DRAINED, absent),
+                assessed("volume decommission", "VOLUME --wait", ClusterClaims.DRAINED, absent),
+                assessed("node drain", "NODE --wait", ClusterClaims.DRAINED, absent),
+                assessed("node decommission", "NODE --wait", ClusterClaims.DRAINED, absent));
+    }
+
+    /** This runs on a node that has lost the metadata of its bucket. */
+    static Concluding ofLostBucket() {
+        return assessed("bucket salvage", "files", JobClaims.DONE, "absent");
+    }
+
+    static Stream<Concluding> all() {
+        return Stream.of(ofOneNode(), ofRecovery(), ofSites().values(), ofCluster(), List.of(ofLostBucket())).flatMap(Collection::stream);
+    }
+
+    /** These run in this order on one node. */
+    static List<Concluding> ofOneNode() {
+        return Stream.concat(reportsAndJobs().stream(), authoring().stream()).toList();
+    }
+
+    private static List<Concluding> reportsAndJobs() {
+        return List.of(
+                assessed("bucket list", "", CommandClaims.REPORT_COMPLETE),
+                assessed("bucket insights", "", CommandClaims.REPORT_COMPLETE, "--bucket absent"),
+                assessed("cluster audit", "", CommandClaims.REPORT_COMPLETE),
+                assessed("object lost", "", CommandClaims.NOTHING_LOST),
+                assessed("target cache clear", "", CommandClaims.CHANGE_COMPLETE),
+                assessed("policy pause", "s3-lifecycle", CommandClaims.CHANGE_COMPLETE, "absent"),
+                assessed("policy resume", "s3-lifecycle", CommandClaims.CHANGE_COMPLETE, "absent"),
+                assessed("cluster upgrade finish", "--yes", ClusterClaims.UPGRADED),
+                assessed("bucket import", "@/cold cold --wait", CopyClaims.IMPORTED, "@/empty nothing --yes --wait",
+                        "@/cold excluded --exclude * --wait", "@/cold slow" + SLOWLY),
+                assessed("bucket offload", "@/cold offloaded --yes --wait", CopyClaims.OFFLOADED,
+                        "@/empty offloaded/none --yes --wait", "@/cold offloaded" + SLOWLY),
+                assessed("bucket export", "cold @/back --wait", CopyClaims.EXPORTED, "cold/absent @/none --wait",
+                        "local @/slow" + SLOWLY),
+                assessed("bucket rollback", "kept --to 0s --key file0 --yes --wait", CommandClaims.SELECTION_CHANGED,
+                        "kept --to 0s --key absent --yes --wait", "kept --to 0s --prefix absent/ --yes --wait"),
+                assessed("bucket protection", "kept --wait", ProtectionClaims.BUCKET_PROTECTED, "absent", "local"),
+                assessed("bucket protection", "", ProtectionClaims.ALL_PROTECTED),
+                assessed("backup create", "--to cold", JobClaims.DONE, "--to absent"),
+                assessed("target audit", "cold", AuditClaims.AUDITED, "absent", "stuck"),
+                assessed("policy run", "cold --wait", JobClaims.DONE, "absent --wait", "stuck --wait --timeout 1s"),
+                assessed("object recall", "cold/file0 --wait", JobClaims.DONE, "cold/absent --wait"),
+                assessed("object recall", "cold --prefix file --yes --wait", JobClaims.SELECTION_DONE,
+                        "cold --prefix absent --yes --wait", "cold --tag absent=1 --yes --wait",
+                        "stuck --prefix file --yes --wait --timeout 1s"),
+                assessed("function batch", "idle local --yes --wait", JobClaims.SELECTION_DONE,
+                        "idle local/absent --yes --wait"),
+                assessed("target evacuate", "leaving --to cold --yes --wait", JobClaims.TARGET_EMPTY, "cold --wait",
+                        "stuck --to offloaded --yes --wait --timeout 1s", "stuck --pause --wait",
+                        "stuck --stop --wait"),
+                assessed("job wait", "evacuation:leaving", JobClaims.DONE, "absent", "evacuation:stuck"),
+                assessed("key master rotate", "", CommandClaims.CHANGE_COMPLETE));
+    }
+
+    private static List<Concluding> authoring() {
+        return List.of(
+                comparing("policy check", "@/cold.yaml", "@/broken.yaml", "@/absent.yaml")
+                        .after(on -> on.write("broken.yaml", "apiVersion: spillway/v1\npolicy: broken\nrules: 7")),
+                offline("policy test", "@/cold.yaml", "@/cold.yaml --cases @/wrong.yaml", "@/cold.yaml --cases @/none.yaml",
+                        "@/kept.yaml").after(on -> {
+                    String head = "apiVersion: spillway/v1\npolicy: cold\ncases: ";
+                    String cases = "[{ name: one, given: { size: 1KiB, created: 2026-01-01 }, at: 2026-06-01, expect: { rule: %s } }]";
+                    on.write("cold.cases.yaml", head + cases.formatted("all"));
+                    on.write("wrong.yaml", head + cases.formatted("none"));
+                    on.write("none.yaml", head + "[]");
+                }),
+                comparing("policy plan", "@/cold.yaml", "@/broken.yaml"),
+                comparing("policy simulate", "@/cold.yaml --target cold=aws:us-east-1:STANDARD_IA", "@/broken.yaml"),
+                comparing("policy diff", "@/cold.yaml @/cold.yaml --target cold=aws:us-east-1:STANDARD_IA",
+                        "@/cold.yaml @/broken.yaml"),
+                comparing("policy rollback", "local --yes", "absent --yes", "local --to 99 --yes").after(on -> {
+                    on.applyPolicy("local", "rules: [{ name: first, when: object.size == 1, then: { tier: cold } }]");
+                    on.applyPolicy("local", "rules: [{ name: second, when: object.size == 2, then: { tier: cold } }]");
+                }),
+                offline("policy survey", "@/cold", "@/absent"),
+                offline("target prices check", "@/prices.yaml", "@/empty.yaml", "@/absent.yaml")
+ .after(on -> { on.write("empty.yaml", ""); on.write("prices.yaml", """
+                                apiVersion: spillway/v1
+                                prices: aws
+                                currency: USD
+                                source: our contract
+                                date: 2026-12-01
+                                regions: { us-east-1: { classes: { GLACIER_IR: { storage: 0.0034 } } } }
+                                """); }),
+                comparing("function test", "idle", "absent", "idle local/absent"),
+                comparing("target probe", "cold", "absent", "stuck"),
+                comparing("config diff", "@/config", "@/empty --prune", "@/absent")
+                        .after(on -> on.must("config export @/config")),
+                assessed("object expired restore", "expiring file0", CommandClaims.SELECTION_CHANGED, "expiring absent",
+                        "local --all").after(on -> {
+                    on.must("bucket import @/cold expiring --wait");
+                    on.applyPolicy("expiring", "rules: [{ name: all, when: object.size > 0, then: { expire: {} } }]");
+                    on.must("policy run expiring --wait");
+                    on.await("object expired list expiring --json", list -> Stream.of("file0", "file1").allMatch(list::contains));
+                }),
+                assessed("object expired drop", "expiring file1 --yes", CommandClaims.SELECTION_CHANGED,
+                        "expiring absent --yes", "local --all --yes"),
+                assessed("key revoke", "KEY --yes", CommandClaims.CHANGE_COMPLETE, "SPWYABCDEFGHIJKLMNOP --yes")
+                        .after(on -> on.values.put("KEY", on.field("key create --account leaked", "accessKeyId"))));
+    }
+
+    /** These run in this order on a new node, all of whose data goes to an encrypted target. */
+    static List<Concluding> ofRecovery() {
+        String from = "--from safe --type directory --recovery-key @/key --path @/";
+        return List.of(
+                assessed("key recovery check", "--recovery-key @/key", ProtectionClaims.KEY_CONFIRMED,
+                        "--recovery-key @/other-key", "--recovery-key @/absent").after(on -> {
+                    Files.createDirectory(on.folder.resolve("empty"));
+                    on.must("node folder add --free @");
+                    on.must("target add safe --type directory --path @/safe-target --save-key @/key");
+                    on.write("other-key", CommandRun.of("key", "recovery", "generate").out());
+                }),
+                offline("backup restore", "--rehearse --master-key @/data/master.key --data @/rehearsal " + from + "safe-target",
+                        "--rehearse --data @/of-nothing " + from + "empty").after(on -> {
+                    on.share("share", 2, 100_000);
+                    on.applyPolicy("share", "rules: [{ name: all, when: object.size > 0, then: { tier: safe } }]");
+                    on.must("bucket offload @/share share --yes --wait");
+                }),
+                offline("target extract", "--to @/extracted " + from + "safe-target",
+                        "--to @/nothing " + from + "empty", "--to @/no-pack " + from + "safe-target absent"),
+                assessed("bucket free-source", "@/share share --rehearsal RECEIPT --grace 0s --yes --wait", JobClaims.DONE,
+                        "@/share share --rehearsal forged --grace 0s --yes --wait",
+                        "@/empty share/none --rehearsal RECEIPT --grace 0s --yes --wait")
+                        .after(on -> on.values.put("RECEIPT", Scene.fieldOf(CommandRun.of((Object[]) on.words(
+                                "backup restore --json --rehearse --master-key @/data/master.key --data @/second-rehearsal " + from + "safe-target")), "receipt"))),
+                assessed("bucket put-back", "share @/share --yes --wait", CopyClaims.EXPORTED,
+                        "share @/share absent --yes --wait", "share @/empty --yes --wait"),
+                comparing("job activity", "--wait", "--wait --timeout 1s")
+                        .after(on -> on.must("bucket import @/share crawling --rate 1KB")),
+                assessed("key recovery rotate", "--yes", ProtectionClaims.KEY_ROTATED),
+                assessed("account shred", "default --yes", SiteClaims.ERASED, "absent --yes"));
     }
 }

@@ -35,7 +35,7 @@ public record ExpiredAnswer(List<Expired> objects, List<Held> held, @Nullable St
     @Serdeable
     public record Dropped(long objects, long bytes, long marked, @Nullable String next,
             @Nullable AssessmentAnswer assessment) {
-        /** Assesses a page, or the sum of all pages. */
+        /** Assesses a page. */
         public Dropped(long objects, long bytes, long marked, @Nullable String next) {
             this(objects, bytes, marked, next, AssessmentAnswer.of(CommandClaims.SELECTION_CHANGED.assess(Instant.now())
                     .require(JobClaims.SCOPE, objects + marked > 0,
@@ -62,7 +62,7 @@ public record ExpiredAnswer(List<Expired> objects, List<Held> held, @Nullable St
     @Serdeable
     public record BroughtBack(long objects, long bytes, List<String> taken, List<String> lost,
             @Nullable String next, @Nullable AssessmentAnswer assessment) {
-        /** Assesses a page, or the sum of all pages. */
+        /** Assesses a page. */
         public BroughtBack(long objects, long bytes, List<String> taken, List<String> lost, @Nullable String next) {
             this(objects, bytes, taken, lost, next,
                     AssessmentAnswer.of(CommandClaims.SELECTION_CHANGED.assess(Instant.now())

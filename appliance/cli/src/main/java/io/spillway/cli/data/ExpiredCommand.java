@@ -1,5 +1,9 @@
 package io.spillway.cli.data;
 
+import io.spillway.admin.AssessmentAnswer;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.JobClaims;
+import io.spillway.cluster.api.verdict.Result;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -119,6 +123,7 @@ public final class ExpiredCommand extends ConsoleCommand {
         long bytes = 0;
         List<String> taken = new ArrayList<>();
         List<String> lost = new ArrayList<>();
+        List<Assessment> pages = new ArrayList<>();
         try (AdminClient client = appliance.connect()) {
             BroughtBack page;
             do {
@@ -127,14 +132,21 @@ public final class ExpiredCommand extends ConsoleCommand {
                 bytes += page.bytes();
                 taken.addAll(page.taken());
                 lost.addAll(page.lost());
+                pages.add(AssessmentAnswer.read(CommandClaims.SELECTION_CHANGED, page.assessment()));
                 if (page.next() != null) {
                     wanted.put("from", page.next());
                 }
             } while (page.next() != null);
         }
-        BroughtBack whole = new BroughtBack(objects, bytes, taken, lost, null);
+        BroughtBack whole = new BroughtBack(objects, bytes, taken, lost, null, joinPages(pages));
         answer.print(AdminClient.write(whole), () -> format(bucket, whole));
         return answer.concludeQuietly(CommandClaims.SELECTION_CHANGED, whole.assessment());
+    }
+
+    /** A page in which the selection matches nothing counts only if all pages are like that. */
+    private static AssessmentAnswer joinPages(List<Assessment> pages) {
+        return AssessmentAnswer.of(pages.stream().filter(page -> !(page.result(JobClaims.SCOPE) instanceof Result.Failed))
+                .reduce(Assessment::and).orElse(pages.getLast()));
     }
 
     /** Builds the query from an explicit selection, so that a forgotten argument never selects everything. */
@@ -182,6 +194,7 @@ public final class ExpiredCommand extends ConsoleCommand {
         long objects = 0;
         long bytes = 0;
         long marked = 0;
+        List<Assessment> pages = new ArrayList<>();
         try (AdminClient client = appliance.connect()) {
             Dropped page;
             do {
@@ -189,12 +202,13 @@ public final class ExpiredCommand extends ConsoleCommand {
                 objects += page.objects();
                 bytes += page.bytes();
                 marked += page.marked();
+                pages.add(AssessmentAnswer.read(CommandClaims.SELECTION_CHANGED, page.assessment()));
                 if (page.next() != null) {
                     wanted.put("from", page.next());
                 }
             } while (page.next() != null);
         }
-        Dropped whole = new Dropped(objects, bytes, marked, null);
+        Dropped whole = new Dropped(objects, bytes, marked, null, joinPages(pages));
         answer.print(AdminClient.write(whole),
                 () -> "removed: %,d, with %s%n".formatted(whole.objects(), new DataSize(whole.bytes()))
                         + (whole.marked() == 0
