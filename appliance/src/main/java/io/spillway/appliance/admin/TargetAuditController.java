@@ -70,7 +70,8 @@ public class TargetAuditController {
                 report.troubles().stream().map(trouble -> new Trouble(
                         trouble.cause().name().toLowerCase(Locale.ROOT), trouble.objects(), trouble.versions(),
                         trouble.example(), trouble.remedy().orElse(null))).toList(),
-                report.count(Figure.COLD), toStrayObjectCount(report, Figure.BACKUPS_REPLACED, Optional.empty()), AssessmentAnswer.of(engine.auditor().assess(report)));
+                report.count(Figure.COLD), toStrayObjectCount(report, Figure.BACKUPS_REPLACED, Optional.empty()),
+                AssessmentAnswer.of(engine.auditor().assess(report)));
     }
 
     private static WorkState state(AuditReport report) {

@@ -1,8 +1,9 @@
 package io.spillway.appliance.command;
 
-import io.spillway.cluster.api.verdict.Claim;
 import java.util.List;
 import java.util.Optional;
+
+import io.spillway.cluster.api.verdict.Claim;
 /**
  * One use of a command that ends with a verdict, as {@link VerdictContractTest} tries it.
  *

@@ -1,7 +1,5 @@
 package io.spillway.appliance.command;
 
-import java.util.HashMap;
-import java.util.function.Predicate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,20 +7,22 @@ import java.nio.file.attribute.FileTime;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
-import io.spillway.cluster.api.FreePorts;
 import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.wiring.Appliance;
 import io.spillway.appliance.wiring.ChangingTree;
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.datadirectory.AdminToken;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -94,7 +94,8 @@ final class Scene implements AutoCloseable {
 
     /** Applies a policy for the bucket of the same name. */
     void applyPolicy(String name, String lines) throws IOException {
-        write(name + ".yaml", "apiVersion: spillway/v1\npolicy: %1$s\napplies: { containers: [%1$s] }\n".formatted(name) + lines);
+        write(name + ".yaml",
+                "apiVersion: spillway/v1\npolicy: %1$s\napplies: { containers: [%1$s] }\n".formatted(name) + lines);
         must("policy apply --yes @/" + name + ".yaml");
     }
 

@@ -1,7 +1,5 @@
 package io.spillway.appliance.command;
 
-import io.spillway.admin.call.ClusterCalls;
-import java.util.Optional;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -13,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -23,11 +22,12 @@ import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AssessmentAnswer;
-import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.ServicesAnswer.VolumeService;
-import io.spillway.cluster.api.FreePorts;
+import io.spillway.admin.SiteAnswer;
+import io.spillway.admin.call.ClusterCalls;
 import io.spillway.appliance.text.GeneratedDocument;
 import io.spillway.cli.common.Verdict;
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.Check;
 import io.spillway.cluster.api.verdict.Claim;
@@ -227,7 +227,8 @@ class VerdictContractTest {
             secondary.must("site promote --lost --yes");
             secondary.must("key admin create anna --role author");
             primary.restart();
-            secondary.await("site divergent list --json", list -> Stream.of("alone/file0", "alone/file1").allMatch(list::contains));
+            secondary.await("site divergent list --json",
+                    list -> Stream.of("alone/file0", "alone/file1").allMatch(list::contains));
             secondary.await("site settings list --json", list -> list.contains("admin-keys/anna"));
             for (String command : List.of("site settings resolve", "site divergent take", "site divergent drop")) {
                 check(secondary, scenes.get(command));
@@ -244,7 +245,8 @@ class VerdictContractTest {
             try (var _ = node(nodes, Optional.of(first));
                     var _ = node(nodes, Optional.of(first));
                     var last = node(nodes, Optional.of(first))) {
-                first.await("cluster groups", groups -> groups.lines().filter(line -> line.contains(" healthy")).count() == 5);
+                first.await("cluster groups",
+                        groups -> groups.lines().filter(line -> line.contains(" healthy")).count() == 5);
                 VolumeService volume = first.admin.call(ClusterCalls.services()).volumes().stream()
                         .filter(one -> Path.of(one.folder()).startsWith(last.folder)).findFirst().orElseThrow();
                 first.values.putAll(Map.of("VOLUME", volume.volume(), "NODE", volume.node()));
@@ -256,7 +258,8 @@ class VerdictContractTest {
     }
 
     private static Scene node(Path nodes, Optional<Scene> inviting) throws Exception {
-        return new Scene(Files.createTempDirectory(nodes, "node"), inviting.map(member -> member.field("node invite", "token")),
+        return new Scene(Files.createTempDirectory(nodes, "node"),
+                inviting.map(member -> member.field("node invite", "token")),
                 "cluster.address=127.0.0.1:" + FreePorts.reserve(), "volumes=@/data/one,@/data/two");
     }
 
@@ -292,7 +295,8 @@ class VerdictContractTest {
         String data = concluding.needsAppliance() ? " --data @/data" : "";
         for (String fault : concluding.faults()) {
             assertThat(CommandRun.of((Object[]) on.words(concluding.command() + " " + fault + data)))
-                    .as("%s %s", concluding.command(), fault).matches(run -> run.code() == 1 || run.code() == 4, "exits with 1 or 4");
+                    .as("%s %s", concluding.command(), fault)
+                    .matches(run -> run.code() == 1 || run.code() == 4, "exits with 1 or 4");
         }
         on.cancelOpenTransfers();
         if (concluding.sent().isPresent()) {
@@ -303,17 +307,20 @@ class VerdictContractTest {
         }
     }
 
-    private static void checkWithEachCheckFailedOrMissing(Scene on, Concluding concluding, Claim claim) throws Exception {
+    private static void checkWithEachCheckFailedOrMissing(Scene on, Concluding concluding, Claim claim)
+            throws Exception {
         try (var replayed = new ReplayedAppliance(on.appliance.admin())) {
             Object[] words = on.words(concluding + " --admin " + replayed.address() + " --token "
                     + AdminToken.read(on.appliance.data()).reveal());
             assertThat(CommandRun.of(words)).as("%s on a healthy appliance", concluding).matches(run -> run.code() == 0,
                     "exits with 0");
             replayed.replay(UnaryOperator.identity());
-            assertThat(CommandRun.of(words)).as("%s in a replay", concluding).matches(run -> run.code() == 0, "exits with 0");
+            assertThat(CommandRun.of(words)).as("%s in a replay", concluding).matches(run -> run.code() == 0,
+                    "exits with 0");
             faults(claim).forEach((name, fault) -> {
                 replayed.replay(fault);
-                assertThat(CommandRun.of(words)).as("%s with %s", concluding, name).matches(run -> run.code() == 1 || run.code() == 4,
+                assertThat(CommandRun.of(words)).as("%s with %s", concluding, name).matches(
+                        run -> run.code() == 1 || run.code() == 4,
                         "exits with 1 or 4");
             });
         }

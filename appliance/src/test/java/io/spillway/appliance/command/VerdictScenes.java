@@ -1,7 +1,7 @@
 package io.spillway.appliance.command;
 
-import java.util.Collection;
 import java.nio.file.Files;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +87,8 @@ final class VerdictScenes {
 
     /** These run on a pair of sites, which the test takes through a switchover and a failover. */
     static Map<String, Concluding> ofSites() {
-        return byCommand(assessed("site verify", "", SiteClaims.IN_SYNC), assessed("site drill", "", SiteClaims.FAILOVER_READY),
+        return byCommand(assessed("site verify", "", SiteClaims.IN_SYNC),
+                assessed("site drill", "", SiteClaims.FAILOVER_READY),
                 assessed("site settings credentials", "share", SiteClaims.SETTING_CHANGED),
                 assessed("site promote", "--yes", SiteClaims.PROMOTED),
                 assessed("site fail-back", "--yes", SiteClaims.PROMOTED),
@@ -108,8 +109,9 @@ final class VerdictScenes {
         String absent = "ffffffff --wait";
         return List.of(assessed("cluster rebalance", "--wait", ClusterClaims.REBALANCED),
                 assessed("cluster move", "files --to GROUP --wait", ClusterClaims.BUCKET_MOVED, "absent --to 1 --wait",
-                        "files --to 99 --wait").after(on -> on.values.put("GROUP",
-                                on.must("cluster groups --buckets-of 1").out().contains("files") ? "2" : "1")),
+                        "files --to 99 --wait").after(
+                                on -> on.values.put("GROUP",
+                                        on.must("cluster groups --buckets-of 1").out().contains("files") ? "2" : "1")),
                 assessed("volume drain", "VOLUME --wait", ClusterClaims.DRAINED, absent),
                 assessed("volume decommission", "VOLUME --wait", ClusterClaims.DRAINED, absent),
                 assessed("node drain", "NODE --wait", ClusterClaims.DRAINED, absent),
@@ -122,7 +124,8 @@ final class VerdictScenes {
     }
 
     static Stream<Concluding> all() {
-        return Stream.of(ofOneNode(), ofRecovery(), ofSites().values(), ofCluster(), List.of(ofLostBucket())).flatMap(Collection::stream);
+        return Stream.of(ofOneNode(), ofRecovery(), ofSites().values(), ofCluster(), List.of(ofLostBucket()))
+                .flatMap(Collection::stream);
     }
 
     /** These run in this order on one node. */
@@ -170,14 +173,15 @@ final class VerdictScenes {
         return List.of(
                 comparing("policy check", "@/cold.yaml", "@/broken.yaml", "@/absent.yaml")
                         .after(on -> on.write("broken.yaml", "apiVersion: spillway/v1\npolicy: broken\nrules: 7")),
-                offline("policy test", "@/cold.yaml", "@/cold.yaml --cases @/wrong.yaml", "@/cold.yaml --cases @/none.yaml",
+                offline("policy test", "@/cold.yaml", "@/cold.yaml --cases @/wrong.yaml",
+                        "@/cold.yaml --cases @/none.yaml",
                         "@/kept.yaml").after(on -> {
-                    String head = "apiVersion: spillway/v1\npolicy: cold\ncases: ";
-                    String cases = "[{ name: one, given: { size: 1KiB, created: 2026-01-01 }, at: 2026-06-01, expect: { rule: %s } }]";
-                    on.write("cold.cases.yaml", head + cases.formatted("all"));
-                    on.write("wrong.yaml", head + cases.formatted("none"));
-                    on.write("none.yaml", head + "[]");
-                }),
+                            String head = "apiVersion: spillway/v1\npolicy: cold\ncases: ";
+                            String cases = "[{ name: one, given: { size: 1KiB, created: 2026-01-01 }, at: 2026-06-01, expect: { rule: %s } }]";
+                            on.write("cold.cases.yaml", head + cases.formatted("all"));
+                            on.write("wrong.yaml", head + cases.formatted("none"));
+                            on.write("none.yaml", head + "[]");
+                        }),
                 comparing("policy plan", "@/cold.yaml", "@/broken.yaml"),
                 comparing("policy simulate", "@/cold.yaml --target cold=aws:us-east-1:STANDARD_IA", "@/broken.yaml"),
                 comparing("policy diff", "@/cold.yaml @/cold.yaml --target cold=aws:us-east-1:STANDARD_IA",
@@ -188,25 +192,30 @@ final class VerdictScenes {
                 }),
                 offline("policy survey", "@/cold", "@/absent"),
                 offline("target prices check", "@/prices.yaml", "@/empty.yaml", "@/absent.yaml")
- .after(on -> { on.write("empty.yaml", ""); on.write("prices.yaml", """
-                                apiVersion: spillway/v1
-                                prices: aws
-                                currency: USD
-                                source: our contract
-                                date: 2026-12-01
-                                regions: { us-east-1: { classes: { GLACIER_IR: { storage: 0.0034 } } } }
-                                """); }),
+                        .after(on -> {
+                            on.write("empty.yaml", "");
+                            on.write("prices.yaml", """
+                                    apiVersion: spillway/v1
+                                    prices: aws
+                                    currency: USD
+                                    source: our contract
+                                    date: 2026-12-01
+                                    regions: { us-east-1: { classes: { GLACIER_IR: { storage: 0.0034 } } } }
+                                    """);
+                        }),
                 comparing("function test", "idle", "absent", "idle local/absent"),
                 comparing("target probe", "cold", "absent", "stuck"),
                 comparing("config diff", "@/config", "@/empty --prune", "@/absent")
                         .after(on -> on.must("config export @/config")),
                 assessed("object expired restore", "expiring file0", CommandClaims.SELECTION_CHANGED, "expiring absent",
                         "local --all").after(on -> {
-                    on.must("bucket import @/cold expiring --wait");
-                    on.applyPolicy("expiring", "rules: [{ name: all, when: object.size > 0, then: { expire: {} } }]");
-                    on.must("policy run expiring --wait");
-                    on.await("object expired list expiring --json", list -> Stream.of("file0", "file1").allMatch(list::contains));
-                }),
+                            on.must("bucket import @/cold expiring --wait");
+                            on.applyPolicy("expiring",
+                                    "rules: [{ name: all, when: object.size > 0, then: { expire: {} } }]");
+                            on.must("policy run expiring --wait");
+                            on.await("object expired list expiring --json",
+                                    list -> Stream.of("file0", "file1").allMatch(list::contains));
+                        }),
                 assessed("object expired drop", "expiring file1 --yes", CommandClaims.SELECTION_CHANGED,
                         "expiring absent --yes", "local --all --yes"),
                 assessed("key revoke", "KEY --yes", CommandClaims.CHANGE_COMPLETE, "SPWYABCDEFGHIJKLMNOP --yes")
@@ -219,24 +228,29 @@ final class VerdictScenes {
         return List.of(
                 assessed("key recovery check", "--recovery-key @/key", ProtectionClaims.KEY_CONFIRMED,
                         "--recovery-key @/other-key", "--recovery-key @/absent").after(on -> {
-                    Files.createDirectory(on.folder.resolve("empty"));
-                    on.must("node folder add --free @");
-                    on.must("target add safe --type directory --path @/safe-target --save-key @/key");
-                    on.write("other-key", CommandRun.of("key", "recovery", "generate").out());
-                }),
-                offline("backup restore", "--rehearse --master-key @/data/master.key --data @/rehearsal " + from + "safe-target",
+                            Files.createDirectory(on.folder.resolve("empty"));
+                            on.must("node folder add --free @");
+                            on.must("target add safe --type directory --path @/safe-target --save-key @/key");
+                            on.write("other-key", CommandRun.of("key", "recovery", "generate").out());
+                        }),
+                offline("backup restore",
+                        "--rehearse --master-key @/data/master.key --data @/rehearsal " + from + "safe-target",
                         "--rehearse --data @/of-nothing " + from + "empty").after(on -> {
-                    on.share("share", 2, 100_000);
-                    on.applyPolicy("share", "rules: [{ name: all, when: object.size > 0, then: { tier: safe } }]");
-                    on.must("bucket offload @/share share --yes --wait");
-                }),
+                            on.share("share", 2, 100_000);
+                            on.applyPolicy("share",
+                                    "rules: [{ name: all, when: object.size > 0, then: { tier: safe } }]");
+                            on.must("bucket offload @/share share --yes --wait");
+                        }),
                 offline("target extract", "--to @/extracted " + from + "safe-target",
                         "--to @/nothing " + from + "empty", "--to @/no-pack " + from + "safe-target absent"),
-                assessed("bucket free-source", "@/share share --rehearsal RECEIPT --grace 0s --yes --wait", JobClaims.DONE,
+                assessed("bucket free-source", "@/share share --rehearsal RECEIPT --grace 0s --yes --wait",
+                        JobClaims.DONE,
                         "@/share share --rehearsal forged --grace 0s --yes --wait",
                         "@/empty share/none --rehearsal RECEIPT --grace 0s --yes --wait")
                         .after(on -> on.values.put("RECEIPT", Scene.fieldOf(CommandRun.of((Object[]) on.words(
-                                "backup restore --json --rehearse --master-key @/data/master.key --data @/second-rehearsal " + from + "safe-target")), "receipt"))),
+                                "backup restore --json --rehearse --master-key @/data/master.key --data @/second-rehearsal "
+                                        + from + "safe-target")),
+                                "receipt"))),
                 assessed("bucket put-back", "share @/share --yes --wait", CopyClaims.EXPORTED,
                         "share @/share absent --yes --wait", "share @/empty --yes --wait"),
                 comparing("job activity", "--wait", "--wait --timeout 1s")

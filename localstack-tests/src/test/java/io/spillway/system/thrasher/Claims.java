@@ -16,6 +16,8 @@ import io.spillway.system.cluster.Nodes;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 /** The invariant that whatever the product calls protected can be read, byte for byte, from a read-only restore. */
 final class Claims {
     private record Claim(ModelBucket bucket, Instant recoveryPoint, Set<String> admittedLosses) {}
@@ -68,9 +70,12 @@ final class Claims {
         List<Claim> claims = new ArrayList<>();
         for (ModelBucket bucket : ClientActions.writable(on)) {
             JsonNode status = ProtectionActions.status(on, bucket);
+            boolean holds = status.at("/assessment/holds").asBoolean();
+            assertThat(!holds || status.hasNonNull("recoveryPoint")).as("a recovery point in %s", status).isTrue();
             if (status.hasNonNull("recoveryPoint")) {
                 Set<String> losses = new HashSet<>();
-                if (status.at("/lost/versions").asLong() > 0) {
+                // A verdict that holds excuses no key.
+                if (!holds && status.at("/lost/versions").asLong() > 0) {
                     losses.addAll(Model.reportedLost(on.primary, bucket));
                     status.at("/evidence/lostKeys").forEach(key -> losses.add(key.asText()));
                 }

@@ -52,6 +52,7 @@ final class OperatorActions {
     static void tier(Deployment on, ModelBucket bucket) throws Exception {
         on.note("tier " + bucket);
         on.primary.run(bucket.tenant.namespace, "policy run --at +1h --wait --limit 2m", policyOf(bucket));
+        Successes.requireTiered(on, bucket);
         bucket.keys().stream().filter(key -> key.startsWith(ModelBucket.COLD))
                 .forEach(key -> bucket.objects.get(key).tiered = true);
     }
@@ -86,8 +87,10 @@ final class OperatorActions {
 
     static void recall(Deployment on, ModelBucket bucket) throws Exception {
         bucket.facts().forEach(fact -> fact.tiered = false);
-        on.primary.run(bucket.tenant.namespace, "recall --yes --wait --limit 2m --stay 0s", bucket.name, "--prefix",
+        // The objects stay until a later step tiers them as of the next hour.
+        on.primary.run(bucket.tenant.namespace, "recall --yes --wait --limit 2m --stay 1m", bucket.name, "--prefix",
                 ModelBucket.COLD);
+        Successes.requireRecalled(on, bucket);
     }
 
     /** A lifecycle rule is due for an object, and the operator protects the object in one of four ways. */
@@ -153,6 +156,7 @@ final class OperatorActions {
         if (on.model.shredded.isEmpty()) {
             on.primary.run(Site.DEFAULT, "target evacuate --yes --wait --limit 2m", ends.getFirst(), "--to",
                     ends.getLast());
+            Successes.requireEvacuated(on, ends.getFirst());
         } else {
             Unavailable.await("the evacuation of all but the shredded objects",
                     () -> on.primary.json(Site.DEFAULT, "target evacuate --yes", ends.getFirst(), "--to",
@@ -222,7 +226,8 @@ final class OperatorActions {
         Path folder = on.any(on.any(on.primary.nodes).volumes);
         on.note(on.folder.relativize(folder).toString());
         String id = volume(on.primary, folder).get("volume").asText();
-        on.primary.run(Site.DEFAULT, "services drain", id);
+        on.primary.run(Site.DEFAULT, hasJobCommand(on) ? "volume drain --wait --timeout 2m" : "services drain", id);
+        Successes.requireDrained(on, id);
         Unavailable.await("an empty volume", () -> volume(on.primary, folder),
                 volume -> volume.path("copies").asLong(-1) == 0);
         on.primary.run(Site.DEFAULT, "services unlock", id);

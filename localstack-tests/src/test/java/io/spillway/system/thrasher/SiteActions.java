@@ -39,7 +39,9 @@ final class SiteActions {
         link.cut = true;
         ClientActions.work(on);
         OperatorActions.tier(on);
+        Successes.tryVerify(on, Site.DEFAULT, acceptUnreplicated(on));
         link.cut = false;
+        Successes.tryVerify(on, Site.DEFAULT, acceptUnreplicated(on));
     }
 
     /** Empties and deletes a replicated bucket at once, so that its deletion can overtake those of its objects. */

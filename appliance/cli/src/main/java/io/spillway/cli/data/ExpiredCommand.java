@@ -1,9 +1,5 @@
 package io.spillway.cli.data;
 
-import io.spillway.admin.AssessmentAnswer;
-import io.spillway.cluster.api.verdict.Assessment;
-import io.spillway.cluster.api.verdict.JobClaims;
-import io.spillway.cluster.api.verdict.Result;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -15,6 +11,7 @@ import java.util.Set;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.ExpiredAnswer;
 import io.spillway.admin.ExpiredAnswer.Aside;
 import io.spillway.admin.ExpiredAnswer.BroughtBack;
@@ -32,7 +29,10 @@ import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.PrintableWriter;
+import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.CommandClaims;
+import io.spillway.cluster.api.verdict.JobClaims;
+import io.spillway.cluster.api.verdict.Result;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -145,8 +145,9 @@ public final class ExpiredCommand extends ConsoleCommand {
 
     /** A page in which the selection matches nothing counts only if all pages are like that. */
     private static AssessmentAnswer joinPages(List<Assessment> pages) {
-        return AssessmentAnswer.of(pages.stream().filter(page -> !(page.result(JobClaims.SCOPE) instanceof Result.Failed))
-                .reduce(Assessment::and).orElse(pages.getLast()));
+        return AssessmentAnswer
+                .of(pages.stream().filter(page -> !(page.result(JobClaims.SCOPE) instanceof Result.Failed))
+                        .reduce(Assessment::and).orElse(pages.getLast()));
     }
 
     /** Builds the query from an explicit selection, so that a forgotten argument never selects everything. */

@@ -97,7 +97,8 @@ public final class TargetAuditCommand extends ClientCommand {
                     Paragraph.of(Plural.count(audit.repaired(), "object", "was", "were")
                             + " missing or altered in one target of a pair, and repaired from the other"));
         }
-        appendStrayObjects(text, audit.replacedBackups(), "backups or keys that were missing or damaged, and written again");
+        appendStrayObjects(text, audit.replacedBackups(),
+                "backups or keys that were missing or damaged, and written again");
         appendStrayObjects(text, audit.unowned(), "once written by Spillway, unknown here, and perhaps an only copy");
         appendStrayObjects(text, audit.foreign(), "not written by Spillway");
         appendStrayObjects(text, audit.locked(), "locked there for longer than tier.erase-within");

@@ -1,11 +1,10 @@
 package io.spillway.tier.backup;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -17,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cloud.api.Checksum;
@@ -238,7 +238,8 @@ public final class BackupCheck implements AutoCloseable {
     /** Checks in this thread, and compares the checksums of the files that a restore of one bucket reads. */
     public void verifyBucket(Target target, ContainerRef bucket) throws ObjectStoreException, CloudException {
         Predicate<String> needed = Set.of(bucket.value(), NAMESPACE_FOLDER, KEYS_FOLDER)::contains;
-        var _ = checker(target).check(target, needed.or(verdict(target)::isDamaged), () -> markPacksSuspect(target.name()));
+        var _ = checker(target).check(target, needed.or(verdict(target)::isDamaged),
+                () -> markPacksSuspect(target.name()));
     }
 
     /** Puts the audit's stored findings into the target, where a restore reads them. */
@@ -403,7 +404,7 @@ public final class BackupCheck implements AutoCloseable {
                         throw new IOException(
                                 "the new backup of bucket " + maker.bucketName(bucket) + " is not intact");
                     }
-                    }
+                }
             }
         }
     }
