@@ -19,15 +19,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.spillway.cloud.api.Checksum;
-import io.spillway.cloud.api.ChecksumCalculation;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
-import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.CloudRemover;
 import io.spillway.cloud.api.Listing;
-import io.spillway.cloud.api.StoredObject;
-import io.spillway.cloud.api.StoredSource;
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmSubject;
@@ -39,7 +34,6 @@ import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowFields;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.transition.ContainerBackups;
-import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.line.pace.Backoff;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.TargetCircuitBreaker;
@@ -70,6 +64,7 @@ public final class BackupCheck implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupCheck.class);
 
     private final BackupMaker maker;
+    private final BackupInspector inspector;
     private final ContainerBackups containers;
     private final Targets targets;
     private final TargetCircuitBreaker breaker;
@@ -83,6 +78,7 @@ public final class BackupCheck implements AutoCloseable {
     public BackupCheck(BackupMaker maker, ContainerBackups containers, Targets targets, TargetCircuitBreaker breaker,
             AlarmBook alarms, StateStore stateStore, ClusterId cluster, InstantSource clock) {
         this.maker = maker;
+        this.inspector = new BackupInspector(maker, cluster);
         this.containers = containers;
         this.targets = targets;
         this.breaker = breaker;
@@ -400,7 +396,7 @@ public final class BackupCheck implements AutoCloseable {
                 default -> {
                     var bucket = new ContainerRef(folder);
                     maker.replaceBackup(bucket, target);
-                    if (!hasBackup(target, bucket, _ -> true)) {
+                    if (!inspector.hasBackup(target, bucket, /* deep= */ true)) {
                         throw new IOException(
                                 "the new backup of bucket " + maker.bucketName(bucket) + " is not intact");
                     }
@@ -421,12 +417,7 @@ public final class BackupCheck implements AutoCloseable {
         for (; !page.isEmpty(); page = containers.containers(Optional.of(page.getLast()), PAGE_SIZE)) {
             for (ContainerRef bucket : page) {
                 try {
-                    Optional<RemoteObject> recorded = recordedBackup(target, bucket);
-                    // The shared listing may be older than the record, so a fresh listing must confirm the damage.
-                    if (recorded.isPresent()
-                            && !isIntact(target, findBackupChain(target, recorded.get(), listing.advanceTo(bucket)),
-                                    deep.test(bucket.value()))
-                            && !hasBackup(target, bucket, deep)) {
+                    if (!inspector.hasBackup(target, bucket, listing, deep.test(bucket.value()))) {
                         damaged.add(bucket.value());
                     }
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
@@ -438,92 +429,10 @@ public final class BackupCheck implements AutoCloseable {
                 }
             }
         }
-        if (!hasNamespace(target, deep.test(NAMESPACE_FOLDER))) {
+        if (!inspector.hasNamespace(target, deep.test(NAMESPACE_FOLDER))) {
             damaged.add(NAMESPACE_FOLDER);
         }
         return damaged;
-    }
-
-    /** A restored bucket may still name the backup of a former owner, which is in another folder. */
-    private Optional<RemoteObject> recordedBackup(Target target, ContainerRef bucket) throws ObjectStoreException {
-        return maker.recordedBackup(bucket, target).map(ContainerBackups.Recorded::object);
-    }
-
-    private boolean hasBackup(Target target, ContainerRef bucket, Predicate<String> deep)
-            throws ObjectStoreException, CloudException {
-        // A round may replace and prune the recorded backup during a listing, so a miss is checked twice.
-        for (int attempt = 0; attempt < 2; attempt++) {
-            Optional<RemoteObject> recorded = recordedBackup(target, bucket);
-            Optional<String> folder = recorded.flatMap(found -> BackupKeys.folderOf(target.exactRef(found).key(),
-                    bucket));
-            if (folder.isEmpty() || isIntact(target,
-                    findBackupChain(target, recorded.orElseThrow(), StoredBackups.list(target.store(), folder.get())),
-                    deep.test(bucket.value()))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /**
-     * Returns whether the latest namespace backup is intact. The directory has no record of that backup, so this checks
-     * the newer of the last backup that the target lists and the last backup that this node uploaded.
-     */
-    private boolean hasNamespace(Target target, boolean deep) throws CloudException {
-        Optional<RemoteObject> own = maker.lastNamespaceBackup(target);
-        StoredBackups stored = StoredBackups.list(target.store(), BackupKeys.namespaceFolder(cluster));
-        Optional<StoredBackups.Entry> newest = stored.newest();
-        return newest.isPresent() && isIntact(target,
-                own.filter(made -> nameOf(made).compareTo(newest.get().name()) >= 0)
-                        .map(made -> findBackupChain(target, made, stored)).orElse(List.of(newest.get())),
-                deep);
-    }
-
-    /** The files that a restore of the backup reads; none if one is missing, or the backup was overwritten. */
-    private static List<StoredBackups.Entry> findBackupChain(Target target, RemoteObject backup, StoredBackups stored) {
-        List<StoredBackups.Entry> chain = stored.chain(nameOf(backup));
-        return !chain.isEmpty() && chain.getLast().length() == backup.length() && stored.all().stream()
-                .anyMatch(entry -> entry.ref().equals(target.exactRef(backup))) ? chain : List.of();
-    }
-
-    private static BackupName nameOf(RemoteObject backup) {
-        return BackupName.of(new CloudKey(backup.key())).orElseThrow();
-    }
-
-    private static boolean isIntact(Target target, List<StoredBackups.Entry> chain, boolean deep)
-            throws CloudException {
-        try {
-            for (StoredBackups.Entry file : deep ? chain : List.<StoredBackups.Entry>of()) {
-                if (!hasItsChecksum(target, file)) {
-                    return false;
-                }
-            }
-            return !chain.isEmpty();
-        } catch (CloudException.Corrupt | CloudException.NotFound | CloudException.PreconditionFailed
-                | CloudException.Archived _) {
-            return false;
-        }
-    }
-
-    /**
-     * A folder reads the file for a stat. A cloud only repeats the checksum of the upload, so the file is downloaded.
-     */
-    private static boolean hasItsChecksum(Target target, StoredBackups.Entry file) throws CloudException {
-        CloudRef ref = file.ref().ref();
-        StoredObject recorded = target.store().recorded(ref);
-        if (target.store().identity().isFolder() || recorded.evidence().isEmpty()) {
-            return target.store().stat(ref).provesSameAs(recorded);
-        }
-        Checksum expected = recorded.evidence().get();
-        try {
-            return ChecksumCalculation.like(expected, new StoredSource(target.store(), ref, file.length(), ""))
-                    .equals(expected);
-        } catch (IOException e) {
-            if (e.getCause() instanceof CloudException cause) {
-                throw cause;
-            }
-            return false;
-        }
     }
 
     @Override
