@@ -1,3 +1,4 @@
+@import io.spillway.admin.FunctionAnswer.RunStatus
 @import io.spillway.dashboard.Words
-@param String status
-<span class="badge ${status.equals("succeeded") ? "good" : status.equals("failed") ? "bad" : "warn"}">${Words.capitalize(status)}</span>
+@param RunStatus status
+<span class="badge ${status == RunStatus.SUCCEEDED ? "good" : status == RunStatus.FAILED ? "bad" : "warn"}">${Words.capitalize(status.label())}</span>

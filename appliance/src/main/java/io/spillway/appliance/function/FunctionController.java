@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,6 +28,7 @@ import io.spillway.admin.FunctionAnswer.FunctionRun;
 import io.spillway.admin.FunctionAnswer.FunctionUsage;
 import io.spillway.admin.FunctionAnswer.FunctionVersionAnswer;
 import io.spillway.admin.FunctionAnswer.ModulePart;
+import io.spillway.admin.FunctionAnswer.RunStatus;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.Parameter;
 import io.spillway.appliance.admin.RequestNamespace;
@@ -156,7 +156,7 @@ public class FunctionController {
                 Optional.ofNullable(test.object).map(path -> Parameter.read(FunctionController::parseObjectPath, path)),
                 parameters);
         Outcome outcome = result.outcome();
-        return new FunctionDryRun(result.event(), statusName(outcome.status()), outcome.reason(),
+        return new FunctionDryRun(result.event(), RunStatus.valueOf(outcome.status().name()), outcome.reason(),
                 nanosToMillis(outcome.time().toNanos()), outcome.memoryBytes(), outcome.log(), outcome.effects(),
                 outcome.contentType().orElse(null), result.output(), result.outputBytes());
     }
@@ -170,7 +170,7 @@ public class FunctionController {
         return history.runs(find(request, account, name).id()).stream()
                 .filter(run -> !failed || run.status() == Outcome.Status.FAILED)
                 .map(run -> new FunctionRun(Instant.ofEpochMilli(run.time()), run.node(), run.version(), run.event(),
-                        PrintableWriter.line(run.object()), statusName(run.status()), run.reason(),
+                        PrintableWriter.line(run.object()), RunStatus.valueOf(run.status().name()), run.reason(),
                         nanosToMillis(run.nanos()), run.memoryBytes(), run.log()))
                 .toList();
     }
@@ -263,10 +263,6 @@ public class FunctionController {
 
     private static byte[] decode(@Nullable String base64) {
         return Parameter.read(Base64.getDecoder()::decode, base64);
-    }
-
-    private static String statusName(Outcome.Status status) {
-        return status.name().toLowerCase(Locale.ROOT);
     }
 
     private static double nanosToMillis(long nanos) {

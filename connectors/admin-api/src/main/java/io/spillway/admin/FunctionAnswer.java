@@ -4,8 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.cluster.api.text.PrintableWriter;
 import org.jspecify.annotations.Nullable;
@@ -37,13 +39,27 @@ public record FunctionAnswer(String account, String name, FunctionVersionAnswer 
         }
     }
 
-    /**
-     * One invocation.
-     *
-     * @param status succeeded, rejected, failed or deferred
-     */
+    /** How an invocation has ended. */
     @Serdeable
-    public record FunctionRun(Instant time, String node, int version, String event, String object, String status,
+    public enum RunStatus {
+        @JsonProperty("succeeded")
+        SUCCEEDED,
+        @JsonProperty("rejected")
+        REJECTED,
+        @JsonProperty("failed")
+        FAILED,
+        @JsonProperty("deferred")
+        DEFERRED;
+
+        /** Returns the name that users and the REST API see. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** One invocation. */
+    @Serdeable
+    public record FunctionRun(Instant time, String node, int version, String event, String object, RunStatus status,
             String reason, double millis, long memoryBytes, List<String> log) {}
 
     /**
@@ -53,7 +69,7 @@ public record FunctionAnswer(String account, String name, FunctionVersionAnswer 
      * @param output the first MiB, in Base64
      */
     @Serdeable
-    public record FunctionDryRun(String event, String status, String reason, double millis, long memoryBytes,
+    public record FunctionDryRun(String event, RunStatus status, String reason, double millis, long memoryBytes,
             List<String> log, List<String> effects,
             @Nullable String contentType, String output, long outputBytes) {
         private static final int PREVIEW = 4096;

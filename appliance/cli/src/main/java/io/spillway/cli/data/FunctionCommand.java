@@ -16,6 +16,7 @@ import java.util.function.Function;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.Call;
+import io.spillway.admin.FunctionAnswer;
 import io.spillway.admin.FunctionAnswer.FunctionDryRun;
 import io.spillway.admin.FunctionBatchAnswer;
 import io.spillway.admin.WorkState;
@@ -192,7 +193,7 @@ public final class FunctionCommand extends ConsoleCommand {
             FunctionDryRun run = AdminClient.read(json, FunctionDryRun.class);
             out().print(request.answer.json() ? json + "\n" : FunctionText.dryRun(run));
             out().flush();
-            boolean succeeded = run.status().equals("succeeded");
+            boolean succeeded = run.status() == FunctionAnswer.RunStatus.SUCCEEDED;
             if (succeeded && output != null) {
                 saveOutput(run, output);
             }

@@ -109,8 +109,9 @@ final class FunctionText {
                 : function.account() + "/" + function.name() + ": " + function.problem() + "\n";
     }
 
-    private static String formatOutcome(String status, double millis, String reason) {
-        return status + " in " + millis + " ms" + (reason.isEmpty() ? "" : ": " + PrintableWriter.line(reason)) + "\n";
+    private static String formatOutcome(FunctionAnswer.RunStatus status, double millis, String reason) {
+        return status.label() + " in " + millis + " ms" + (reason.isEmpty() ? "" : ": " + PrintableWriter.line(reason))
+                + "\n";
     }
 
     private static String formatWithMargin(String heading, List<String> lines) {
