@@ -62,7 +62,8 @@ class ChartConfigIT {
             } finally {
                 applying.destroy();
             }
-            assertThat(Files.readAllLines(log)).containsExactly("applied target cold", "applied bucket photos",
+            assertThat(Files.readAllLines(log)).containsExactly("This applies 2 changes.", "applied target cold",
+                    "applied bucket photos",
                     "The folder is applied.");
             assertThat(CommandLine.of(data).done("bucket list")).contains("photos");
         }

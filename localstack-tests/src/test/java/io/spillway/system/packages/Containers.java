@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Runs the unpacked image without a container engine. Each container listens on a loopback address of its own instead of 0.0.0.0,
- * and its name resolves only after {@link Container#publish}.
+ * unless {@link #isolate} was called. Its name resolves only after {@link Container#publish}.
  */
 final class Containers implements AutoCloseable {
     private static final Path SCRIPT = Path.of("servers", "container.sh").toAbsolutePath();
@@ -37,13 +37,15 @@ final class Containers implements AutoCloseable {
     private final JsonNode image;
     private final String subnet = "127.93." + ProcessHandle.current().pid() % 256 + ".";
     private final List<Container> all = new ArrayList<>();
+    /** Keeps a network namespace alive until its input ends. */
+    private Optional<Process> network = Optional.empty();
 
     /**
      * A container as Compose or Kubernetes describes it.
      *
      * @param arguments empty for those of the image
      * @param files the content of mounted files, by path
-     * @param volumes the names of volumes, by mount point
+     * @param volumes the names of volumes, by mount point; that of a read-only one ends in {@code :ro}
      */
     record Spec(String host, List<String> arguments, Map<String, String> environment, Map<String, String> files,
             Map<String, String> volumes) {}
@@ -60,9 +62,19 @@ final class Containers implements AutoCloseable {
         String layout = folder.resolve("layout") + ":test";
         Artifacts.succeed("skopeo", "copy", "oci-archive:" + archive, "oci:" + layout);
         Artifacts.succeed("umoci", "raw", "unpack", "--image", layout, root);
+        // A container engine provides this link, and the launcher needs it.
+        Files.createSymbolicLink(Files.createDirectories(root.resolve("dev")).resolve("fd"), Path.of("/proc/self/fd"));
         hosts = root.resolve("etc/hosts");
         forgetNames();
         Files.writeString(root.resolve("etc/nsswitch.conf"), "hosts: files\n");
+    }
+
+    /** Gives the containers one network of their own, as those of a pod have, so that they can listen on 0.0.0.0. */
+    void isolate() throws IOException {
+        Process holder = new ProcessBuilder("unshare", "--net", "sh", "-c", "ip link set lo up && echo up && cat")
+                .redirectErrorStream(true).start();
+        network = Optional.of(holder);
+        assertThat(holder.inputReader().readLine()).isEqualTo("up");
     }
 
     void forgetNames() throws IOException {
@@ -85,6 +97,7 @@ final class Containers implements AutoCloseable {
     @Override
     public void close() {
         all.forEach(Container::kill);
+        network.ifPresent(Process::destroy);
     }
 
     final class Container {
@@ -188,7 +201,14 @@ final class Containers implements AutoCloseable {
                         + file.getKey());
             }
             words.add("--");
-            strings(image.get("Env")).forEach(variable -> words.add(variable.replace("0.0.0.0", address)));
+            if (network.isPresent()) {
+                words.addAll(0, List.of("nsenter", "--net=/proc/" + network.get().pid() + "/ns/net"));
+                words.addAll(strings(image.get("Env")));
+            } else {
+                strings(image.get("Env")).forEach(variable -> words.add(variable.replace("0.0.0.0", address)));
+                // These are the defaults for 0.0.0.0, but not for a loopback address.
+                words.addAll(List.of("SPILLWAY_ADMIN_TLS_ENABLED=yes", "SPILLWAY_ADMIN_METRICS=token"));
+            }
             spec.environment.forEach((name, value) -> words.add(name + "=" + value));
             words.addAll(command);
             return words;

@@ -2,8 +2,11 @@ package io.spillway.system.packages;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.packages.Containers.Container;
 import org.junit.jupiter.api.AfterEach;
@@ -53,6 +56,43 @@ class ContainersIT {
             pod.start().awaitHealthy();
             assertThatThrownBy(spare::keys).isInstanceOf(NoSuchBucketException.class);
         }
+    }
+
+    @Test
+    void aPodAnswersProbesGuardsItsAdminPortAndConfirmsTheRecoveryKeyUnattended() throws Exception {
+        String header = "apiVersion: spillway/v1\n";
+        Map<String, JsonNode> chart = Deployments.render("config.existingSecret=keys",
+                "config.files=" + new ObjectMapper().writeValueAsString(Map.of("appliance.yaml", header,
+                        "targets/cold.yaml", header + "type: directory\npath: /var/lib/spillway/cold\n"
+                                + "recovery-key: {env: RECOVERY_KEY}\n")));
+        containers.isolate();
+        List<Container> pod = containers.create(
+                List.of(Deployments.containers(chart, 0).getFirst(), Deployments.containers(chart, 1).getFirst()));
+        Container node = pod.getFirst();
+        node.start().awaitHealthy();
+        for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
+            JsonNode request = Deployments.container(chart, 0).get(probe).get("httpGet");
+            node.shell("wget -O - %s://127.0.0.1:9321%s".formatted(request.path("scheme").asText("http"),
+                    request.get("path").asText())).successful();
+        }
+
+        String key = node.shell("spillway key recovery generate 2>/dev/null").successful().strip();
+        String log = pod.getLast().shell("""
+                RECOVERY_KEY='%s' %s >/tmp/log 2>&1 &
+                until [[ $(</tmp/log) == *"The folder is"* ]]; do sleep 0.2; done
+                cat /tmp/log""".formatted(key,
+                String.join(" ", Containers.strings(Deployments.container(chart, 1).get("command"))))).successful();
+        assertThat(log).contains("applied target cold", "The folder is applied.").doesNotContain(key);
+        assertThat(node.shell("spillway status --json").successful().replaceAll("\\s", "")).contains("\"alarms\":[]");
+
+        String token = new ObjectMapper()
+                .readTree(node.shell("spillway key admin create prometheus --role viewer --json").successful())
+                .get("token").asText();
+        String scrape = "wget -O - --ca-certificate data/admin-tls.crt %s://localhost:9321/metrics %s";
+        String bearer = "--header 'Authorization: Bearer " + token + "'";
+        assertThat(node.shell(scrape.formatted("https", bearer)).successful()).contains("spillway_accounts");
+        assertThat(node.shell(scrape.formatted("https", "")).output()).contains("401");
+        assertThat(node.shell(scrape.formatted("http", bearer)).output()).contains("400");
     }
 
     @Test

@@ -24,6 +24,7 @@ final class Deployments {
     static final String VALUES = "image.repository=localhost/spillway,rootKey.existingSecret=keys,cluster.existingSecret=keys,buckets={kept,spare}";
     private static final Map<String, String> SECRET = Map.of("access-key", ACCESS_KEY, "secret-key", SECRET_KEY,
             "cluster-secret", CLUSTER_SECRET);
+    private static final String SET = "StatefulSet/release-name-spillway";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private Deployments() {}
@@ -49,24 +50,39 @@ final class Deployments {
         return specs;
     }
 
-    static Said helm(String verb, String values) throws IOException, InterruptedException {
+    static Said helm(String verb, String values, String jsonValues) throws IOException, InterruptedException {
         return Artifacts.run(Artifacts.tools().resolve("helm"), verb, Artifacts.endingIn(".tgz"), "--namespace",
-                "storage", "--set", VALUES, "--set", values);
+                "storage", "--set", VALUES, "--set", values, "--set-json", jsonValues);
     }
 
     static List<Spec> chart(int replicas) throws IOException, InterruptedException {
+        return containers(render("replicas=" + replicas, "config.files={}"), 0);
+    }
+
+    /** Lints and renders the chart, and returns its objects by kind and name. */
+    static Map<String, JsonNode> render(String values, String jsonValues) throws IOException, InterruptedException {
+        helm("lint", values, jsonValues).successful();
         Map<String, JsonNode> objects = new HashMap<>();
         for (Object document : new Load(LoadSettings.builder().build())
-                .loadAllFromString(helm("template", "replicas=" + replicas).successful())) {
+                .loadAllFromString(helm("template", values, jsonValues).successful())) {
             JsonNode object = JSON.valueToTree(document);
             objects.put(object.get("kind").asText() + "/" + object.at("/metadata/name").asText(), object);
         }
-        JsonNode set = objects.get("StatefulSet/release-name-spillway");
+        return objects;
+    }
+
+    static JsonNode container(Map<String, JsonNode> objects, int index) {
+        return objects.get(SET).at("/spec/template/spec/containers/" + index);
+    }
+
+    /** Returns the container with this index in each pod. */
+    static List<Spec> containers(Map<String, JsonNode> objects, int index) {
+        JsonNode set = objects.get(SET);
         String service = set.at("/spec/serviceName").asText();
         assertThat(set.at("/spec/podManagementPolicy").asText()).isEqualTo("Parallel");
         assertThat(objects.get("Service/" + service).at("/spec/publishNotReadyAddresses").asBoolean()).isTrue();
 
-        JsonNode container = set.at("/spec/template/spec/containers/0");
+        JsonNode container = container(objects, index);
         Map<String, String> mounts = new HashMap<>();
         container.get("volumeMounts")
                 .forEach(mount -> mounts.put(mount.get("name").asText(), mount.get("mountPath").asText()));
@@ -80,11 +96,14 @@ final class Deployments {
                         .forEach(file -> files.put(mount + file.getKey(), file.getValue().asText()));
             }
         }
-        String claim = mounts.get(set.at("/spec/volumeClaimTemplates/0/metadata/name").asText());
+        String claimName = set.at("/spec/volumeClaimTemplates/0/metadata/name").asText();
+        boolean readOnly = container.get("volumeMounts").findParents("readOnly").stream()
+                .anyMatch(mount -> mount.get("name").asText().equals(claimName));
+        String claim = mounts.get(claimName) + (readOnly ? ":ro" : "");
         return IntStream.range(0, set.at("/spec/replicas").asInt())
                 .mapToObj(ordinal -> set.at("/metadata/name").asText() + "-" + ordinal)
                 .map(pod -> new Spec(pod + "." + service + ".storage.svc.cluster.local",
-                        Containers.strings(container.get("args")),
+                        Containers.strings(container.path("args")),
                         environment(container, pod), files, Map.of(claim, pod)))
                 .toList();
     }

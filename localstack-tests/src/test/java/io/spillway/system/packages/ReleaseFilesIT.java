@@ -39,7 +39,7 @@ class ReleaseFilesIT {
     @ValueSource(strings = {"replicas=1", "replicas=3",
             "replicas=5,tls.existingSecret=tls,persistence.storageClass=fast,extraEnv[0].name=A"})
     void theChartPassesLint(String values) throws Exception {
-        assertThat(Deployments.helm("lint", values).successful()).doesNotContain("WARN");
+        assertThat(Deployments.helm("lint", values, "config.files={}").successful()).doesNotContain("WARN");
     }
 
     @ParameterizedTest
@@ -47,7 +47,7 @@ class ReleaseFilesIT {
             "rootKey.existingSecret=|set rootKey.existingSecret",
             "replicas=3,cluster.existingSecret=|set cluster.existingSecret", "image.repository=|set image.repository"})
     void theChartRejectsValuesThatCannotWork(String values, String message) throws Exception {
-        Said said = Deployments.helm("template", values);
+        Said said = Deployments.helm("template", values, "config.files={}");
         assertThat(said.code()).isNotZero();
         assertThat(said.output()).contains(message);
     }
