@@ -46,7 +46,8 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
             return Optional.empty();
         }
         Optional<History.Waves> known = history.waves(bucket);
-        Optional<Wave> counted = find(history.activity(bucket, now.minus(BASELINE_WINDOW), PERIOD), state.objects(),
+        Optional<Wave> counted = find(history.activity(bucket, now.minus(BASELINE_WINDOW), PERIOD),
+                from -> history.activity(bucket, from, Duration.ofMinutes(1)), state.objects(),
                 state.since().get(), known.orElse(History.Waves.NONE).settled());
         if (known.isEmpty()) {
             return counted.filter(wave -> wave.last.plus(LEGACY_ALARM_DURATION).isAfter(now));
@@ -77,7 +78,8 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
      * A period is unusual if its changes reach a twentieth of the objects, and three times those of any period more
      * than an hour earlier. In the first hour of a history nothing is known of the usual, so it takes a fifth.
      */
-    private static Optional<Wave> find(List<Activity> activity, long objects, Instant since, Instant settled) {
+    private static Optional<Wave> find(List<Activity> activity, Minutes minutes, long objects, Instant since,
+            Instant settled) throws ObjectStoreException {
         NavigableMap<Instant, List<Activity>> all = byPeriod(activity, Instant.MIN);
         NavigableMap<Instant, List<Activity>> periods = byPeriod(activity, settled);
         Optional<Wave> wave = Optional.empty();
@@ -90,7 +92,8 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
                     .mapToLong(Wave::countChanges).max().orElse(0);
             long held = objects + period.getValue().stream().mapToLong(Activity::deletes).sum();
             long threshold = since.plus(BASELINE_GAP).isAfter(at) ? held / 5 : Math.min(MAX_THRESHOLD, held / 20);
-            boolean unusual = changes >= Math.max(MIN_CHANGES, threshold) && changes > BASELINE_FACTOR * usual;
+            long least = Math.max(Math.max(MIN_CHANGES, threshold), BASELINE_FACTOR * usual + 1);
+            boolean unusual = changes >= least;
             if (wave.isPresent()) {
                 Wave open = wave.get();
                 boolean continues = open.last.plus(PERIOD).equals(at) && open.lastBy.equals(busiest.by())
@@ -102,9 +105,34 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
                         .filter(row -> row.by().equals(busiest.by()) && countChanges(row) > usual).findFirst();
                 var begun = new Wave(before.orElse(busiest).first(), at, busiest.by(), busiest.by(), 0, 0);
                 wave = Optional.of(before.map(begun::plus).orElse(begun).plus(busiest));
+            } else if (changes + countChanges(periods.getOrDefault(at.minus(PERIOD), List.of())) >= least) {
+                wave = findAcrossBoundary(byPeriod(minutes.since(at.minus(PERIOD)), settled), at, least);
             }
         }
         return wave.filter(open -> !open.wasMostlyUndone(activity, Instant.MAX));
+    }
+
+    /** Counts by the minute are read only where two periods together are unusual, which is rare. */
+    private interface Minutes {
+        List<Activity> since(Instant from) throws ObjectStoreException;
+    }
+
+    /** Finds the busiest span of a period's length that includes the boundary, if it has enough changes. */
+    private static Optional<Wave> findAcrossBoundary(NavigableMap<Instant, List<Activity>> minutes, Instant boundary,
+            long least) {
+        return minutes.subMap(boundary.minus(PERIOD), boundary).keySet().stream()
+                .map(first -> minutes.subMap(first, first.plus(PERIOD)).values().stream().flatMap(List::stream)
+                        .toList())
+                .filter(span -> countChanges(span) >= least).max(Comparator.comparingLong(Wave::countChanges))
+                .map(span -> {
+                    List<Activity> busiest = Collections.max(
+                            span.stream().collect(Collectors.groupingBy(Activity::by)).values(),
+                            Comparator.comparingLong(Wave::countChanges));
+                    Activity first = busiest.getFirst();
+                    return new Wave(first.first(), boundary, first.by(), first.by(),
+                            busiest.stream().mapToLong(Activity::overwrites).sum(),
+                            busiest.stream().mapToLong(Activity::deletes).sum());
+                });
     }
 
     private static NavigableMap<Instant, List<Activity>> byPeriod(List<Activity> activity, Instant after) {

@@ -2,6 +2,7 @@ package io.spillway.tier.restore;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -386,6 +387,26 @@ class RollbackTest extends ProtectedScenario {
         round();
         assertThat(contents()).isEqualTo(before);
         assertThat(node.engine().alarms()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, true", "10, false"})
+    void aWaveThatSpansTwoPeriodsIsFoundIfItLastsNoLongerThanOne(int minutes, boolean found) throws Exception {
+        protect(HISTORY);
+        for (int i = 0; i < 30; i++) {
+            node.put("k" + i, bytes(i, 10));
+        }
+        clock.advance(Duration.between(now(), now().truncatedTo(ChronoUnit.HOURS).plus(Duration.ofMinutes(129))));
+        Instant before = moment();
+        for (int i = 0; i < 30; i++) {
+            node.put("k" + i, bytes(-i, 12));
+            clock.advance(Duration.ofMinutes(i == 14 ? minutes : 0));
+        }
+
+        Optional<Wave> wave = Wave.find(history(), bucket, history().state(bucket), now());
+
+        assertThat(wave.map(Wave::overwrites)).isEqualTo(found ? Optional.of(30L) : Optional.empty());
+        wave.ifPresent(it -> assertThat(it.start()).isBetween(before, before.plusSeconds(59)));
     }
 
     @Nested
