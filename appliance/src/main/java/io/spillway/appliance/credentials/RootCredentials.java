@@ -1,8 +1,10 @@
 package io.spillway.appliance.credentials;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -56,6 +58,16 @@ public final class RootCredentials {
                     .formatted(ID_VARIABLE, SECRET_VARIABLE, credentials.file));
         }
         return kept.get();
+    }
+
+    /** Returns the modification time of the file. */
+    public static Instant lastWritten(Path dataDirectory) throws CredentialsException {
+        Path file = dataDirectory.resolve(FILE_NAME);
+        try {
+            return Files.getLastModifiedTime(file).toInstant();
+        } catch (IOException e) {
+            throw new CredentialsException("the credentials file " + file + " cannot be read: " + e, e);
+        }
     }
 
     private static Optional<AccessKey> fromEnvironment(Map<String, String> environment) throws CredentialsException {

@@ -2,18 +2,23 @@ package io.spillway.appliance.wiring;
 
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.credentials.AdminKeyRows;
 import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.credentials.RootCredentials;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedStateStore;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.keys.AccountKeys;
@@ -24,6 +29,9 @@ import jakarta.inject.Singleton;
 /** Assembles access keys, admin keys and quotas. */
 @Factory
 final class AccessFactory {
+    /** The clocks of the nodes and of a file server may differ by this much. */
+    private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(2);
+
     private final Configuration configuration;
     private final Clock clock;
     private final SecureRandom random;
@@ -67,16 +75,27 @@ final class AccessFactory {
      * Registers the root key at every start, since a crash may have come between writing and registering it. With a
      * withdrawn key the node serves all other keys, and {@link AccessAlarms} reports it.
      */
-    private static void registerRootKey(AccessKey root, SealedAccessKeys keys)
+    private void registerRootKey(AccessKey root, SealedAccessKeys keys)
             throws CredentialsException, ObjectStoreException {
         Optional<AccessKey> known = keys.find(root.id());
         if (known.isEmpty()) {
-            if (!keys.wasWithdrawn(root)) {
+            if (!keys.wasWithdrawn(root) && !wasReplaced(keys)) {
                 keys.add(root, Optional.empty());
             }
         } else if (!known.get().equals(root)) {
             throw new CredentialsException("the key " + root.id() + " in the file credentials has another secret or "
                     + "account than the cluster knows; put the file's own text back, or remove the file for a new key");
         }
+    }
+
+    /**
+     * Earlier releases left no mark of a deleted root key. A key could be deleted only after another had replaced it, and
+     * a new key is registered as soon as its file is written. So an unknown key in a file older than a root key was deleted.
+     */
+    private boolean wasReplaced(SealedAccessKeys keys) throws CredentialsException {
+        Instant written = RootCredentials.lastWritten(configuration.node().data()).plus(CLOCK_TOLERANCE);
+        return keys.list().stream()
+                .filter(key -> key.account().equals(AccountName.DEFAULT) && key.rights().equals(KeyRights.ALL))
+                .anyMatch(key -> key.created().isAfter(written) && key.created().isBefore(clock.instant()));
     }
 }

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
@@ -238,5 +239,26 @@ class SiteSettingsIT extends SiteScenario {
     private static void putEncrypted(S3Client s3, String key) {
         s3.putObject(request -> request.bucket("files").key(key).serverSideEncryption("AES256"),
                 RequestBody.fromString("text"));
+    }
+
+    @Test
+    void aRootKeyThatBothSitesShareEndsWithThePairing() throws Exception {
+        Site a = start("a");
+        start("b").node.close();
+        Files.write(folder.resolve("b/credentials"), Files.readAllBytes(folder.resolve("a/credentials")));
+        Site b = start("b");
+        for (JsonNode key : b.cli.json("key list")) {
+            // The shared key is protected, and the one from the first start goes.
+            b.cli.run("key delete " + key.get("accessKeyId").asText());
+        }
+        put(a.s3(), "files", "plain", "text");
+        a.pair(b, "*");
+        a.sync();
+        assertThat(get(b.s3(), "files", "plain")).isEqualTo("text");
+
+        assertThat(b.cli.done("site remove --yes")).contains("stops working here");
+
+        assertThatThrownBy(() -> get(b.s3(), "files", "plain")).hasMessageContaining("403");
+        assertThat(get(b.s3(b.newKey("default")), "files", "plain")).isEqualTo("text");
     }
 }

@@ -1,8 +1,11 @@
 package io.spillway.replication.site;
 
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.registry.SyncRecord;
@@ -22,30 +25,33 @@ public final class PeerRootKeys {
         this.record = new SyncRecord(site.directory(), site.namespace());
     }
 
-    /** Returns the ID of this site's root key, if it belongs to the paired namespace. */
+    /**
+     * Names this site's root key as {@code ID/FINGERPRINT}, if it belongs to the paired namespace. The fingerprint tells a
+     * key that both sites share from two keys with the same ID.
+     */
     public Optional<String> own() {
-        return site.keys().list().stream()
-                .filter(key -> site.keys().isRoot(key.id()) && site.namespace().contains(key.account()))
-                .map(key -> key.id()).findFirst();
+        return site.keys().findRoot().filter(key -> site.namespace().contains(key.account()))
+                .map(key -> key.id() + "/" + HexFormat.of()
+                        .formatHex(Digests.sha256().digest(key.secret().reveal().getBytes(StandardCharsets.UTF_8)), 0,
+                                8));
     }
 
-    /** Records the ID that the peer has reported. Releases from format level 25 on ignore the row. */
-    public void remember(Optional<String> id) throws ObjectStoreException {
-        if (id.isPresent() && site.directory().levels().current().isAtLeast(FormatLevel.V25)) {
-            record.setFlag(ROW_PREFIX + id.get(), true);
+    /** Records the ID of the key that the peer has named. Releases from format level 25 on ignore the row. */
+    public void remember(Optional<String> named) throws ObjectStoreException {
+        if (named.isPresent() && site.directory().levels().current().isAtLeast(FormatLevel.V25)) {
+            String id = named.get().split("/", 2)[0];
+            record.setFlag(ROW_PREFIX + id, !site.keys().isRoot(id) || named.equals(own()));
         }
     }
 
-    /** Returns the IDs of those that this site has. */
+    /** Returns the IDs of those that this site has, which include its own root key if the peer shares it. */
     public List<String> list() {
         var reported = record.list(ROW_PREFIX).keySet();
         return site.keys().list().stream().filter(key -> site.namespace().contains(key.account())).map(key -> key.id())
-                .filter(id -> reported.contains(id) && !site.keys().isRoot(id)).toList();
+                .filter(reported::contains).toList();
     }
 
     public void delete() {
-        List<String> ids = list();
-        site.keys().list().stream().filter(key -> ids.contains(key.id()))
-                .forEach(key -> site.keys().applyReplicatedKey(key.account(), key.id(), Optional.empty()));
+        list().forEach(site.keys()::removePeerRoot);
     }
 }

@@ -297,6 +297,21 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
                 .forEach(key -> applyReplicatedKey(key.entry().account(), key.entry().id(), Optional.of(key)));
     }
 
+    /** Returns this site's root key, unless it was deleted. */
+    public Optional<AccessKey> findRoot() {
+        return Optional.ofNullable(keys.entries().get(rootKeyId)).map(DecryptedKey::key);
+    }
+
+    /** Deletes the root key of a former peer, even if it is this site's too. */
+    public synchronized void removePeerRoot(String id) {
+        DecryptedKey known = keys.entries().get(id);
+        if (known != null) {
+            deleted.mark(known.key, DeletedRootKeys.Cause.PEER);
+            propose(id, new RemoveAccessKey(id));
+            keys.entries().remove(id);
+        }
+    }
+
     public boolean isRoot(String id) {
         return id.equals(rootKeyId);
     }
