@@ -1,3 +1,4 @@
+@import io.spillway.admin.StatusAnswer
 @import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.Forecast
 @import io.spillway.dashboard.OverviewPage.Overview
@@ -68,7 +69,7 @@ aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 cp holiday.jpg s3:/
 <p class="muted">The objects in targets are still being counted.</p>
 @else
 @template.part.band(band = overview.places().band(held.parts()))
-!{long both = overview.status().targets().stream().mapToLong(target -> target.releasing()).sum();}
+!{long both = overview.status().targets().stream().mapToLong(target -> StatusAnswer.orZero(target.releasing())).sum();}
 @if(both > 0)
 <p><small>Objects count as local until their local copy is released, after <code>tier.release-grace</code> or the rule's <code>keep.local</code>. Waiting for that: ${Words.count(both, "completed move")}.</small></p>
 @endif

@@ -1,3 +1,4 @@
+@import io.spillway.admin.StatusAnswer
 @import io.spillway.admin.LineAnswer
 @import io.spillway.dashboard.targets.TargetPages.Targets
 @import io.spillway.dashboard.Visit
@@ -28,18 +29,18 @@
 <div class="answer" aria-live="polite"></div>
 @endif
         @if(!row.isInService() && !holds.state().equals("alarm"))
-<p class="notice bad">Target ${name} ${Words.formatEmbeddedTimes(row.target().state())}. It has the only copy of ${Words.size(holds.bytesOnlyThere())}.</p>
+<p class="notice bad">Target ${name} ${Words.formatEmbeddedTimes(row.target().state())}. @if(targets.counted())It has the only copy of ${Words.size(StatusAnswer.orZero(holds.bytesOnlyThere()))}.@endif</p>
 @endif
 <dl class="stats">
-<div><dt>Stored</dt><dd>${targets.counted() ? Words.size(holds.bytes()) : "Unknown"}</dd><dd class="muted">${targets.counted() ? Words.count(holds.objects(), "object version") : "still being counted"}</dd></div>
-<div><dt>Moved today</dt><dd>${Words.size(holds.bytesToday())}</dd><dd class="muted">${Words.count(holds.movedToday(), "move")}@if(holds.waiting() > 0), <a href="/work">${Words.count(holds.waiting())} queued</a>@endif</dd></div>
+<div><dt>Stored</dt><dd>${targets.counted() ? Words.size(StatusAnswer.orZero(holds.bytes())) : "Unknown"}</dd><dd class="muted">${targets.counted() ? Words.count(StatusAnswer.orZero(holds.objects()), "object version") : "still being counted"}</dd></div>
+<div><dt>Moved today</dt><dd>${Words.size(holds.bytesToday())}</dd><dd class="muted">${Words.count(holds.movedToday(), "move")}@if(StatusAnswer.orZero(holds.waiting()) > 0), <a href="/work">${Words.count(StatusAnswer.orZero(holds.waiting()))} queued</a>@endif</dd></div>
 <div><dt>Last backup</dt><dd>@if(holds.lastBackup() == null && !targets.counted())Unknown@else@template.part.time(at = holds.lastBackup())@endif</dd><dd class="muted">next: @template.part.time(at = holds.nextBackup())</dd></div>
 <div><dt>Restore check passed</dt><dd>@template.part.time(at = holds.lastRestoreCheck())</dd></div>
 <div><dt>Requests since startup</dt><dd>${Words.count(row.target().calls())}</dd><dd class="muted">${Words.count(row.target().failedCalls())} failed</dd></div>
 </dl>
 <details class="target-details"><summary>Details</summary>
 <dl class="facts">
-@if(holds.deadBytes() > 0)<div><dt>Garbage</dt><dd>${Words.size(holds.deadBytes())}, billed until it is collected</dd></div>@endif
+@if(StatusAnswer.orZero(holds.deadBytes()) > 0)<div><dt>Garbage</dt><dd>${Words.size(StatusAnswer.orZero(holds.deadBytes()))}, billed until it is collected</dd></div>@endif
 @if(!row.target().details().isEmpty())<div><dt>Connection</dt><dd>${String.join("; ", row.target().details())}</dd></div>@endif
 <div><dt>Line</dt><dd>${row.target().line() == null ? "not measured" : row.target().line().toString()}</dd></div>
 <div><dt>Storage class</dt><dd>${row.target().storageClass()}</dd></div>

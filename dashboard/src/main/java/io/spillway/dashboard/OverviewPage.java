@@ -69,7 +69,7 @@ public class OverviewPage {
 
         /** Returns the setup checklist, which is empty once data has moved or all steps are done. */
         public List<Step> steps() {
-            boolean moved = status.targets().stream().anyMatch(target -> target.objects() > 0);
+            boolean moved = status.targets().stream().anyMatch(target -> StatusAnswer.orZero(target.objects()) > 0);
             List<Step> steps = List.of(
                     new Step("Create a bucket", "S3 clients can create them too.", "/objects", !buckets.isEmpty()),
                     new Step("Import data", "From a file share or another S3 service.", "/transfers", !isEmpty()),

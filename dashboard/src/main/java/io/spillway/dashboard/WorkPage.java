@@ -27,6 +27,8 @@ import io.spillway.admin.call.PolicyCalls;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.admin.call.TransferCalls;
 
+import static io.spillway.admin.StatusAnswer.orZero;
+
 /** Serves the page of running and scheduled background work. */
 @Controller("/work")
 @ExecuteOn(TaskExecutors.BLOCKING)
@@ -39,8 +41,8 @@ public class WorkPage {
         Visit visit = PageAccess.currentVisit(request);
         StatusAnswer status = visit.call(ClusterCalls.status());
         List<PolicyAnswer> policies = List.of(visit.call(PolicyCalls.list()));
-        boolean moving = status.recalling()
-                + status.targets().stream().mapToLong(StatusAnswer.Target::waiting).sum() > 0;
+        boolean moving = orZero(status.recalling())
+                + status.targets().stream().mapToLong(target -> orZero(target.waiting())).sum() > 0;
         List<Moves> moves = new ArrayList<>();
         for (PolicyAnswer policy : policies) {
             RunAnswer last = policy.last();
@@ -90,14 +92,14 @@ public class WorkPage {
         }
 
         public String headline() {
-            long waiting = status.targets().stream().mapToLong(StatusAnswer.Target::waiting).sum();
-            if (waiting + status.recalling() > 0) {
+            long waiting = status.targets().stream().mapToLong(target -> orZero(target.waiting())).sum();
+            if (waiting + orZero(status.recalling()) > 0) {
                 List<String> parts = new ArrayList<>();
                 if (waiting > 0) {
                     parts.add(Words.count(waiting, "object") + " being tiered");
                 }
-                if (status.recalling() > 0) {
-                    parts.add(Words.count(status.recalling(), "object") + " being recalled");
+                if (orZero(status.recalling()) > 0) {
+                    parts.add(Words.count(orZero(status.recalling()), "object") + " being recalled");
                 }
                 return Words.list(parts) + ".";
             }

@@ -130,6 +130,10 @@ class ServiceController {
         // A decommissioned node loses its mark when it leaves.
         boolean isGone = !isMember && !id.equals(membership.self().toString())
                 && conscience.volumes().stream().noneMatch(volume -> volume.id().toString().equals(id));
+        if (isGone && mark == null && !membership.hasHadMember(id)) {
+            throw badRequest("there is no node or volume " + id
+                    + "; \"spillway node list\" and \"spillway volume list\" show them");
+        }
         boolean draining = isGone || mark == ServiceMark.DRAINING || mark == ServiceMark.DECOMMISSIONED;
         Assessment drained = ClusterClaims.DRAINED.assess(clock.instant())
                 .require(ClusterClaims.NO_NEW_CHUNKS, draining, id + " is not marked as draining")

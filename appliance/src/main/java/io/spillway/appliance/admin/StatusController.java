@@ -42,6 +42,7 @@ import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.MeteredTransitions.Moves;
 import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.status.TierStatistics.TargetTotals;
 import io.spillway.tiering.targets.admin.TargetAdministration;
 
 /** Reports the status of the appliance. */
@@ -94,7 +95,7 @@ public class StatusController {
                 .orElse(0L);
         long away = count.stream().flatMap(counted -> counted.targets().entrySet().stream())
                 .filter(target -> RequestNamespace.contains(target.getKey())).map(Map.Entry::getValue)
-                .mapToLong(TierStatistics.TargetTotals::bytesOnlyThere).sum();
+                .mapToLong(TargetTotals::bytesOnlyThere).sum();
         List<AccountUsage> accounts = status.accounts().stream()
                 .filter(usage -> RequestNamespace.contains(usage.account())).toList();
         long all = accounts.stream().mapToLong(AccountUsage::bytes).sum();
@@ -104,7 +105,7 @@ public class StatusController {
                 nodeDescription.dataDirectory().toString(),
                 RequestNamespace.settings().flatMap(Namespace::storagePolicy).orElse(status.defaultStoragePolicy())
                         .toString(),
-                Math.max(0, all - away - lost),
+                count.map(_ -> Math.max(0, all - away - lost)).orElse(null),
                 status.volumes().stream()
                         .map(volume -> new Volume(volume.node().toString(), volume.volume().toString(), volume.score(),
                                 volume.capacityBytes(), volume.freeBytes(), volume.state()))
@@ -115,7 +116,7 @@ public class StatusController {
                 targets.list().stream()
                         .filter(target -> RequestNamespace.contains(target.record().name()))
                         .map(target -> toTargetStatus(target, count, today, alarms)).toList(),
-                count.map(counted -> counted.of(MeteredTransitions.RECALLS_KEY).moving()).orElse(0L),
+                count.map(counted -> counted.of(MeteredTransitions.RECALLS_KEY).moving()).orElse(null),
                 today.getOrDefault(MeteredTransitions.RECALLS_KEY, Moves.NONE).recalled(),
                 status.tolerance()
                         .map(now -> new RedundancyAnswer(now.volumes(), now.nodes(), now.objectBytes(),
@@ -144,13 +145,14 @@ public class StatusController {
             List<AlarmNotice> alarms) {
         String name = target.record().name();
         BackupSchedule.BackupTimes backup = backups.backupTimes(name);
-        TierStatistics.TargetTotals there = count.map(counted -> counted.of(name))
-                .orElse(TierStatistics.TargetTotals.NONE);
+        Optional<TargetTotals> there = count.map(counted -> counted.of(name));
         Moves moved = MeteredTransitions.totalFor(today, name);
         boolean alarmed = alarms.stream().anyMatch(notice -> notice.alarm().about().equals(AlarmKind.TARGET.of(name)));
-        return new Target(name, there.objects(), there.bytes(), there.bytesOnlyThere(), moved.moved(), moved.bytes(),
+        return new Target(name, there.map(TargetTotals::objects).orElse(null),
+                there.map(TargetTotals::bytes).orElse(null), there.map(TargetTotals::bytesOnlyThere).orElse(null),
+                moved.moved(), moved.bytes(),
                 moved.givenUp(),
-                there.moving(), there.releasing(), alarmed
+                there.map(TargetTotals::moving).orElse(null), there.map(TargetTotals::releasing).orElse(null), alarmed
                         ? "alarm"
                         : engine.watch().unresponsiveSince(name).map(StatusController::describeOutage)
                                 .or(() -> target.evacuationText().map(_ -> "being emptied"))
@@ -158,8 +160,10 @@ public class StatusController {
                 target.owner(),
                 // Ignore backups dated in the future by a wrong clock; the next backup follows soon.
                 backup.last().filter(at -> !at.isAfter(clock.instant()))
-                        .or(() -> there.backup().filter(at -> !at.isAfter(clock.instant()))).orElse(null),
-                backup.next(), there.shredded(), there.deadBytes(),
+                        .or(() -> there.flatMap(TargetTotals::backup).filter(at -> !at.isAfter(clock.instant())))
+                        .orElse(null),
+                backup.next(), there.map(TargetTotals::shredded).orElse(null),
+                there.map(TargetTotals::deadBytes).orElse(null),
                 target.rest().map(Targets.MovePause::until).orElse(null), backups.lastCheck(name).orElse(null),
                 windowOpens(name).orElse(null));
     }

@@ -8,9 +8,13 @@ import io.spillway.appliance.admin.LocalAdminApi;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.StoredAlarms;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.view.ClusterView;
+import io.spillway.cluster.datadirectory.FileStateStore;
 import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.registry.SealedWebhooks;
 import io.spillway.keys.AccountKeys;
 import io.spillway.membership.ClusterMembership;
@@ -38,14 +42,25 @@ final class NotificationFactory {
     @Singleton
     Alerts alerts(ChannelStore channels, ClusterMembership membership, NodeIdentity identity,
             BeanProvider<ClusterView> view, BeanProvider<LocalAdminApi> admin, TieringEngine engine,
-            TargetAdministration targets, AccountKeys keys, TierStatistics census, Clock clock,
+            TargetAdministration targets, AccountKeys keys, TierStatistics census, Configuration configuration,
+            Clock clock,
             ShutdownStack shutdown) {
         var active = new ActiveAlarms(engine, targets, keys, clock);
         engine.alarmCollector().setDerivedAlarms(() -> active.ofThisNode(view.get()));
         var source = new ClusterAlarms(membership, identity, () -> admin.get().address(), view::get, active, census,
                 clock);
-        var alerts = new Alerts(channels, membership.cluster().directory().stateStore(), source,
-                clock);
+        DirectoryEngine directory = membership.cluster().directory();
+        var stored = new StoredAlarms(engine.alarmBook(), directory.stateStore(),
+                name -> targets.list().stream().anyMatch(target -> target.record().name().equals(name)));
+        shutdown.add("stored alarms", PeriodicTask.diskBound("stored-alarms", StoredAlarms.INTERVAL, () -> {
+            if (directory.isLeader() && directory.levels().current().isAtLeast(FormatLevel.V27)) {
+                stored.synchronise();
+            } else {
+                stored.standBy();
+            }
+        }).startNow());
+        var alerts = new Alerts(channels, directory.stateStore(),
+                new FileStateStore(configuration.node().data().resolve("quorum-alerts")), source, clock);
         shutdown.add("alerts", PeriodicTask.diskBound("alerts", Alerts.CHECK_INTERVAL, alerts::check).start());
         return alerts;
     }

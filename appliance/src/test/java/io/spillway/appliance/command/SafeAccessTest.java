@@ -7,9 +7,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.appliance.configuration.Configuration;
@@ -58,6 +62,8 @@ class SafeAccessTest {
             for (String path : new String[]{"/metrics", "/v1/status", "/login", "/health/live/../../v1/status"}) {
                 assertThat(get(http, "http" + at + path, token).body()).contains("requires TLS");
             }
+            assertThat(get(http, "https" + at + "/v1/services/" + UUID.randomUUID() + "/drain", token).body())
+                    .contains("there is no node or volume");
             assertThat(get(http, "https" + at + "/metrics", "none").statusCode()).isEqualTo(401);
             assertThat(get(http, "https" + at + "/metrics", token).statusCode()).isEqualTo(200);
             assertThat(CommandRun.of("key", "list", "--admin", "https" + at, "--token", token, "--certificate",
@@ -91,6 +97,18 @@ class SafeAccessTest {
         Files.delete(data.resolve("credentials"));
         try (Appliance _ = start("127.0.0.1:0", rootKey("first-root", "fresh-secret"))) {
             assertThat(CommandRun.of("key", "list", "--data", data).out()).contains("first-root");
+        }
+    }
+
+    @Test
+    void aRootKeyThatAnEarlierReleaseDeletedDoesNotReturnWithItsFile() throws Exception {
+        Path file = data.resolve("credentials");
+        start("127.0.0.1:0", rootKey("second-root", "other-secret")).close();
+        // That release left no mark of the deletion.
+        Files.writeString(file, Files.readString(file).replace("second-root", "first-root"));
+        Files.setLastModifiedTime(file, FileTime.from(Instant.now().minus(Duration.ofDays(30))));
+        try (Appliance _ = start("127.0.0.1:0", Map.of())) {
+            assertThat(CommandRun.of("key", "list", "--data", data).out()).doesNotContain("first-root");
         }
     }
 

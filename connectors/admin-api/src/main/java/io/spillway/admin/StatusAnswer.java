@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param swift the URL at which Swift clients log in; null while Swift is off
  * @param bytesHere of objects that are here, whether or not a target has them too
  * @param counted when the objects of the targets were counted; null while the first count takes long. Until then,
- *     {@code bytesHere} and the targets' objects, bytes and queues are not known, nor is a missing last backup
+ *     {@code bytesHere}, {@code recalling} and the targets' objects, bytes and queues are null, and a last backup may be
+ *     missing
  * @param recalling objects on their way back
  * @param recalledToday objects that came back
  * @param redundancy null on a single volume, while no object has chunk files, and until repair has counted
@@ -24,10 +25,15 @@ import org.jspecify.annotations.Nullable;
 @Serdeable
 public record StatusAnswer(String version, String cluster, String node, String s3, @Nullable String swift,
         String dataDirectory,
-        String defaultStoragePolicy, long bytesHere, List<Volume> volumes, List<Account> accounts,
-        @Nullable Instant counted, List<Target> targets, long recalling, long recalledToday,
+        String defaultStoragePolicy, @Nullable Long bytesHere, List<Volume> volumes, List<Account> accounts,
+        @Nullable Instant counted, List<Target> targets, @Nullable Long recalling, long recalledToday,
         @Nullable RedundancyAnswer redundancy,
         List<Warning> alarms, List<Paused> paused, @Nullable String namespace, @Nullable Protection protection) {
+    /** Returns a counted figure, for a client that has checked {@link #counted} or shows nothing for zero. */
+    public static long orZero(@Nullable Long figure) {
+        return figure == null ? 0 : figure;
+    }
+
     /**
      * What the loss of this site would cost.
      *
@@ -93,8 +99,9 @@ public record StatusAnswer(String version, String cluster, String node, String s
      * @param windowOpens when the next closed window opens of a policy that moves objects to it
      */
     @Serdeable
-    public record Target(String target, long objects, long bytes, long bytesOnlyThere, long movedToday, long bytesToday,
-            long givenUpToday, long waiting, long releasing, String state, String owner, @Nullable Instant lastBackup,
-            Instant nextBackup, long shredded, long deadBytes, @Nullable Instant restsUntil,
+    public record Target(String target, @Nullable Long objects, @Nullable Long bytes, @Nullable Long bytesOnlyThere,
+            long movedToday, long bytesToday, long givenUpToday, @Nullable Long waiting, @Nullable Long releasing,
+            String state, String owner, @Nullable Instant lastBackup,
+            Instant nextBackup, @Nullable Long shredded, @Nullable Long deadBytes, @Nullable Instant restsUntil,
             @Nullable Instant lastRestoreCheck, @Nullable Instant windowOpens) {}
 }

@@ -190,6 +190,11 @@ public final class ClusterMembership implements AutoCloseable {
         heartbeatTask.start();
     }
 
+    /** Whether a node with this ID is or was a member of the cluster. */
+    public boolean hasHadMember(String node) {
+        return membership.isPresent() && Revocations.isRecorded(cluster().member(), certificates(), node);
+    }
+
     private static void logJoined(int nodes) {
         LOG.info(nodes == 2
                 ? "this node has joined: there are 2 nodes, and reads and writes stop while either is down; add"

@@ -29,7 +29,7 @@ final class Revocations {
      * recovery.
      */
     static void update(MemberDirectory directory, NodeCertificates certificates) {
-        String prefix = "certificates/" + HexFormat.of().formatHex(certificates.fingerprint()) + "/";
+        String prefix = prefix(certificates);
         long term = directory.term();
         if (directory.isLeader()) {
             record(directory, prefix, term);
@@ -37,6 +37,15 @@ final class Revocations {
         certificates.revoke(directory.stateStore().list(prefix).entrySet().stream()
                 .filter(node -> node.getValue().equals(REVOKED))
                 .map(node -> GroupMember.nodeOf(node.getKey().substring(prefix.length()))).collect(Collectors.toSet()));
+    }
+
+    /** Whether a node is or was a member of this cluster. */
+    static boolean isRecorded(MemberDirectory directory, NodeCertificates certificates, String node) {
+        return directory.stateStore().find(prefix(certificates) + node).isPresent();
+    }
+
+    private static String prefix(NodeCertificates certificates) {
+        return "certificates/" + HexFormat.of().formatHex(certificates.fingerprint()) + "/";
     }
 
     /**

@@ -25,6 +25,7 @@ import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import picocli.CommandLine.Command;
 
+import static io.spillway.admin.StatusAnswer.orZero;
 import static io.spillway.cluster.api.text.Plural.count;
 
 @Command(name = "status", description = {
@@ -122,7 +123,7 @@ public final class StatusCommand extends ClientCommand {
                 count(objects, "object") + (old == 0 ? "" : " and " + count(old, "old version")),
                 new DataSize(bytes), status.counted() == null && !status.targets().isEmpty()
                         ? ""
-                        : ", of which " + new DataSize(status.bytesHere()) + " are here"));
+                        : ", of which " + new DataSize(orZero(status.bytesHere())) + " are here"));
         if (status.redundancy() != null) {
             status.redundancy().summary().forEach(line -> text.append(line).append('\n'));
         }
@@ -150,9 +151,10 @@ public final class StatusCommand extends ClientCommand {
         boolean counted = status.counted() != null;
         TextTable table = new TextTable("TARGET", "OBJECTS", "BYTES", "MOVED TODAY", "WAITING", "STATE");
         for (Target target : status.targets()) {
-            table.add(target.target(), counted ? target.objects() : "?", counted ? new DataSize(target.bytes()) : "?",
+            table.add(target.target(), counted ? orZero(target.objects()) : "?",
+                    counted ? new DataSize(orZero(target.bytes())) : "?",
                     target.movedToday() + " (" + new DataSize(target.bytesToday()) + ")",
-                    counted ? target.waiting() : "?",
+                    counted ? orZero(target.waiting()) : "?",
                     target.state());
         }
         TextTable backups = new TextTable("TARGET", "OWNER", "LAST BACKUP", "NEXT BACKUP");
@@ -173,24 +175,24 @@ public final class StatusCommand extends ClientCommand {
             text.append("the objects in targets are still being counted\n");
         }
         for (Target target : status.targets()) {
-            if (target.waiting() > 0) {
-                text.append(Paragraph.of("%s to be moved to %s: %s".formatted(count(target.waiting(), "object"),
+            if (orZero(target.waiting()) > 0) {
+                text.append(Paragraph.of("%s to be moved to %s: %s".formatted(count(orZero(target.waiting()), "object"),
                         target.target(), waitReason(status, target))));
             }
-            if (target.releasing() > 0) {
+            if (orZero(target.releasing()) > 0) {
                 text.append(Paragraph.of("%s in %s and still here too, until tier.release-grace is over"
-                        .formatted(count(target.releasing(), "object"), target.target())));
+                        .formatted(count(orZero(target.releasing()), "object"), target.target())));
             }
-            if (target.deadBytes() > 0) {
+            if (orZero(target.deadBytes()) > 0) {
                 text.append(Paragraph.of(
                         ("%s in %s are garbage (deleted, moved or repacked). They are removed with their"
                                 + " packs, or by the tier.erase-within deadline")
-                                .formatted(new DataSize(target.deadBytes()), target.target())));
+                                .formatted(new DataSize(orZero(target.deadBytes())), target.target())));
             }
-            if (target.shredded() > 0) {
+            if (orZero(target.shredded()) > 0) {
                 text.append(
                         Paragraph.of("%s in %s are unreadable: the encryption key of their account was destroyed"
-                                .formatted(count(target.shredded(), "object"), target.target())));
+                                .formatted(count(orZero(target.shredded()), "object"), target.target())));
             }
             if (target.givenUpToday() > 0) {
                 text.append(Paragraph.of("%s to %s %s abandoned today; spillway object explain shows why"
@@ -198,9 +200,9 @@ public final class StatusCommand extends ClientCommand {
                                 target.givenUpToday() == 1 ? "was" : "were")));
             }
         }
-        if (status.recalling() + status.recalledToday() > 0) {
+        if (orZero(status.recalling()) + status.recalledToday() > 0) {
             text.append("recalled today: %,d; being recalled: %,d%s%n".formatted(status.recalledToday(),
-                    status.recalling(), status.namespace() == null ? "" : " (in all namespaces)"));
+                    orZero(status.recalling()), status.namespace() == null ? "" : " (in all namespaces)"));
         }
         return text.toString();
     }

@@ -39,8 +39,7 @@ public final class Alerts {
     private final Source source;
     private final InstantSource clock;
     private final Feed alarms;
-    /** The state of quorum alerts stays in memory, since nothing can be stored without a quorum. */
-    private final Feed quorum = new Feed(new StateStore.InMemoryStateStore());
+    private final Feed quorum;
 
     /** This node's view of the cluster. */
     public interface Source {
@@ -66,11 +65,14 @@ public final class Alerts {
     public record ChannelStatus(String name, String type, String destination, String problem,
             List<Delivery> deliveries) {}
 
-    public Alerts(ChannelStore channels, StateStore stateStore, Source source, InstantSource clock) {
+    /** @param ofThisNode keeps what was sent about the quorum, since the cluster can store nothing without one */
+    public Alerts(ChannelStore channels, StateStore stateStore, StateStore ofThisNode, Source source,
+            InstantSource clock) {
         this.channels = channels;
         this.source = source;
         this.clock = clock;
         this.alarms = new Feed(stateStore);
+        this.quorum = new Feed(ofThisNode);
     }
 
     public List<ChannelStatus> list() {

@@ -101,7 +101,10 @@ final class Causes {
     }
 
     List<String> resolved(Set<String> reported) {
-        return reported.stream().filter(ended::contains).sorted().toList();
+        // A silent node may still have them.
+        return seen.values().stream().anyMatch(cause -> cause.alarm().alarm().kind() == AlarmKind.ALARMS_UNKNOWN)
+                ? List.of()
+                : reported.stream().filter(ended::contains).sorted().toList();
     }
 
     void reset() {

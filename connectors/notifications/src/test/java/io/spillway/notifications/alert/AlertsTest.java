@@ -34,6 +34,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class AlertsTest implements Alerts.Source {
     private final StateStore texts = new StateStore.InMemoryStateStore();
     private final List<String> received = new CopyOnWriteArrayList<>();
+    private final StateStore local = new StateStore.InMemoryStateStore();
+    private Optional<AlarmNotice> lostQuorum = Optional.empty();
     private volatile int status = 200;
     private Instant now = Instant.EPOCH;
     private List<AlarmNotice> active = List.of();
@@ -48,7 +50,7 @@ class AlertsTest implements Alerts.Source {
 
     @Override
     public Optional<AlarmNotice> lostQuorum() {
-        return Optional.empty();
+        return lostQuorum;
     }
 
     @Override
@@ -133,6 +135,25 @@ class AlertsTest implements Alerts.Source {
     }
 
     @Test
+    void nothingIsResolvedWhileTheAlarmsOfANodeAreUnknown() throws Exception {
+        pass(60, AlarmKind.CHANGE_WAVE.of("photos"));
+        pass(1200, AlarmKind.ALARMS_UNKNOWN.of("node a"));
+        assertThat(received).noneMatch(message -> message.contains("RESOLVED"));
+        pass(600);
+        assertThat(received.getLast()).contains("RESOLVED changes in bucket photos");
+    }
+
+    @Test
+    void aLostQuorumIsResolvedByItsSenderAfterARestart() throws Exception {
+        lostQuorum = Optional.of(AlarmNotice.of(new Alarm(AlarmKind.CLUSTER_QUORUM.of(), "is lost", now, 1)));
+        pass(60);
+        restart();
+        lostQuorum = Optional.empty();
+        pass(1000);
+        assertThat(received).hasSize(2).last().asString().contains("RESOLVED cluster quorum");
+    }
+
+    @Test
     void aBriefAlarmIsNotSent() throws Exception {
         pass(20, AlarmKind.NODE_DOWN.of("a"));
         pass(3600);
@@ -184,7 +205,7 @@ class AlertsTest implements Alerts.Source {
     }
 
     private void restart() {
-        alerts = new Alerts(store, texts, this, () -> now);
+        alerts = new Alerts(store, texts, local, this, () -> now);
     }
 
     private void pass(int seconds, AlarmSubject... subjects) throws Exception {

@@ -30,6 +30,7 @@ import io.spillway.tier.run.PressureRelief;
 import io.spillway.tier.schedule.TransitionScheduler;
 import io.spillway.tier.targets.TargetCircuitBreaker;
 import io.spillway.tier.targets.TargetWatch;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +39,9 @@ final class GroupEngines {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEngines.class);
     /** A node's last scan may exceed its time limit by this much. */
     private static final Duration SETTLE_TIMEOUT_MARGIN = Duration.ofSeconds(10);
+
+    /** A node that leads no group has no moves that would probe a paused target and end its alarm. */
+    private static final Duration FOLLOWER_RETRY_INTERVAL = Duration.ofSeconds(10);
 
     private final TieringPorts ports;
     private final AlarmCollector alarms;
@@ -54,6 +58,7 @@ final class GroupEngines {
     private final Peers peers;
     private final Peers.Service<EngineCalls> otherNodes;
     private Set<Integer> ledGroups;
+    private long nextFollowerRetry = System.nanoTime();
 
     enum Signal {
         WAKE, EXPEDITE, RESTORED, TARGETS_CHANGED
@@ -70,7 +75,14 @@ final class GroupEngines {
         boolean releaseEarly(ContainerRef bucket, String prefix) throws IOException;
 
         long undeleted();
+
+        /** The root's leader calls this while it runs the release of format 26. */
+        List<PlainAlarm> alarms();
     }
+
+    /** An alarm as the release of format 26 reads it. */
+    record PlainAlarm(String subject, String message, Instant since, long times, boolean unreachable,
+            @Nullable String damagedSource) {}
 
     GroupEngines(TieringPorts ports, AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal journal,
             BackupMaker backups, PressureRelief relief, TargetWatch watch, ArchiveRestores restores, RecallJobs jobs,
@@ -109,6 +121,13 @@ final class GroupEngines {
             wakeEngine.run();
         }
         ledGroups = now;
+        if (System.nanoTime() - nextFollowerRetry >= 0) {
+            nextFollowerRetry = System.nanoTime() + FOLLOWER_RETRY_INTERVAL.toNanos();
+            alarms.targetsOfFollower().forEach(alarm -> {
+                breaker.retry(alarm.about().names().getFirst());
+                watch.requestCheck();
+            });
+        }
         if (!peers.leadsAll()) {
             jobs.holdPaused();
         }
@@ -223,6 +242,12 @@ final class GroupEngines {
         @Override
         public long undeleted() {
             return relief.undeletedBytes();
+        }
+
+        @Override
+        public List<PlainAlarm> alarms() {
+            return alarms.reportedByThisNode().stream().map(alarm -> new PlainAlarm(alarm.subject(), alarm.message(),
+                    alarm.since(), alarm.times(), alarm.unreachable(), alarm.damagedSource())).toList();
         }
     }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.transition.Intent;
@@ -19,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The active alarms. Each is logged once, when first raised. They are kept only in memory: their causes persist in the
- * journal or a target, and raise them again after a restart.
+ * The active alarms. Each is logged once, when first raised. They are kept in memory: their causes persist in the
+ * journal or a target, and raise them again after a restart. {@link StoredAlarms} keeps those for which that takes long.
  */
 public final class AlarmBook {
     /** An operator reads no more than this. Evicting an alarm is safe, because a lasting fault raises it again. */
@@ -37,6 +38,9 @@ public final class AlarmBook {
     private final Set<AlarmSubject> corruptInTarget = new HashSet<>();
     /** Records when each subject was first seen, for {@link #sinceFirstSeen}. */
     private final Map<AlarmSubject, Instant> firstSeen = new HashMap<>();
+
+    /** The subjects of stored kinds that were raised or cleared since they were last stored. */
+    private final Set<AlarmSubject> unstored = new HashSet<>();
 
     /** A version of an object that has an alarm. */
     public record Version(ContainerRef container, Generation generation) {
@@ -73,6 +77,7 @@ public final class AlarmBook {
 
     /** Adds or updates an alarm, and returns whether it is new. */
     private boolean putAlarm(AlarmSubject subject, String message) {
+        noteChange(subject);
         Alarm known = active.get(subject);
         active.put(subject, known == null
                 ? new Alarm(subject, message, clock.instant(), 1)
@@ -153,7 +158,36 @@ public final class AlarmBook {
         return List.copyOf(versions.values());
     }
 
+    private void noteChange(AlarmSubject subject) {
+        if (subject.kind().isStored()) {
+            unstored.add(subject);
+        }
+    }
+
+    /** Returns the alarms of stored kinds that have changed since they were stored; a cleared one is empty. */
+    synchronized Map<AlarmSubject, Optional<Alarm>> unstoredChanges() {
+        return unstored.stream().collect(Collectors.toMap(subject -> subject, this::find));
+    }
+
+    synchronized void markStored(AlarmSubject subject, Optional<Alarm> stored) {
+        if (find(subject).equals(stored)) {
+            unstored.remove(subject);
+        }
+    }
+
+    /** Makes the alarms of stored kinds equal to these, except for those that have changed since they were stored. */
+    synchronized void adopt(Map<AlarmSubject, Alarm> stored) {
+        active.keySet().removeIf(
+                subject -> subject.kind().isStored() && !stored.containsKey(subject) && !unstored.contains(subject));
+        stored.forEach((subject, alarm) -> {
+            if (!unstored.contains(subject)) {
+                active.putIfAbsent(subject, alarm);
+            }
+        });
+    }
+
     public synchronized void clear(AlarmSubject subject) {
+        noteChange(subject);
         versions.remove(subject);
         corruptInTarget.remove(subject);
         if (active.remove(subject) != null) {

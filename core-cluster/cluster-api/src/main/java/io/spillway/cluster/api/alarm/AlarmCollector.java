@@ -36,7 +36,8 @@ public final class AlarmCollector {
         boolean clear(AlarmSubject subject);
     }
 
-    record Report(List<Alarm> alarms, List<Integer> ledGroups) {}
+    /** @param targetsOfFollower the target outages that a node has met which leads no group, and so only reads */
+    record Report(List<Alarm> alarms, List<Integer> ledGroups, List<Alarm> targetsOfFollower) {}
 
     public AlarmCollector(AlarmBook book, Peers peers, Clock clock) {
         this.book = book;
@@ -73,6 +74,10 @@ public final class AlarmCollector {
                 }
             }
         });
+        answers.given().forEach((node, report) -> report.targetsOfFollower().stream()
+                .filter(alarm -> !known.contains(alarm.about()))
+                .forEach(alarm -> all.add(new Alarm(AlarmKind.TARGET_ON_NODE.of(alarm.about().names().getFirst(), node),
+                        alarm.message(), alarm.since(), alarm.times()))));
         Stream<Alarm> nodes = answers.failures().entrySet().stream()
                 .filter(failure -> !known.contains(AlarmKind.NODE_DOWN.of(failure.getKey())))
                 .map(failure -> unknown("node " + failure.getKey(), "the node is starting, runs another release, or"
@@ -101,6 +106,18 @@ public final class AlarmCollector {
                 .map(Alarm::about).forEach(book::clear);
     }
 
+    /** Returns the alarms that this node reports to the root's leader. */
+    public List<Alarm> reportedByThisNode() {
+        return new Local().report().alarms();
+    }
+
+    /** Returns this node's target outages, if it leads no group. */
+    public List<Alarm> targetsOfFollower() {
+        return peers.ledGroups().isEmpty()
+                ? book.activeAlarms().stream().filter(alarm -> alarm.kind() == AlarmKind.TARGET).toList()
+                : List.of();
+    }
+
     private boolean leadsRoot() {
         return peers.ledGroups().containsKey(ROOT_GROUP);
     }
@@ -124,7 +141,7 @@ public final class AlarmCollector {
                         case ANY_NODE -> true;
                         case GROUP_LEADER, BUCKET_WORK -> !led.isEmpty();
                         case ROOT_LEADER -> false;
-                    }).toList(), led);
+                    }).toList(), led, targetsOfFollower());
         }
 
         @Override

@@ -72,6 +72,9 @@ public enum AlarmKind {
     TARGET(WARNING, "target $1", "/targets",
             "$0 is paused: moves wait",
             "Probe the target, and correct its network, mount, credentials or owner; Spillway retries automatically"),
+    TARGET_ON_NODE(WARNING, "target $1 on node $2", "/targets",
+            "node $2 cannot use target $1: reads through that node may fail",
+            "Correct that node's network, mount or credentials; Spillway retries automatically"),
     TARGET_TIMELINE(CRITICAL, "timeline of target $1", "/targets",
             "this appliance was cloned, reverted or replaced: it only reads target $1",
             "Catch up from the target, take it over, or become a separate appliance"),
@@ -246,6 +249,12 @@ public enum AlarmKind {
     /** Returns the subject of this kind that concerns the named things, such as a bucket and a target. */
     public AlarmSubject of(Object... names) {
         return new AlarmSubject(this, Arrays.stream(names).map(String::valueOf).toList(), "");
+    }
+
+    /** Whether only a rare job on the root's leader finds it. The one name of such an alarm is a target's. */
+    boolean isStored() {
+        return this == TARGET_SETTINGS || this == BACKUPS_OUTDATED || this == BACKUPS_REPLACED || this == RESTORE_CHECK
+                || this == OLD_BACKUPS || this == MIRROR_COPIES;
     }
 
     String subjectTemplate() {

@@ -81,11 +81,20 @@ class AlarmCollectorTest {
     void eachNodeReportsWhatItsRoleKeepsUpToDate() {
         worker.book.raise(AlarmKind.CHANGE_WAVE.of("photos"), "a wave");
         worker.book.raise(AlarmKind.POLICY_FROZEN.of("old"), "left over from its start");
-        follower.book.raise(AlarmKind.TARGET.of("cold"), "left over from its time as a leader");
+        follower.book.raise(AlarmKind.TARGET_FULL.of("cold"), "left over from its time as a leader");
         follower.collector
                 .setDerivedAlarms(() -> List.of(new Alarm(AlarmKind.CLOCK.of(), "is wrong", Instant.EPOCH, 1)));
 
         assertThat(collected()).containsExactlyInAnyOrder(AlarmKind.CHANGE_WAVE.of("photos"), AlarmKind.CLOCK.of());
+    }
+
+    @Test
+    void aTargetThatOnlyAFollowerCannotReachIsAnAlarmAboutThatNode() {
+        follower.book.raiseUnreachable(AlarmKind.TARGET.of("cold"), "does not answer");
+        assertThat(collected()).singleElement().hasToString("target cold on node " + follower.id);
+
+        worker.book.raiseUnreachable(AlarmKind.TARGET.of("cold"), "does not answer");
+        assertThat(collected()).containsExactly(AlarmKind.TARGET.of("cold"));
     }
 
     @Test
