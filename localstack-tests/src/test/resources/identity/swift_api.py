@@ -5,6 +5,7 @@ import os
 import pathlib
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import requests
 from support import DATA, ROOT, account_key, admin, client, policy, refused
@@ -160,6 +161,18 @@ def permissions():
         "BlockPublicPolicy": True, "RestrictPublicBuckets": True})
     expect(401, None, "GET", "shared/key")
     expect(403, root, "POST", "shared", {"X-Container-Read": ".r:*,.rlistings"})
+
+
+def concurrent_changes():
+    """A change of an ACL must not write back the policy that it read before another change."""
+    root.put_container("contested")
+    with ThreadPoolExecutor(1) as pool:
+        for attempt in range(40):
+            posted = pool.submit(expect, 204, root, "POST", "contested", {"X-Container-Read": f"guest:user{attempt}"})
+            resource = f"arn:aws:s3:::contested/{attempt}/*"
+            s3.put_bucket_policy(Bucket="contested", Policy=policy("s3:GetObject", "Deny", Principal="*", Resource=resource))
+            posted.result()
+            assert resource in s3.get_bucket_policy(Bucket="contested")["Policy"], attempt
 
 
 def before_restart():

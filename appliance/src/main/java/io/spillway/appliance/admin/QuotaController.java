@@ -27,11 +27,13 @@ import io.spillway.cluster.account.Quotas.AccountQuota;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.BucketUsage;
 import io.spillway.cluster.api.account.ContainerQuota;
+import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.identity.grant.NamedGrants;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.status.TierStatistics.Count;
 
@@ -42,8 +44,11 @@ public class QuotaController {
     private final Quotas quotas;
     private final AccessKeyRegister keys;
     private final TierStatistics tierStatistics;
+    private final Optional<NamedGrants> grants;
 
-    QuotaController(Quotas quotas, AccessKeyRegister keys, TierStatistics tierStatistics) {
+    QuotaController(Quotas quotas, AccessKeyRegister keys, TierStatistics tierStatistics,
+            Optional<NamedGrants> grants) {
+        this.grants = grants;
         this.tierStatistics = tierStatistics;
         this.quotas = quotas;
         this.keys = keys;
@@ -93,15 +98,35 @@ public class QuotaController {
                 usage.former(), usage.formerBytes(), onlyInTargets.orElse(null));
     }
 
-    /** Removes an account with its keys and limits; refused while it has buckets. */
+    /** Removes an account with its keys, its limits and the grants to it; refused while it has buckets. */
     @Delete("/accounts/{name}")
     @Needs(Role.OPERATOR)
     RemovedAccountAnswer removeAccount(String name) {
         AccountName account = RequestNamespace.qualifyAccount(name);
+        int removedKeys;
         try {
-            return new RemovedAccountAnswer(name, keys.removeAccount(account));
+            removedKeys = keys.removeAccount(account);
         } catch (IllegalArgumentException e) {
+            if (grants.filter(named -> !named.hasAccount(account)).isPresent()) {
+                // This completes a removal that was interrupted, or that an earlier release made.
+                removeGrants(account);
+            }
             throw new HttpStatusException(HttpStatus.CONFLICT, e.getMessage());
+        }
+        removeGrants(account);
+        return new RemovedAccountAnswer(name, removedKeys);
+    }
+
+    private void removeGrants(AccountName account) {
+        try {
+            if (grants.isPresent()) {
+                grants.get().removeAccount(account);
+            }
+        } catch (IamException e) {
+            throw new HttpStatusException(
+                    e.code() == IamException.Code.UNAVAILABLE ? HttpStatus.SERVICE_UNAVAILABLE : HttpStatus.CONFLICT,
+                    "there is no account " + account + " now, but grants to it may remain; delete it again before you"
+                            + " reuse its name. " + e.text());
         }
     }
 

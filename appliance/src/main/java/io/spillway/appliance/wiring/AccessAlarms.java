@@ -57,23 +57,27 @@ final class AccessAlarms {
     synchronized void check() throws IamException {
         Map<AlarmSubject, String> found = new HashMap<>();
         if (keys.end(rootKeyId).filter(end -> !end.isAfter(clock.instant())).isPresent()) {
-            found.put(AlarmKind.ROOT_KEY.of(rootKeyId), "A node was started with this key, which stays invalid."
+            found.put(AlarmKind.ROOT_KEY.of(rootKeyId), "A node has this key as its root key, but it stays invalid."
                     + " Remove the file credentials from its data directory, unset or change SPILLWAY_ROOT_ACCESS_KEY"
                     + " and SPILLWAY_ROOT_SECRET_KEY, and restart it.");
         }
         if (directory.isLeader()) {
-            Map<String, List<String>> faults = new HashMap<>(identities.policyFaults());
+            identities.policyFaults().forEach((arn, faults) -> found.put(AlarmKind.ACCESS_POLICY.of(arn),
+                    describe(faults, "aws iam", arn.replaceFirst("^arn:aws:iam::(.+?):[a-z]+/.*", "$1"))));
             checkBuckets();
-            watched.forEach((bucket, its) -> directory.findContainer(bucket)
-                    .ifPresent(entry -> faults.put("bucket " + entry.name(), its)));
-            faults.values().removeIf(List::isEmpty);
-            faults.forEach((holder, its) -> found.put(AlarmKind.ACCESS_POLICY.of(holder), "The " + its.getFirst()
-                    + ". Until it is corrected, such an Allow grants nothing, and such a Deny denies all that it may"
-                    + " have meant."));
+            watched.forEach((bucket, faults) -> directory.findContainer(bucket).filter(_ -> !faults.isEmpty())
+                    .ifPresent(entry -> found.put(AlarmKind.ACCESS_POLICY.of("bucket " + entry.name()),
+                            describe(faults, "aws s3api put-bucket-policy", entry.account().value()))));
         }
         raised.stream().filter(subject -> !found.containsKey(subject)).forEach(alarms::clear);
         found.forEach(alarms::raise);
         raised = found.keySet();
+    }
+
+    private static String describe(List<String> faults, String command, String account) {
+        return ("The %s. Until it is corrected, such an Allow grants nothing, and such a Deny denies all that it may"
+                + " have meant. Replace the policy with %s. No policy can deny that to a key from: spillway key create"
+                + " --account %s").formatted(faults.getFirst(), command, account);
     }
 
     private void checkBuckets() {

@@ -19,6 +19,7 @@ import io.spillway.identity.IdentityAdministration;
 import io.spillway.identity.action.IamService;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.credential.ShareLinks;
+import io.spillway.identity.grant.NamedGrants;
 import io.spillway.identity.leak.LeakedKeys;
 import io.spillway.identity.sso.SingleSignOn;
 import io.spillway.identity.store.EntityStore;
@@ -68,9 +69,14 @@ final class IdentityFactory {
     }
 
     @Singleton
-    IamService iam(Authenticator authenticator, SingleSignOn providers, Metrics metrics,
+    NamedGrants namedGrants(ClusterNode cluster) {
+        return new NamedGrants(store, cluster.directory());
+    }
+
+    @Singleton
+    IamService iam(NamedGrants grants, Authenticator authenticator, SingleSignOn providers, Metrics metrics,
             BeanProvider<ClusterAudit> audit) {
-        return new IamService(store, authenticator, providers, new IamService.Observer() {
+        return new IamService(store, grants, authenticator, providers, new IamService.Observer() {
             @Override
             public boolean canAudit() {
                 return AuditLog.hasCapacity();

@@ -120,10 +120,11 @@ final class SwiftFactory {
         }
 
         @Override
-        public void setAccountMetadata(AccountName account, String document) throws ObjectStoreException {
+        public boolean swapAccountMetadata(AccountName account, Optional<String> expected, String document)
+                throws ObjectStoreException {
             rows.awaitWritable(account, "Swift account metadata");
             // This also creates the account of a Keystone project.
-            rows.applyReplicatedRow(account + ROW, document);
+            return rows.swap(account + ROW, expected, document);
         }
 
         @Override

@@ -52,7 +52,8 @@ class AccessAlarmsTest {
             storePolicy(earlier, Optional.of(POLICY));
         }
         try (Appliance appliance = start()) {
-            assertThat(check(appliance).orElseThrow().message()).contains("statement 1", "id.example:team");
+            assertThat(check(appliance).orElseThrow().message()).contains("statement 1", "id.example:team",
+                    "aws s3api put-bucket-policy", "spillway key create --account default");
             storePolicy(appliance, Optional.empty());
             assertThat(check(appliance)).isEmpty();
         }

@@ -29,7 +29,7 @@ class SwiftIT {
         PythonTool python = PythonTool.installed("swift", "/clients/swift.lock");
         try (ApplianceProcess node = start()) {
             IdentityScripts.run(python, "swift_api.py", node, data(), login(node), "objects", "large_objects",
-                    "versions", "permissions", "before_restart");
+                    "versions", "permissions", "concurrent_changes", "before_restart");
             node.kill();
         }
         try (ApplianceProcess node = start()) {

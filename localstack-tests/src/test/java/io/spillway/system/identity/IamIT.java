@@ -34,6 +34,7 @@ class IamIT {
                     .contains("arn:aws:iam::default:user/alice");
             assertThat(data.resolve("logs/audit.log")).content().contains("iam:CreateUser");
             IdentityScripts.run("leak.py", node, data);
+            IdentityScripts.run("namesakes.py", node, data);
             revokeTheLeakedKey(node, data);
         }
     }

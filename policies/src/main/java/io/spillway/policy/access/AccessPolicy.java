@@ -65,6 +65,11 @@ public record AccessPolicy(List<Statement> statements, List<String> faults) {
         return statements.stream().flatMap(statement -> statement.principals().stream()).distinct().toList();
     }
 
+    /** The principals that its Deny statements name. A misspelt one would disable its statement. */
+    public List<String> deniedPrincipals() {
+        return statements.stream().flatMap(statement -> statement.deniedPrincipals().stream()).distinct().toList();
+    }
+
     /** Refuses resources outside the bucket, which a policy copied from another bucket has. */
     public void requireResourcesIn(String bucket) throws MalformedPolicyException {
         String arn = "arn:aws:s3:::" + bucket;

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.policy.access.AccessPolicy.Kind;
 import io.spillway.policy.access.Statement.Element;
@@ -25,16 +26,19 @@ final class Enforcement {
     /** Other products use these in place of a provider's name. */
     private static final Set<String> NO_PROVIDERS = Set.of("iam", "sts", "ldap", "jwt", "oidc", "saml");
     private static final Pattern S3_ARN_WITHOUT_COLON = Pattern.compile("arn:aws:s3::?[^:*?$][^:]*");
-    private static final Element<Template> EVERYTHING = new Element<>(List.of(), true);
     private static final Element<Template> NOTHING = new Element<>(List.of(), false);
 
     private final Kind kind;
     /** The OpenID Connect providers that a trust policy names. */
     private final Set<String> providers;
+    /** The principals that the Allow statements of a trust policy name. */
+    private final List<String> trusted;
     private final List<String> faults = new ArrayList<>();
 
     private Enforcement(Kind kind, List<Statement> statements) {
         this.kind = kind;
+        this.trusted = statements.stream().filter(statement -> kind == Kind.TRUST && !statement.deny())
+                .flatMap(statement -> statement.principals().stream()).toList();
         this.providers = statements.stream().flatMap(statement -> statement.principals().stream())
                 .filter(arn -> kind == Kind.TRUST && arn.contains(PROVIDER_ARN))
                 .map(arn -> arn.split(PROVIDER_ARN, 2)[1].toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
@@ -55,9 +59,22 @@ final class Enforcement {
         Element<Template> resources = checkResources(statement);
         List<Condition> conditions = statement.conditions().stream()
                 .filter(condition -> checkCondition(statement, condition)).toList();
+        List<String> meantProviders = statement.deniedPrincipals().stream()
+                .flatMap(principal -> checkProvider(statement, principal).stream()).toList();
         return faults.size() == before
                 ? statement
-                : statement.with(statement.deny() ? actions : NOTHING, resources, conditions);
+                : statement.with(meantProviders, statement.deny() ? actions : NOTHING, resources, conditions);
+    }
+
+    /** There is one provider of each kind. Returns the trusted one, if a Deny names another. */
+    private List<String> checkProvider(Statement statement, String denied) {
+        List<String> meant = Stream.of(PROVIDER_ARN, ":ldap-provider/").filter(denied::contains)
+                .flatMap(type -> trusted.stream().filter(arn -> arn.contains(type))).toList();
+        if (meant.isEmpty() || meant.contains(denied)) {
+            return List.of();
+        }
+        report(statement, "it denies the provider " + denied + ", but the policy trusts " + meant.getFirst());
+        return meant;
     }
 
     private Element<Template> checkActions(Statement statement) {
@@ -82,13 +99,16 @@ final class Enforcement {
             return written;
         }
         int before = faults.size();
+        List<Template> meant = new ArrayList<>();
         for (Template resource : written.values()) {
             resource.variables().filter(key -> !isRead(key, statement)).forEach(key -> reportKey(statement, key));
             if (S3_ARN_WITHOUT_COLON.matcher(resource.toString()).matches()) {
                 report(statement, "the resource " + resource + " must begin with arn:aws:s3:::");
             }
+            meant.add(resource.widened(key -> !isRead(key, statement),
+                    text -> text.replaceFirst("^arn:aws:s3::?(?=[^:*?$][^:]*$)", "arn:aws:s3:::")));
         }
-        return faults.size() == before ? written : EVERYTHING;
+        return faults.size() == before ? written : new Element<>(meant, written.negated());
     }
 
     /** Returns whether the condition stays in force. */

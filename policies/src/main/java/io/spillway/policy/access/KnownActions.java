@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Tells a misspelt action from one that AWS has and Spillway lacks. Denying the latter is harmless. */
@@ -85,11 +84,6 @@ final class KnownActions {
             .of(words("iam:", IAM), words("sts:", STS), words("s3:", S3_CONTROL), Vocabulary.s3Actions())
             .flatMap(words -> words).toList();
     private static final Set<String> SERVICES = Set.of("s3", "iam", "sts");
-    /** Matches those services with one wrong, missing, added or swapped letter, and names such as s3api. */
-    private static final Pattern MISSPELT_SERVICE = Pattern
-            .compile("s3.+|.?s3|s.?3?|.?3|3s|.?i?am|i.?a?m|ia.?m?|iam.|ima|aim|.?s?ts|s.?t?s|st.?s?|sts.|sst|tss|aws");
-    private static final Pattern SIMILAR_SERVICE = Pattern
-            .compile("s3(express|tables|vectors|-outposts|-object-lambda)|ram|s[emnq]s");
 
     private KnownActions() {}
 
@@ -107,12 +101,14 @@ final class KnownActions {
         if (coversAny(action)) {
             return Optional.empty();
         }
-        String service = action.toString().toLowerCase(Locale.ROOT).split(":", 2)[0];
-        if (SERVICES.contains(service)) {
-            return Optional.of(Template.plain(service + ":*"));
+        String[] parts = action.toString().toLowerCase(Locale.ROOT).split(":", 2);
+        if (SERVICES.contains(parts[0])) {
+            return Optional.of(Template.plain(parts[0] + ":*"));
         }
-        return MISSPELT_SERVICE.matcher(service).matches() && !SIMILAR_SERVICE.matcher(service).matches()
-                ? Optional.of(Template.plain("*"))
-                : Optional.empty();
+        if (OtherServices.contains(parts[0])) {
+            return Optional.empty();
+        }
+        return Optional.of(Template.plain("*:" + parts[1])).filter(KnownActions::coversAny)
+                .or(() -> Optional.of(Template.plain("*")));
     }
 }

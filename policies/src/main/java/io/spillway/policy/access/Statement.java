@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One statement of an access policy. */
 public final class Statement {
@@ -80,6 +81,10 @@ public final class Statement {
         return principals.values;
     }
 
+    List<String> deniedPrincipals() {
+        return deny && !principals.negated ? principals.values : List.of();
+    }
+
     List<Template> resources() {
         return resources.values;
     }
@@ -96,8 +101,12 @@ public final class Statement {
         return conditions;
     }
 
-    Statement with(Element<Template> otherActions, Element<Template> otherResources, List<Condition> otherConditions) {
-        return new Statement(name + ", which fails closed", deny, principals, otherActions, otherResources,
+    Statement with(List<String> morePrincipals, Element<Template> otherActions, Element<Template> otherResources,
+            List<Condition> otherConditions) {
+        return new Statement(name + ", which fails closed", deny,
+                new Element<>(Stream.concat(principals.values.stream(), morePrincipals.stream()).toList(),
+                        principals.negated),
+                otherActions, otherResources,
                 otherConditions);
     }
 

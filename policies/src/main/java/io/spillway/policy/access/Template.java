@@ -7,10 +7,14 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+
 /**
  * A policy's text with the wildcards {@code *} and {@code ?}, and variables. A variable's value is never a wildcard.
  */
@@ -69,6 +73,23 @@ final class Template {
     Stream<String> variables() {
         return parts.stream().filter(Variable.class::isInstance).map(part -> ((Variable) part).key())
                 .filter(key -> !ESCAPES.contains(key));
+    }
+
+    /** Returns a template in which a wildcard replaces these variables, and whose first text is corrected. */
+    Template widened(Predicate<String> replaced, UnaryOperator<String> correction) {
+        List<Part> others = parts.stream()
+                .map(part -> part instanceof Variable(String key, var _) && !ESCAPES.contains(key) && replaced.test(key)
+                        ? new Text("*")
+                        : part)
+                .collect(Collectors.toCollection(ArrayList::new));
+        others.set(0, new Text(correction.apply(((Text) others.getFirst()).text)));
+        String shown = others.stream().map(part -> switch (part) {
+            case Text(String fixed) -> fixed;
+            case Variable(String key, var _) -> "${" + key + "}";
+        }).collect(Collectors.joining());
+        Template template = new Template(shown, shown);
+        template.parts.addAll(others);
+        return template;
     }
 
     boolean isFixed() {

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -116,6 +117,8 @@ class AccessPolicyTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             Deny  | 'Action':'s3:DeleteObjects'                                           | s3:DeleteObjects
             Deny  | 'Action':['s3:PutObject','s4:DeleteObject']                           | s4:DeleteObject
+            Deny  | 'Action':'storage:DeleteObject'                                       | storage:DeleteObject
+            Deny  | 'Action':'amazons3:*'                                                 | amazons3:*
             Deny  | 'NotAction':'iam:GetUsers'                                            | iam:GetUsers
             Deny  | 'Action':'*','Condition':{'StringEquals':{'id.example:team':'a'}}     | id.example:team
             Deny  | 'Action':'*','Condition':{'StringEquals':{'id.example:groups':'a'}}   | id.example:groups
@@ -132,11 +135,24 @@ class AccessPolicyTest {
         assertThat(denials(policy, "arn:aws:s3:::b/k")).containsExactly(false);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"'Action':'s4:PutObject','Resource':'*'",
+            "'Action':'s3:DeleteObject','Resource':'arn:aws:s3::a/*'",
+            "'Action':'s3:DeleteObject','Resource':'arn:aws:s3:::a/${jwt:sub}/*'"})
+    void aFaultyDenyReachesOnlyWhatItMayHaveMeant(String elements) throws Exception {
+        AccessPolicy policy = identity("{'Effect':'Deny'," + elements + "}");
+
+        assertThat(policy.faults()).isNotEmpty();
+        assertThat(denials(policy, "arn:aws:s3:::b/k")).isEmpty();
+        assertThat(denials(policy, "arn:aws:s3:::a/alice/k")).hasSize(elements.contains("Delete") ? 1 : 0);
+    }
+
     @Test
     void whatSpillwayMerelyLacksIsNoFault() throws Exception {
         assertThat(identity("""
                 {'Effect':'Allow','Action':['s3:GetObjects','admin:*'],'Resource':'*'},
                 {'Effect':'Deny','Action':['iam:PassRole','s3:PutAccountPublicAccessBlock','sns:*'],'Resource':'*'},
+                {'Effect':'Deny','Action':['s3express:*','ec2:*','aws-portal:*','admin:*'],'Resource':'*'},
                 {'Effect':'Deny','Action':'kms:*','Resource':'*','Condition':{'Null':{'kms:ViaService':'true'}}},
                 {'Effect':'Deny','Action':'s3:*','Resource':'*','Condition':{'StringEquals':{'id.example:sub':'a'}}}
                 """).faults()).isEmpty();
@@ -194,5 +210,18 @@ class AccessPolicyTest {
 
         assertThat(AccessPolicy.keyOfLevel25(policy).orElse(null)).isEqualTo(found);
         assertThat(AccessPolicy.keyOfLevel25(entity).orElse(null)).isEqualTo(found);
+    }
+
+    @Test
+    void aDenyOfAMisspeltProviderIsRefusedAndCoversTheTrustedOne() throws Exception {
+        String provider = "arn:aws:iam::a:oidc-provider/id.example";
+        AccessPolicy policy = AccessPolicy.parse("test", """
+                {"Statement": [{"Effect": "Allow", "Action": "sts:*", "Principal": {"Federated": "%s"}},
+                 {"Effect": "Deny", "Action": "sts:*", "Principal": {"Federated": "%1$s/"}}]}""".formatted(provider),
+                AccessPolicy.Kind.TRUST);
+
+        assertThatThrownBy(policy::requireEnforceable).hasMessageContaining(provider + "/");
+        assertThat(policy.matching(new AccessQuery("", List.of(provider), "sts:AssumeRoleWithWebIdentity", "role",
+                _ -> List.of()))).anyMatch(Statement::deny);
     }
 }

@@ -16,7 +16,9 @@ import io.spillway.cluster.api.state.SecretStore;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand.ChangeFunctions;
+import io.spillway.cluster.directory.NamespaceCommand.SwapSetting;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
@@ -111,6 +113,27 @@ public final class SealedFunctions implements FunctionRows, SecretStore {
         Outcome.Applied _ = directory
                 .propose(new ChangeFunctions(account, seal(account, Map.of(id(name), value)), !value.isEmpty()))
                 .applied();
+    }
+
+    /** Replaces a row that several nodes change, and creates its account. Returns false if the row has another value. */
+    public synchronized boolean swap(String name, Optional<String> expected, String value) throws ObjectStoreException {
+        String row = ChangeFunctions.PREFIX + name;
+        Optional<String> sealed = directory.stateStore().find(row);
+        if (!sealed.map(text -> SealedStateStore.open(master, row, text)).equals(expected)) {
+            return false;
+        }
+        Outcome outcome = directory
+                .propose(new SwapSetting(row, sealed.orElse(""), SealedStateStore.seal(master, row, value)));
+        if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
+            return false;
+        }
+        Outcome.Applied _ = outcome.applied();
+        // Only this command tells caches, backups and the second site of a change. The row that it removes never exists.
+        Outcome.Applied _ = directory
+                .propose(new ChangeFunctions(account(name), Map.of(id(name) + "-changed", ""),
+                        /* createsAccount= */ true))
+                .applied();
+        return true;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.spillway.cluster.store;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -211,18 +212,43 @@ abstract class ClusterContainers implements Containers {
     public void configure(RequestContext context, ContainerName name, String kind, Optional<String> document)
             throws ObjectStoreException {
         ContainerRef bucket = access.resolveAndAuthorise(context, Action.CONFIGURE_CONTAINER, name).ref();
-        if (Authorship.BUCKET_KINDS.contains(kind) && directory.levels().current().isAtLeast(FormatLevel.V25)
-                && context.principal() instanceof RequestContext.Principal.AccountPrincipal caller) {
-            Map<String, String> stored = directory.documents().documents(bucket);
-            if (!document.equals(Optional.ofNullable(stored.get(kind)))) {
-                long now = node.clock().instant().getEpochSecond();
-                Authorship former = stored.containsKey(kind) ? Authorship.of(stored, kind, now) : Authorship.NONE;
-                directory.documents().setDocument(bucket, kind, document,
-                        former.withNewValue(document.orElse(""), caller.lineage(now)));
-                return;
-            }
+        Optional<Authorship> authors = Authorship.BUCKET_KINDS.contains(kind)
+                ? authorsAfter(context, directory.documents().documents(bucket), kind, document.orElse(""))
+                : Optional.empty();
+        if (authors.isPresent()) {
+            directory.documents().setDocument(bucket, kind, document, authors.get());
+        } else {
+            directory.documents().setDocument(bucket, kind, document);
         }
-        directory.documents().setDocument(bucket, kind, document);
+    }
+
+    @Override
+    public boolean configureIfUnchanged(RequestContext context, ContainerName name, Map<String, String> expected,
+            Map<String, String> changes) throws ObjectStoreException {
+        ContainerRef bucket = access.resolveAndAuthorise(context, Action.CONFIGURE_CONTAINER, name).ref();
+        Map<String, String> recorded = new LinkedHashMap<>();
+        changes.forEach((kind, document) -> authorsAfter(context, expected, kind, document)
+                .ifPresent(authors -> recorded.put(kind + Authorship.SUFFIX, authors.encode())));
+        recorded.putAll(changes);
+        try {
+            return directory.documents().swapDocuments(bucket, expected, recorded);
+        } catch (ObjectStoreException.TooLarge _) {
+            // Access must stay revocable at the limit. The author then shows as unknown.
+            return directory.documents().swapDocuments(bucket, expected, changes);
+        }
+    }
+
+    /** Returns the record of who wrote a document, if it can grant access and a client changes it. */
+    private Optional<Authorship> authorsAfter(RequestContext context, Map<String, String> stored, String kind,
+            String document) {
+        if (!Authorship.BUCKET_KINDS.contains(kind) || !directory.levels().current().isAtLeast(FormatLevel.V25)
+                || document.equals(stored.getOrDefault(kind, ""))
+                || !(context.principal() instanceof RequestContext.Principal.AccountPrincipal caller)) {
+            return Optional.empty();
+        }
+        long now = node.clock().instant().getEpochSecond();
+        Authorship former = stored.containsKey(kind) ? Authorship.of(stored, kind, now) : Authorship.NONE;
+        return Optional.of(former.withNewValue(document, caller.lineage(now)));
     }
 
     @Override

@@ -1,10 +1,17 @@
 package io.spillway.cluster.directory;
 
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
@@ -100,6 +107,31 @@ public sealed interface FileCommand extends ContainerCommand {
         @Override
         public FormatLevel minimumLevel() {
             return BucketAccess.needsLevel25(kind, document.orElse("")) ? FormatLevel.V25 : FormatLevel.V24;
+        }
+    }
+
+    /**
+     * Replaces several settings documents, or none. Refused with {@link Refusal.ConditionFailed} if any document has
+     * changed since it was read.
+     *
+     * @param expected the {@link #digest} of all documents
+     * @param changes by kind; an empty document is removed
+     */
+    record SwapDocuments(ContainerRef container, String expected, Map<String, String> changes) implements FileCommand {
+        public SwapDocuments {
+            changes = Collections.unmodifiableMap(new TreeMap<>(changes));
+        }
+
+        public static String digest(Map<String, String> documents) {
+            MessageDigest digest = Digests.sha256();
+            new TreeMap<>(documents).forEach((kind, document) -> digest
+                    .update((kind + " " + document.length() + " " + document).getBytes(StandardCharsets.UTF_8)));
+            return HexFormat.of().formatHex(digest.digest());
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V27;
         }
     }
 

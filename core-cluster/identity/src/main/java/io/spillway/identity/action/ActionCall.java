@@ -2,22 +2,29 @@ package io.spillway.identity.action;
 
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.credential.Caller;
 import io.spillway.identity.credential.RandomText;
+import io.spillway.identity.grant.NamedGrants;
 import io.spillway.identity.store.AccountEntities;
 import io.spillway.identity.store.BuiltInPolicies;
 import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
 import io.spillway.identity.store.EntityStore;
+import io.spillway.policy.access.AccessQuery;
 
 /**
  * One attempt at an IAM action, on a snapshot of the caller's account. Looking up the action's resource authorises the
@@ -25,6 +32,8 @@ import io.spillway.identity.store.EntityStore;
  */
 final class ActionCall {
     static final Map<String, ?> NO_RESULT = Map.of();
+    private static final Pattern PRINCIPAL = Pattern.compile("arn:aws:(?:iam|sts)::(" + NamespaceName.PREFIX
+            + "[a-z0-9][a-z0-9._-]{0,63}):(?:root$|user/|role/|assumed-role/)");
 
     final ActionParameters parameters;
     final ActionAuthoriser authoriser;
@@ -34,7 +43,8 @@ final class ActionCall {
     /** The time of the call, in epoch seconds. */
     final long now;
     private boolean authorised;
-    private Change change = _ -> true;
+    private Change change = (_, _) -> true;
+    private List<String> deniedPrincipals = List.of();
 
     /** An action of the IAM API, which returns the elements of its result. */
     interface Action {
@@ -42,7 +52,7 @@ final class ActionCall {
     }
 
     private interface Change {
-        boolean apply(EntityStore store) throws IamException;
+        boolean apply(EntityStore store, NamedGrants grants) throws IamException;
     }
 
     ActionCall(IamApi.Request request, Caller caller, AccountEntities account, RandomText random, Instant now) {
@@ -137,13 +147,41 @@ final class ActionCall {
         Entity capped = entity.details() instanceof Entity.Role role
                 ? entity.with(role.withAccess(Authenticator.weaker(role.access(), access())))
                 : entity;
-        change = store -> store.put(account, capped, caller.key().principal().lineage(now), now);
+        change = (store, _) -> store.put(account, capped, caller.key().principal().lineage(now), now);
         return NO_RESULT;
     }
 
+    /** As at AWS, the policies that name a user follow it to its new ARN. */
+    Map<String, ?> rename(Entity entity, Entity renamed) throws IamException {
+        put(renamed);
+        Change rename = change;
+        String from = account.arn(entity);
+        String to = account.arn(renamed);
+        if (entity.kind() == EntityKind.USER && !from.equals(to)) {
+            change = (store, grants) -> {
+                grants.beginRename(account.name(), from, to);
+                boolean stored = rename.apply(store, grants);
+                if (stored) {
+                    grants.finishRename(account.name(), from, to);
+                }
+                return stored;
+            };
+        }
+        return NO_RESULT;
+    }
+
+    /** Makes the commit fail unless these principals of a Deny exist, because a misspelt one would disable it. */
+    void requirePrincipals(List<String> denied) {
+        deniedPrincipals = denied;
+    }
+
+    /** Grants go first, so that an interrupted deletion leaves none behind. */
     Map<String, ?> remove(Entity entity) throws IamException {
         requireNotBuiltIn(entity);
-        change = store -> store.remove(account, entity);
+        change = (store, grants) -> {
+            grants.remove(account, entity);
+            return store.remove(account, entity);
+        };
         return NO_RESULT;
     }
 
@@ -154,12 +192,26 @@ final class ActionCall {
     }
 
     /** Stores the change, if there is one; false if the snapshot is out of date. */
-    boolean commit(EntityStore store) throws IamException {
+    boolean commit(EntityStore store, NamedGrants grants) throws IamException {
         if (!authorised) {
             throw new IllegalStateException("an IAM action did not authorise its caller");
         }
         parameters.requireAllRead();
-        return change.apply(store);
+        for (String principal : deniedPrincipals) {
+            Matcher arn = PRINCIPAL.matcher(principal);
+            if (arn.lookingAt() && !exists(new AccountName(arn.group(1)), principal, store, grants)) {
+                throw new IamException(Code.MALFORMED_POLICY,
+                        "Invalid principal in policy: " + principal + " does not exist; create it first.");
+            }
+        }
+        return change.apply(store, grants);
+    }
+
+    private boolean exists(AccountName other, String principal, EntityStore store, NamedGrants grants)
+            throws IamException {
+        return account.name().namespace().contains(other) && grants.hasAccount(other)
+                && (principal.equals(AccessQuery.rootArn(other.value()))
+                        || store.account(other).hasPrincipal(principal));
     }
 
     static IamException missing(String what) {

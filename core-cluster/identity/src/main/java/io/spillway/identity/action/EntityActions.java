@@ -33,7 +33,7 @@ record EntityActions(EntityKind kind) {
         Entity renamed = entity.renamed(call.parameters.path("NewPath").orElse(entity.path()), call.parameters
                 .optional("New" + kind.title() + "Name", ActionParameters.NAME + "+").orElse(entity.name()));
         call.claimName(renamed);
-        return call.put(renamed);
+        return call.rename(entity, renamed);
     }
 
     Map<String, ?> delete(ActionCall call) throws IamException {

@@ -18,14 +18,15 @@ import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.credential.Caller;
 import io.spillway.identity.credential.RandomText;
+import io.spillway.identity.grant.NamedGrants;
 import io.spillway.identity.sso.ExternalUser;
 import io.spillway.identity.sso.SingleSignOn;
 import io.spillway.identity.store.AccountEntities;
-import io.spillway.identity.store.EntityKind;
 import io.spillway.identity.store.EntityStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /** Dispatches requests to the actions of IAM and STS, and reports each to the audit log and the metrics. */
 public final class IamService implements IamApi {
     private static final Logger LOG = LoggerFactory.getLogger(IamService.class);
@@ -37,6 +38,7 @@ public final class IamService implements IamApi {
             "PolicyName", "PolicyArn", "VersionId", "AccessKeyId", "Status");
 
     private final EntityStore store;
+    private final NamedGrants grants;
     private final Authenticator authenticator;
     private final SingleSignOn providers;
     private final Observer observer;
@@ -57,9 +59,11 @@ public final class IamService implements IamApi {
         void onRequestEnd(String action, int status);
     }
 
-    public IamService(EntityStore store, Authenticator authenticator, SingleSignOn providers, Observer observer,
+    public IamService(EntityStore store, NamedGrants grants, Authenticator authenticator, SingleSignOn providers,
+            Observer observer,
             SecureRandom random, InstantSource clock) {
         this.store = store;
+        this.grants = grants;
         this.authenticator = authenticator;
         this.providers = providers;
         this.observer = observer;
@@ -82,9 +86,7 @@ public final class IamService implements IamApi {
     @Override
     public boolean hasPrincipal(AccountName account, String arn) throws IamException {
         store.awaitCurrent();
-        AccountEntities entities = store.account(account);
-        return entities.byArn(EntityKind.USER, arn).or(() -> entities.byArn(EntityKind.ROLE, arn)).map(entities::arn)
-                .filter(arn::equals).isPresent();
+        return store.account(account).hasPrincipal(arn);
     }
 
     private Map<String, ?> dispatch(IamApi.Request request) throws IamException {
@@ -190,7 +192,7 @@ public final class IamService implements IamApi {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             ActionCall call = snapshot.take();
             Map<String, ?> result = action.perform(call);
-            if (call.commit(store)) {
+            if (call.commit(store, grants)) {
                 return result;
             }
         }

@@ -8,6 +8,8 @@ import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.credential.ParsedPolicies;
 import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
+import io.spillway.policy.access.AccessPolicy;
+
 /** The trust policy and settings of roles. */
 final class RoleActions {
     private static final int HOUR = 3600;
@@ -57,7 +59,9 @@ final class RoleActions {
     private static String trust(ActionCall call, String parameter) throws IamException {
         String document = call.parameters.document(parameter);
         ActionCall.requirePolicySize(List.of(document), MAX_TRUST_POLICY_CHARS, "a trust policy");
-        ParsedPolicies.requireEnforceable(ParsedPolicies.trust(document));
+        AccessPolicy policy = ParsedPolicies.trust(document);
+        ParsedPolicies.requireEnforceable(policy);
+        call.requirePrincipals(policy.deniedPrincipals());
         return document;
     }
 }

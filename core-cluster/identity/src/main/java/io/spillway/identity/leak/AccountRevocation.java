@@ -13,6 +13,7 @@ import io.spillway.cluster.api.access.Authorship;
 import io.spillway.cluster.api.access.Lineage;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.identity.credential.RandomText;
+import io.spillway.identity.grant.NamedGrants;
 import io.spillway.identity.leak.Finding.State;
 import io.spillway.identity.store.AccountEntities;
 import io.spillway.identity.store.Entity;
@@ -57,6 +58,15 @@ final class AccountRevocation {
 
     boolean commit(EntityStore store) throws IamException {
         return store.reduce(account, remaining, authors);
+    }
+
+    /** Removes the users and roles that {@link #commit} has deleted from the policies that name them. */
+    void removeGrantsOfDeleted(NamedGrants grants) throws IamException {
+        for (Entity entity : account.entities().values()) {
+            if (!remaining.containsKey(entity.id())) {
+                grants.remove(account, entity);
+            }
+        }
     }
 
     private String name(Part part) {

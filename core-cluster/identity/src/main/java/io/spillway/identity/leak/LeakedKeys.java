@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.access.Acl;
@@ -26,6 +27,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.identity.credential.RandomText;
+import io.spillway.identity.grant.NamedGrants;
 import io.spillway.identity.leak.Finding.State;
 import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
@@ -67,7 +69,7 @@ public final class LeakedKeys {
 
     /** Returns what a key, even a deleted one, has created or changed since a time. This is read-only. */
     public List<Finding> trace(NamespaceName namespace, String key, Instant since) throws IamException {
-        List<Step> steps = plan(namespace, key, since);
+        List<Step> steps = plan(namespace, key, since, _ -> {});
         return report(steps, accounts(namespace, key, steps), Set.of());
     }
 
@@ -76,7 +78,8 @@ public final class LeakedKeys {
             throws IamException, ObjectStoreException {
         store.awaitCurrent();
         disable(namespace, key);
-        List<Step> steps = plan(namespace, key, since);
+        List<AccountRevocation> committed = new ArrayList<>();
+        List<Step> steps = plan(namespace, key, since, committed::add);
         Set<AccountName> accounts = accounts(namespace, key, steps);
         Set<Finding> revoked = new LinkedHashSet<>();
         for (int pass = 0; pass < MAX_PASSES; pass++) {
@@ -89,11 +92,15 @@ public final class LeakedKeys {
                 }
             }
             if (!again) {
+                // This comes last, so that an unavailable bucket delays no revocation.
+                for (AccountRevocation revocation : committed) {
+                    revocation.removeGrantsOfDeleted(new NamedGrants(store, directory));
+                }
                 return report(steps, accounts, revoked);
             }
             // Credentials that have just been revoked may have enabled it again.
             disable(namespace, key);
-            steps = plan(namespace, key, since);
+            steps = plan(namespace, key, since, committed::add);
         }
         throw new IamException(Code.UNAVAILABLE,
                 "the key is disabled, but not all its grants are revoked, because the accounts keep"
@@ -163,14 +170,21 @@ public final class LeakedKeys {
     }
 
     /** Credentials come before buckets, so that they cannot write a bucket's policy again. */
-    private List<Step> plan(NamespaceName namespace, String key, Instant since) throws IamException {
+    private List<Step> plan(NamespaceName namespace, String key, Instant since, Consumer<AccountRevocation> onCommit)
+            throws IamException {
         store.awaitCurrent();
         var leak = new Leak(key, since, clock.instant().getEpochSecond());
         List<Step> steps = new ArrayList<>();
         for (AccountName account : directory.accounts().stream().filter(namespace::contains).toList()) {
             try {
                 var revocation = new AccountRevocation(leak, store.account(account), random);
-                steps.addFirst(new Step(account, revocation.findings(), () -> revocation.commit(store)));
+                steps.addFirst(new Step(account, revocation.findings(), () -> {
+                    boolean stored = revocation.commit(store);
+                    if (stored) {
+                        onCommit.accept(revocation);
+                    }
+                    return stored;
+                }));
             } catch (IamException e) {
                 steps.add(unreadable(account, EntityKind.ROOT.arn(account.value(), "", ""), e.text()));
             }

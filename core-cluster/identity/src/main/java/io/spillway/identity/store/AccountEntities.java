@@ -47,6 +47,16 @@ public record AccountEntities(AccountName name, String revision, Map<String, Ent
                 .filter(entity -> entity.kind() == kind && arn(entity).equals(arn));
     }
 
+    /** Whether it has a user or role with exactly this ARN, or the role that a session's ARN names. */
+    public boolean hasPrincipal(String arn) {
+        return entities.values().stream().anyMatch(entity -> switch (entity.kind()) {
+            case USER -> arn(entity).equals(arn);
+            case ROLE -> arn(entity).equals(arn)
+                    || arn.startsWith("arn:aws:sts::" + name + ":assumed-role/" + entity.name() + "/");
+            case ROOT, GROUP, POLICY -> false;
+        });
+    }
+
     public String arn(Entity entity) {
         return BuiltInPolicies.ALL.containsKey(entity.id())
                 ? entity.id()

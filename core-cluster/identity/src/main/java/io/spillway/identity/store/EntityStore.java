@@ -134,7 +134,7 @@ public final class EntityStore {
     }
 
     /**
-     * Stores what is left of an account after a revocation, regardless of the limits; false if the account has changed
+     * Stores what is left of an account after grants were removed, regardless of the limits; false if the account has changed
      * since this snapshot.
      *
      * @param authors of the entities that have changed
@@ -162,12 +162,17 @@ public final class EntityStore {
         return rows;
     }
 
-    private boolean write(AccountEntities account, Map<String, String> rows) throws IamException {
-        Optional<String> primary = documents.primaryElsewhere(account.name());
+    /** Refuses a change at a secondary site. */
+    public void requirePrimarySite(AccountName account) throws IamException {
+        Optional<String> primary = documents.primaryElsewhere(account);
         if (primary.isPresent()) {
             throw new IamException(Code.ACCESS_DENIED,
                     "This site is a standby; make the change at site " + primary.get() + ".");
         }
+    }
+
+    private boolean write(AccountEntities account, Map<String, String> rows) throws IamException {
+        requirePrimarySite(account.name());
         try {
             return documents.write(account.name(), account.revision(), rows);
         } catch (ObjectStoreException.UpgradeUnfinished e) {

@@ -22,6 +22,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.DirectorySettings;
 import io.spillway.identity.credential.Authenticator;
+import io.spillway.identity.grant.NamedGrants;
 import io.spillway.identity.leak.LeakedKeys;
 import io.spillway.identity.sso.SingleSignOn;
 import io.spillway.identity.sso.SsoSettings;
@@ -72,7 +73,7 @@ class IamServiceTest implements IamService.Observer {
         leaks = new LeakedKeys(store, keys, directory, random, () -> now);
         var noProviders = new SsoSettings(Optional.empty(), Optional.empty(), Optional.empty(), new TreeMap<>(),
                 Duration.ofHours(1));
-        iam = new IamService(store, new Authenticator(keys, store, () -> now),
+        iam = new IamService(store, new NamedGrants(store, directory), new Authenticator(keys, store, () -> now),
                 new SingleSignOn(noProviders, master, () -> now), this, random, () -> now);
         call(OWNER, "CreateUser", Map.of("UserName", "backup"));
         call(OWNER, "PutUserPolicy", Map.of("UserName", "backup", "PolicyName", "p", "PolicyDocument", MAY_ASSUME));
@@ -308,7 +309,7 @@ class IamServiceTest implements IamService.Observer {
     void workThroughARepairedRoleIsOnlyReported(boolean revokedFirst) throws Exception {
         call(OWNER, "AttachRolePolicy", Map.of("RoleName", "reader", "PolicyArn", ADMIN));
         String denial = """
-                , {"Effect": "Deny", "Action": "sts:AssumeRole", "Principal": {"AWS": "other"}}]""";
+                , {"Effect": "Deny", "Action": "sts:AssumeRole", "Principal": {"AWS": "arn:aws:iam::default:role/reader"}}]""";
         call(LEAKED, "UpdateAssumeRolePolicy",
                 Map.of("RoleName", "reader", "PolicyDocument", TRUST.replace("]", denial)));
         IamApi.Signer early = assumeRole();

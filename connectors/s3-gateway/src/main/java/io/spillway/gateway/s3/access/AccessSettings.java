@@ -39,7 +39,8 @@ import io.spillway.policy.access.MalformedPolicyException;
 public final class AccessSettings {
     static final String OWNERSHIP = "x-amz-object-ownership";
     private static final Pattern PRINCIPAL = Pattern
-            .compile("arn:aws:(?:iam|sts)::(" + NamespaceName.PREFIX + "[a-z0-9][a-z0-9._-]{0,63}):(user/|role/)?");
+            .compile("arn:aws:(?:iam|sts)::(" + NamespaceName.PREFIX
+                    + "[a-z0-9][a-z0-9._-]{0,63}):(user/|role/|assumed-role/)?");
 
     private final Containers containers;
     private final IamApi iam;
@@ -129,8 +130,7 @@ public final class AccessSettings {
     }
 
     /**
-     * A misspelt principal would disable a Deny. The users and roles of other accounts are not looked up, so that their
-     * names stay private.
+     * A misspelt principal would disable a Deny. An Allow may precede the user or role of another account that it names.
      */
     private void requirePrincipals(AccessPolicy policy, AccountName owner) throws S3Exception {
         for (String principal : policy.principals()) {
@@ -144,8 +144,9 @@ public final class AccessSettings {
                         + " is outside this namespace; write account IDs like " + owner);
             }
             try {
-                if (!containers.hasAccount(account)
-                        || (account.equals(owner) && arn.group(2) != null && !iam.hasPrincipal(account, principal))) {
+                boolean mustExist = arn.group(2) != null && (policy.deniedPrincipals().contains(principal)
+                        || (account.equals(owner) && !arn.group(2).equals("assumed-role/")));
+                if (!containers.hasAccount(account) || (mustExist && !iam.hasPrincipal(account, principal))) {
                     throw new S3Exception(S3ErrorCode.MALFORMED_POLICY,
                             "Invalid principal in policy: " + principal + " does not exist; create it first");
                 }

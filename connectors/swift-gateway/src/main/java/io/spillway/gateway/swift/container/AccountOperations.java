@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.spillway.cluster.api.account.Usage;
@@ -15,6 +16,7 @@ import io.spillway.gateway.swift.request.Json;
 import io.spillway.gateway.swift.request.Metadata;
 import io.spillway.gateway.swift.request.SwiftCall;
 import io.spillway.gateway.swift.request.SwiftException;
+
 /** GET, HEAD and POST of an account. */
 public record AccountOperations(Containers store, ContainerNames names, SwiftDirectory directory) {
     private static final String META = "x-account-meta-";
@@ -63,12 +65,16 @@ public record AccountOperations(Containers store, ContainerNames names, SwiftDir
         if (!call.isOwner()) {
             throw new SwiftException(403, "Changing account metadata needs an unrestricted key of the account");
         }
-        StoredHeaders old = StoredHeaders.of(directory, call.path().account());
-        StoredHeaders changed = old.with(call, Metadata.changes(call, META), META);
-        if (!changed.equals(old)) {
-            directory.setAccountMetadata(call.path().account(), Json.write(changed.values()));
+        for (int attempt = 0; attempt < StoredHeaders.MAX_ATTEMPTS; attempt++) {
+            Optional<String> stored = directory.accountMetadata(call.path().account());
+            var old = new StoredHeaders(stored.map(Json::fields).orElse(Map.of()));
+            StoredHeaders changed = old.with(call, Metadata.changes(call, META), META);
+            if (changed.equals(old)
+                    || directory.swapAccountMetadata(call.path().account(), stored, Json.write(changed.values()))) {
+                return S3Response.of(204);
+            }
         }
-        return S3Response.of(204);
+        throw new SwiftException(503, "Other requests keep changing this account; try again");
     }
 
     /** The store lists and creates buckets in the caller's account, whichever the path names. */

@@ -15,7 +15,6 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.gateway.swift.request.Json;
 import io.spillway.gateway.swift.request.SwiftCall;
 import io.spillway.gateway.swift.request.SwiftException;
@@ -48,12 +47,10 @@ record ContainerAcls(Containers store, AccessKeys keys) {
         return String.join(",", elements);
     }
 
-    /** Replaces the statements of one ACL, and keeps the rest of the policy. */
-    void apply(SwiftCall call, ContainerName bucket, String header, String acl)
+    /** Replaces the statements of one ACL in a policy, and keeps the rest. An empty string stands for no policy. */
+    String apply(SwiftCall call, ContainerName bucket, String stored, String header, String acl)
             throws SwiftException, ObjectStoreException {
-        RequestContext context = call.needing("s3:PutBucketPolicy");
-        ObjectNode policy = (ObjectNode) Json
-                .stored(store.setting(context, bucket, BucketAccess.POLICY).orElse("{\"Version\":\"2012-10-17\"}"));
+        ObjectNode policy = (ObjectNode) Json.stored(stored.isEmpty() ? "{\"Version\":\"2012-10-17\"}" : stored);
         String sid = header.equals(READ) ? "SwiftRead" : "SwiftWrite";
         JsonNode old = policy.path("Statement");
         ArrayNode statements = policy.putArray("Statement");
@@ -76,8 +73,7 @@ record ContainerAcls(Containers store, AccessKeys keys) {
         } catch (MalformedPolicyException e) {
             throw new SwiftException(400, "The ACL does not fit into the bucket policy: " + e.getMessage());
         }
-        store.configure(context, bucket, BucketAccess.POLICY,
-                statements.isEmpty() ? Optional.empty() : Optional.of(policy.toString()));
+        return statements.isEmpty() ? "" : policy.toString();
     }
 
     private List<ObjectNode> grants(AccountName owner, String header, List<String> elements) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.access.BucketAccess;
@@ -22,6 +23,7 @@ import io.spillway.gateway.swift.request.Metadata;
 import io.spillway.gateway.swift.request.SwiftCall;
 import io.spillway.gateway.swift.request.SwiftException;
 import io.spillway.gateway.swift.request.SwiftPath;
+
 /** Creates, describes, changes and deletes containers. */
 public final class ContainerOperations {
     public static final String VERSIONS_LOCATION = "x-versions-location";
@@ -150,31 +152,46 @@ public final class ContainerOperations {
         return changes;
     }
 
-    /** Synchronized because it rewrites whole documents. */
+    /** Synchronized so that the requests of one node do not make each other retry. */
     private synchronized void update(SwiftCall call, ContainerName bucket, Map<String, String> changes)
             throws SwiftException, ObjectStoreException {
+        for (int attempt = 0; attempt < StoredHeaders.MAX_ATTEMPTS; attempt++) {
+            if (tryUpdate(call, bucket, changes)) {
+                return;
+            }
+        }
+        throw new SwiftException(503, "Other requests keep changing this container; try again");
+    }
+
+    /** Returns false if another request has changed the container's settings meanwhile. */
+    private boolean tryUpdate(SwiftCall call, ContainerName bucket, Map<String, String> changes)
+            throws SwiftException, ObjectStoreException {
+        List<String> changedAcls = ACLS.stream().filter(changes::containsKey).toList();
         // An archive location makes other callers copy objects, which can disclose them as a policy can.
         RequestContext context = changes.containsKey(VERSIONS_LOCATION)
                 ? call.needing("s3:PutBucketTagging", "s3:PutBucketVersioning", "s3:PutBucketPolicy")
-                : call.needing("s3:PutBucketTagging");
+                : changedAcls.isEmpty()
+                        ? call.needing("s3:PutBucketTagging")
+                        : call.needing("s3:PutBucketTagging", "s3:PutBucketPolicy");
         Versioning versioning = store.versioning(context, bucket);
-        StoredHeaders changed = StoredHeaders.of(store, bucket).with(call, changes, META);
+        Map<String, String> stored = store.configuration(bucket).documents();
+        StoredHeaders changed = StoredHeaders.of(stored).with(call, changes, META);
         boolean enabled = call.header(VERSIONS_ENABLED).map(Metadata::isTrue).orElse(versioning == Versioning.ENABLED);
         if (Stream.of(VERSIONS_LOCATION, HISTORY_LOCATION).filter(changed.values()::containsKey)
                 .count() > (enabled ? 0 : 1)) {
             throw new SwiftException(400,
                     "Use only one of X-Versions-Enabled, X-Versions-Location and X-History-Location");
         }
-        for (String header : ACLS) {
-            if (changes.containsKey(header)) {
-                acls.apply(call, bucket, header, changed.get(header));
-            }
+        Map<String, String> documents = new TreeMap<>(
+                Map.of(StoredHeaders.DOCUMENT, changed.values().isEmpty() ? "" : Json.write(changed.values())));
+        for (String header : changedAcls) {
+            String policy = documents.getOrDefault(BucketAccess.POLICY, stored.getOrDefault(BucketAccess.POLICY, ""));
+            documents.put(BucketAccess.POLICY, acls.apply(call, bucket, policy, header, changed.get(header)));
         }
         if (enabled != (versioning == Versioning.ENABLED)) {
             store.setVersioning(call.needing("s3:PutBucketVersioning"), bucket,
                     enabled ? Versioning.ENABLED : Versioning.SUSPENDED);
         }
-        store.configure(context, bucket, StoredHeaders.DOCUMENT,
-                Optional.of(changed.values()).filter(values -> !values.isEmpty()).map(Json::write));
+        return store.configureIfUnchanged(context, bucket, stored, documents);
     }
 }

@@ -17,6 +17,8 @@ import io.spillway.gateway.swift.request.SwiftException;
 /** The metadata of an account or container, stored as a JSON object of its headers. */
 public record StoredHeaders(Map<String, String> values) {
     static final String DOCUMENT = "swift";
+    /** Each further attempt means that another change has succeeded. */
+    static final int MAX_ATTEMPTS = 20;
     /** Precedes the header of a temporary URL key, in the entry that says who set it. */
     private static final String SETTER = "set-by:";
     private static final Pattern URL_KEY = Pattern.compile("x-(account|container)-meta-temp-url-key(-2)?");
@@ -29,7 +31,11 @@ public record StoredHeaders(Map<String, String> values) {
     }
 
     public static StoredHeaders of(Containers store, ContainerName bucket) throws ObjectStoreException {
-        String document = store.configuration(bucket).documents().get(DOCUMENT);
+        return of(store.configuration(bucket).documents());
+    }
+
+    static StoredHeaders of(Map<String, String> documents) {
+        String document = documents.get(DOCUMENT);
         return new StoredHeaders(document == null ? Map.of() : Json.fields(document));
     }
 

@@ -14,8 +14,13 @@ public interface SwiftDirectory {
     /** The account's metadata document, including every acknowledged change. */
     Optional<String> accountMetadata(AccountName account) throws ObjectStoreException;
 
-    /** Stores the document encrypted. It is backed up and replicated; a secondary site refuses the call. */
-    void setAccountMetadata(AccountName account, String document) throws ObjectStoreException;
+    /**
+     * Stores the document encrypted. It is backed up and replicated; a secondary site refuses the call.
+     *
+     * @return false if nothing was stored, because the stored document is not the expected one
+     */
+    boolean swapAccountMetadata(AccountName account, Optional<String> expected, String document)
+            throws ObjectStoreException;
 
     /** Returns the bucket's exact object and byte counts. */
     Usage usage(ContainerName bucket) throws ObjectStoreException;

@@ -92,6 +92,16 @@ public record Acl(AccountName owner, List<Grant> grants) {
         return grants.stream().anyMatch(grant -> !grant.grantee.equals(owner.value()));
     }
 
+    /** Returns this ACL without an account. What that account owns passes to the bucket's owner. */
+    public Acl without(AccountName account, AccountName bucketOwner) {
+        Stream<Grant> inherited = owner.equals(account) ? privateTo(bucketOwner).grants.stream() : Stream.empty();
+        List<Grant> others = grants.stream().filter(grant -> !grant.grantee.equals(account.value())).toList();
+        return others.size() == grants.size() && !owner.equals(account)
+                ? this
+                : new Acl(owner.equals(account) ? bucketOwner : owner,
+                        Stream.concat(inherited, others.stream()).distinct().toList());
+    }
+
     /** The stored form, {@code OWNER GRANTEE=PERMISSION ...}. The bucket owner's private ACL is not stored. */
     public Optional<String> encode(AccountName bucketOwner) {
         return equals(privateTo(bucketOwner))
@@ -100,7 +110,7 @@ public record Acl(AccountName owner, List<Grant> grants) {
                         .collect(Collectors.joining()));
     }
 
-    static Acl decode(String text) {
+    public static Acl decode(String text) {
         String[] words = text.split(" ");
         return new Acl(new AccountName(words[0]), Arrays.stream(words).skip(1).map(word -> word.split("="))
                 .map(pair -> new Grant(pair[0], Permission.valueOf(pair[1]))).toList());

@@ -38,6 +38,11 @@ public record Authorship(String digest, Lineage last, Lineage earlier) {
         return new Authorship(digestOf(value), author, allAuthors());
     }
 
+    /** Returns the record of a value that Spillway itself has edited, which keeps its authors. */
+    public Authorship withEdit(String before, String after) {
+        return digest.equals(digestOf(before)) ? new Authorship(digestOf(after), last, earlier) : this;
+    }
+
     public Lineage allAuthors() {
         return earlier.merge(last);
     }

@@ -14,7 +14,7 @@ public interface IamApi {
      */
     Map<String, ?> perform(Request request) throws IamException;
 
-    /** Whether the account has a user or role with exactly this ARN. */
+    /** Whether the account has a user or role with exactly this ARN, or the role that a session's ARN names. */
     default boolean hasPrincipal(AccountName account, String arn) throws IamException {
         return false;
     }

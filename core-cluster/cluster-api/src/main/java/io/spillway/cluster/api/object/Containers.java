@@ -121,6 +121,24 @@ public interface Containers {
             throws ObjectStoreException;
 
     /**
+     * Replaces settings documents that the caller has derived from those of {@link #configuration}. A store that
+     * several writers share does so atomically.
+     *
+     * @param changes by kind; an empty document is removed
+     * @return false if nothing was changed, because the documents are no longer those expected
+     */
+    default boolean configureIfUnchanged(RequestContext context, ContainerName name, Map<String, String> expected,
+            Map<String, String> changes) throws ObjectStoreException {
+        if (!configuration(name).documents().equals(expected)) {
+            return false;
+        }
+        for (Map.Entry<String, String> change : changes.entrySet()) {
+            configure(context, name, change.getKey(), Optional.of(change.getValue()).filter(text -> !text.isEmpty()));
+        }
+        return true;
+    }
+
+    /**
      * A lifecycle configuration of S3, which the store keeps, and reads only to abort uploads.
      *
      * @param document the XML, which was checked

@@ -47,4 +47,22 @@ public interface ContainerDocuments {
         }
         setDocument(container, kind, document);
     }
+
+    /**
+     * Replaces several documents, unless any document differs from those expected. From format level 27 on, the
+     * comparison and the changes are one atomic step.
+     *
+     * @param changes by kind; an empty document is removed
+     * @return false if nothing was changed, and the caller has to read the documents again
+     */
+    default boolean swapDocuments(ContainerRef container, Map<String, String> expected, Map<String, String> changes)
+            throws ObjectStoreException {
+        if (!documents(container).equals(expected)) {
+            return false;
+        }
+        for (Map.Entry<String, String> change : changes.entrySet()) {
+            setDocument(container, change.getKey(), Optional.of(change.getValue()).filter(text -> !text.isEmpty()));
+        }
+        return true;
+    }
 }

@@ -58,6 +58,7 @@ final class TypeNames {
             Map.entry(ObjectCommand.EncryptObject.class, "encrypt"),
             Map.entry(ObjectCommand.ImportMarker.class, "import-marker"),
             Map.entry(FileCommand.SetDocument.class, "document"),
+            Map.entry(FileCommand.SwapDocuments.class, "swap-documents"),
             Map.entry(UpkeepCommand.IndexFileTimes.class, "index-file-times"),
             Map.entry(UpkeepCommand.IndexChunks.class, "index-chunks"),
             Map.entry(UpkeepCommand.FillTotals.class, "fill-totals"),

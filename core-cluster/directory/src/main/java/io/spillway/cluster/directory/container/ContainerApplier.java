@@ -119,6 +119,7 @@ public final class ContainerApplier {
             case ObjectCommand.EncryptObject encrypt -> ObjectCommands.encrypt(tx, encrypt);
             case ObjectCommand.ImportMarker marker -> ObjectCommands.importMarker(tx, marker);
             case FileCommand.SetDocument document -> SettingTable.store(tx, document);
+            case FileCommand.SwapDocuments swap -> SettingTable.swap(tx, swap);
             case UpkeepCommand.IndexFileTimes _ -> FileTimeTable.backfill(tx);
             case UpkeepCommand.IndexChunks _ -> ReverseDirectoryTable.backfill(tx);
             case UpkeepCommand.FillTotals _ -> TotalTables.backfill(tx);
@@ -261,7 +262,7 @@ public final class ContainerApplier {
                     StreamCommand.Follow _, StreamCommand.TakeSection _, StreamCommand.TakeLate _,
                     StreamCommand.GoBack _, StreamCommand.StopWriting _, StreamCommand.StartWriting _,
                     ObjectCommand.ImportObject _, ObjectCommand.EncryptObject _, ObjectCommand.ImportMarker _,
-                    FileCommand.SetDocument _ ->
+                    FileCommand.SetDocument _, FileCommand.SwapDocuments _ ->
                 true;
             case FileCommand.CreateFile _, FileCommand.CloseFile _, FileCommand.DropFile _,
                     ObjectCommand.AbandonWrite _, StreamCommand.AcknowledgeChanges _, StreamCommand.CarryOut _,

@@ -1,6 +1,7 @@
 package io.spillway.cluster.directory.container.setting;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 import io.spillway.cluster.api.format.FormatLevel;
@@ -31,9 +32,25 @@ public final class SettingTable {
     }
 
     public static Outcome store(Transaction tx, FileCommand.SetDocument command) {
+        put(tx, command.kind(), command.document());
+        return finish(tx);
+    }
+
+    public static Outcome swap(Transaction tx, FileCommand.SwapDocuments command) {
+        if (!FileCommand.SwapDocuments.digest(load(tx.file())).equals(command.expected())) {
+            return new Outcome.Refused(new Refusal.ConditionFailed());
+        }
+        command.changes().forEach((kind, text) -> put(tx, kind, Optional.of(text).filter(_ -> !text.isEmpty())));
+        return finish(tx);
+    }
+
+    private static void put(Transaction tx, String kind, Optional<String> document) {
         tx.header().newDocuments = true;
-        tx.file().update("DELETE FROM setting WHERE kind=?", command.kind());
-        command.document().ifPresent(document -> insert(tx, command.kind(), document));
+        tx.file().update("DELETE FROM setting WHERE kind=?", kind);
+        document.ifPresent(text -> insert(tx, kind, text));
+    }
+
+    private static Outcome finish(Transaction tx) {
         int bytes = tx.file()
                 .queryFirst("SELECT coalesce(sum(octet_length(kind) + octet_length(document)), 0) FROM setting",
                         row -> row.integer(1))

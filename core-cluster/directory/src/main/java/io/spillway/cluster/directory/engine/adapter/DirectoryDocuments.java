@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.cluster.directory.FileCommand;
@@ -34,13 +35,38 @@ public final class DirectoryDocuments implements ContainerDocuments {
     @Override
     public void setDocument(ContainerRef container, String kind, Optional<String> document)
             throws ObjectStoreException {
+        requireValid(kind, document.orElse(""));
+        requireApplied(router.propose(new FileCommand.SetDocument(container, kind, document)));
+    }
+
+    @Override
+    public boolean swapDocuments(ContainerRef container, Map<String, String> expected, Map<String, String> changes)
+            throws ObjectStoreException {
+        if (!router.level().isAtLeast(FormatLevel.V27)) {
+            return ContainerDocuments.super.swapDocuments(container, expected, changes);
+        }
+        for (Map.Entry<String, String> change : changes.entrySet()) {
+            requireValid(change.getKey(), change.getValue());
+        }
+        Outcome outcome = router
+                .propose(new FileCommand.SwapDocuments(container, FileCommand.SwapDocuments.digest(expected), changes));
+        if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
+            return false;
+        }
+        requireApplied(outcome);
+        return true;
+    }
+
+    private static void requireValid(String kind, String document) throws ObjectStoreException {
         if (!KIND_PATTERN.matcher(kind).matches()) {
             throw new IllegalArgumentException("the kind of a document must match " + KIND_PATTERN + ": " + kind);
         }
-        if (document.map(text -> text.getBytes(StandardCharsets.UTF_8).length).orElse(0) > MAX_DOCUMENT_BYTES) {
+        if (document.getBytes(StandardCharsets.UTF_8).length > MAX_DOCUMENT_BYTES) {
             throw new ObjectStoreException.TooLarge("the " + kind + " document", MAX_DOCUMENT_BYTES);
         }
-        Outcome outcome = router.propose(new FileCommand.SetDocument(container, kind, document));
+    }
+
+    private static void requireApplied(Outcome outcome) throws ObjectStoreException {
         if (outcome instanceof Outcome.Refused(Refusal.TooLarge large)) {
             throw new ObjectStoreException.TooLarge("the sum of the bucket's settings documents", large.limit());
         }

@@ -111,7 +111,7 @@ public final class DirectoryDiskSpace {
                     ObjectCommand.BeginUpload _, ObjectCommand.CommitPart _, ObjectCommand.CompleteUpload _,
                     TieringCommand.PlanIntents _, StreamCommand.TakeLate _, ObjectCommand.ImportObject _,
                     ObjectCommand.EncryptObject _, ObjectCommand.ImportMarker _, FileCommand.SetDocument _,
-                    UpkeepCommand.IndexFileTimes _, UpkeepCommand.IndexChunks _ ->
+                    FileCommand.SwapDocuments _, UpkeepCommand.IndexFileTimes _, UpkeepCommand.IndexChunks _ ->
                 true;
             // spotless:on
             case ObjectCommand.ImportObjects _,ObjectCommand.ImportPack _,ObjectCommand.ImportRemote _ -> true;
