@@ -90,7 +90,8 @@ final class CloudInstance implements AutoCloseable {
         return said().substring(before);
     }
 
-    private String said() {
+    /** Returns all that the instance has printed. */
+    String said() {
         try {
             return Files.readString(output);
         } catch (IOException e) {

@@ -68,7 +68,7 @@ class RentedSiteIT {
                 Ec2Client ec2 = ec2(localStack)) {
             here.create();
             here.put("before", BODY);
-            Site site = new Site(install(), data, instance.cloud());
+            Site site = new Site(install(), data, instance.cloud(), instance.cloud());
 
             CompletableFuture<Said> launch = CompletableFuture.supplyAsync(() -> site.launch());
             String userData = userData(ec2, launch);
@@ -125,7 +125,7 @@ class RentedSiteIT {
             other.create();
             cli.done("namespace create lab --region eu-lab-1");
             cli.done("key create --account research --namespace lab");
-            Site site = new Site(install(), data, instance.cloud());
+            Site site = new Site(install(), data, instance.cloud(), instance.cloud());
 
             CompletableFuture<Said> launch = CompletableFuture.supplyAsync(() -> site.run("launch", "--namespace",
                     "lab", "--type", "t3.large", "--volume", "50GB", "--from", "198.51.100.7/32", "--yes"));
@@ -150,6 +150,7 @@ class RentedSiteIT {
     void aLaunchedMachineRestoresALostApplianceFromItsTarget(LocalStack localStack) throws Exception {
         Path data = folder.resolve("first");
         try (CloudInstance instance = new CloudInstance(folder.resolve("instance"), localStack.endpoint());
+                Ec2WithConsole console = new Ec2WithConsole(localStack.endpoint(), instance::said);
                 Ec2Client ec2 = ec2(localStack);
                 S3Client s3 = S3Client.builder().endpointOverride(localStack.endpoint()).region(Region.US_EAST_1)
                         .credentialsProvider(
@@ -166,7 +167,7 @@ class RentedSiteIT {
                 CommandLine.of(data).done("target add cold --encryption off " + target);
                 CommandLine.of(data).done("backup create --to cold");
             }
-            Site site = new Site(install(), data, instance.cloud());
+            Site site = new Site(install(), data, instance.cloud(), console.endpoint());
 
             CompletableFuture<Said> launch = CompletableFuture.supplyAsync(() -> site.run("launch",
                     ("--type t3.large --volume 50GB --from 198.51.100.7/32 --yes --restore -- --from cold " + target
@@ -176,6 +177,7 @@ class RentedSiteIT {
             assertThat(instance.run(file.toString())).contains("spillway-launch: restored\n")
                     .endsWith("ended with 0\n");
             assertThat(launch.get().output()).contains("site cloud is restored");
+            assertThat(launch.get().code()).isZero();
             try (Bucket there = new Bucket(address(ec2), ApplianceCredentials.of(data), "raw-1")) {
                 awaitObject(there, "before");
             }
@@ -208,7 +210,7 @@ class RentedSiteIT {
     }
 
     /** The commands about one site, from an installed package, as an operator with credentials of the cloud runs them. */
-    private record Site(Path launcher, Path data, URI cloud) {
+    private record Site(Path launcher, Path data, URI cloud, URI ec2) {
         Said launch() {
             // The package that it runs from is what the machine gets.
             return run("launch", "--type", "t3.large", "--volume", "50GB", "--from", "198.51.100.7/32", "--buckets",
@@ -224,7 +226,7 @@ class RentedSiteIT {
                 Path output = Files.createTempFile("site-", ".log");
                 ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
                         .redirectOutput(output.toFile());
-                builder.environment().putAll(Map.of("AWS_ENDPOINT_URL", cloud.toString(), "AWS_ACCESS_KEY_ID", "test",
+                builder.environment().putAll(Map.of("AWS_ENDPOINT_URL", cloud.toString(), "AWS_ENDPOINT_URL_EC2", ec2.toString(), "AWS_ACCESS_KEY_ID", "test",
                         "AWS_SECRET_ACCESS_KEY", "test"));
                 Process process = builder.start();
                 try {

@@ -33,6 +33,8 @@ import io.spillway.cloud.api.machine.RentedMachines.Size;
 import io.spillway.cloud.api.machine.RentedMachines.State;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.CommandClaims;
 
 /** The cloud instance of one site. Every step can be repeated after a failure, since the cloud holds all the state. */
 public final class SiteInstance implements AutoCloseable {
@@ -48,8 +50,12 @@ public final class SiteInstance implements AutoCloseable {
     /** Connects to the cloud. {@code cluster} is the id of the primary site, which tags what is created. */
     public SiteInstance(String name, String provider, Optional<String> region, String cluster,
             Consumer<String> progress) throws CloudException, ProvisioningException {
+        this(name, loadConnector(provider).machines(region, cluster), progress);
+    }
+
+    SiteInstance(String name, RentedMachines machines, Consumer<String> progress) {
         this.name = name;
-        this.machines = loadConnector(provider).machines(region, cluster);
+        this.machines = machines;
         this.progress = progress;
     }
 
@@ -193,7 +199,11 @@ public final class SiteInstance implements AutoCloseable {
     }
 
     /** @param complete whether the instance has reported that its restore lacks nothing */
-    public record Restored(String endpoint, boolean complete) {}
+    public record Restored(String endpoint, boolean complete) {
+        public Assessment assessment() {
+            return CommandClaims.change(complete, "the instance has not reported a complete restore; read its log");
+        }
+    }
 
     /** The console lags by minutes, and the port opens only after the restore. */
     private static boolean isListening(Machine machine) {
