@@ -22,6 +22,7 @@
 <li>Clients get 503 for a moment, and their libraries try again.</li>
 <li>Then send the clients here. Load balancers that ask for <code>/health/primary</code> switch automatically.</li>
 </ul>
+    <p><label><input type="checkbox" name="accept-lost-objects"> Go ahead even if this site has lost the data of some objects</label></p>
     @if(promotion.hasLosses())
       <p><label><input type="checkbox" name="accept-unreplicated-buckets"> Accept that unreplicated buckets stay behind</label></p>
       <p><label><input type="checkbox" name="accept-late-objects"> Accept that late objects stay behind</label></p>

@@ -6,9 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -20,8 +18,6 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
-import io.spillway.cluster.api.verdict.Assessment;
-import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
@@ -32,6 +28,7 @@ import io.spillway.replication.failover.FailoverDrill;
 import io.spillway.replication.failover.SiteRoles;
 import io.spillway.replication.failover.SiteTimeline;
 import io.spillway.replication.failover.SwitchoverCheck;
+import io.spillway.replication.failover.WithheldShreds;
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.protocol.Message.Response;
@@ -45,8 +42,6 @@ import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.PeerRootKeys;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.Assessed;
-import io.spillway.replication.status.BucketProgress;
-import io.spillway.replication.status.Coverage;
 import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.status.ReplicationLag;
@@ -100,13 +95,15 @@ final class ReplicationSession implements AutoCloseable {
     private final SwitchoverCheck switchoverCheck;
     private final FailoverDrill drill;
     private final RetainedReplicas copies;
-    private final SiteAssessor assessor;
+    private final Promotions promotions;
+    private final ReadinessChecks readiness;
+    private final PairStatusReader statusReader;
+    private final WithheldShreds shreds;
     private final PeerRootKeys rootKeys;
     private final Link link;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicLong polledRequests = new AtomicLong();
     private volatile @Nullable String problem;
-    private volatile Optional<Boolean> lastDrillPassed = Optional.empty();
     private Instant lastBeat = Instant.EPOCH;
     private Message.AccountsVersion accountsAsOf = new Message.AccountsVersion(0, 0);
     private Predicate<AccountName> replicatedAccounts = _ -> false;
@@ -144,7 +141,12 @@ final class ReplicationSession implements AutoCloseable {
                 () -> Optional.ofNullable(problem));
         this.alarms = new SiteAlarms(siteContext, roles, replicator, leftBehind, settings, outageAlarm);
         this.switchoverCheck = new SwitchoverCheck(this::verify, threads);
-        this.assessor = new SiteAssessor(siteContext, roles, replicator, receiver.coverage());
+        var assessor = new SiteAssessor(siteContext, roles, replicator, receiver.coverage());
+        this.promotions = new Promotions(roles, assessor, settings, replicator, switchoverCheck);
+        this.readiness = new ReadinessChecks(siteContext, roles, assessor, drill, settings, outageAlarm, link);
+        this.statusReader = new PairStatusReader(siteContext, roles, replicator, receiver.coverage(), settings, assessor,
+                outageAlarm);
+        this.shreds = new WithheldShreds(siteContext);
         this.rootKeys = new PeerRootKeys(siteContext);
         threads.execute(() -> runUntilClosed(link));
         threads.execute(alarms::watch);
@@ -239,7 +241,7 @@ final class ReplicationSession implements AutoCloseable {
             lastBeat = now;
             if (switchoverCheck.allows(other.wish(), finding)
                     && replicator.isReadyForSwitchover(roles.recoveryPoint())) {
-                decideSwitchover(other.wish().orElseThrow());
+                promotions.decideSwitchover(other.wish().orElseThrow());
             }
         }
         Site site = roles.site();
@@ -250,13 +252,6 @@ final class ReplicationSession implements AutoCloseable {
             }
         }
         return replicator.isIdle();
-    }
-
-    /** The secondary has checked the request too, but may not know of the latest buckets. */
-    private void decideSwitchover(Message.SwitchoverRequest request) throws IOException, ObjectStoreException {
-        replicator.announce(roles.site());
-        assessor.findRefusal(request).ifPresentOrElse(reason -> switchoverCheck.refuse(request, reason),
-                () -> roles.beginSwitchover(request));
     }
 
     DivergentWrites leftBehind() {
@@ -330,7 +325,11 @@ final class ReplicationSession implements AutoCloseable {
                     yield applyUpdate(accounts);
                 }
                 case Message.Functions functions -> applyUpdate(functions);
-                case Message.Settings(var request) -> new Message.Settings(replica.handle(request));
+                case Message.Settings(var request) -> {
+                    // The change of roles records whether this site has diverged.
+                    roles.applyRole();
+                    yield new Message.Settings(replica.handle(request));
+                }
                 case Message.GetContainerState(ContainerRef container) -> receiver.reportState(container);
                 case Message.ApplySection(ContainerRef container, var section, var targets) -> {
                     Response stands = receiver.receive(container, section, targets);
@@ -341,12 +340,7 @@ final class ReplicationSession implements AutoCloseable {
                     yield stands;
                 }
                 case Message.RemoteLocations places -> receiver.receive(places);
-                case Message.TargetKeys(String keys, Optional<AccountName> shredded) -> {
-                    siteContext.targets().importKeys(keys, receiver.followingAccounts(List.of()));
-                    yield shredded.isEmpty()
-                            ? new Message.Ack(0)
-                            : new Message.KeyReport(siteContext.targets().shred(shredded.get()));
-                }
+                case Message.TargetKeys keys -> applyUpdate(keys);
                 case Message.Compare(ContainerRef container, var check) -> receiver.compare(container, check);
                 case Message.RollBack(ContainerRef container, long position) -> {
                     Response stands = receiver.rollBackTo(container, position);
@@ -365,7 +359,7 @@ final class ReplicationSession implements AutoCloseable {
                     replicator.readForBackfill(
                             wanted);
                 case Message.FetchLateBytes _ -> new Message.Failed("the bucket is not shared");
-                case Message.BeginDrill(long number) -> new Message.DrillResult(drill.startOrPoll(number,
+                case Message.BeginDrill request -> new Message.DrillResult(drill.startOrPoll(request,
                         roles.recoveryPoint()));
                 case Message.VerifySiteReplicas asked -> copies.verifyReplicas(asked);
                 case Message.ListDivergent wanted -> {
@@ -398,8 +392,9 @@ final class ReplicationSession implements AutoCloseable {
         accountsAsOf = accounts.as();
         replicator.replicatedBuckets().markLocal();
         if (accounts.targetKeys().isPresent()) {
-            siteContext.targets().importKeys(accounts.targetKeys().get(), receiver.followingAccounts(List.of()));
+            shreds.importKeys(accounts.targetKeys().get(), receiver.followingAccounts(List.of()));
         }
+        shreds.endRejoin();
         sites.update(same -> same.buckets().equals(accounts.patterns()) && same.strict().equals(accounts.strict())
                 ? same
                 : same.withBuckets(accounts.patterns()).withStrictOrder(accounts.strict()));
@@ -410,6 +405,17 @@ final class ReplicationSession implements AutoCloseable {
             siteContext.identities().replaceDocuments(accounts.identities().get(), replicatedAccounts);
         }
         return adopted;
+    }
+
+    private Response applyUpdate(Message.TargetKeys keys) throws IOException, ObjectStoreException {
+        roles.applyRole();
+        shreds.importKeys(keys.keys(), receiver.followingAccounts(List.of()));
+        if (keys.shredded().isEmpty()) {
+            return new Message.Ack(0);
+        }
+        var report = new Message.KeyReport(siteContext.targets().shred(keys.shredded().get()));
+        shreds.release(keys.shredded().get());
+        return report;
     }
 
     private synchronized Response applyUpdate(Message.Functions functions) throws ObjectStoreException {
@@ -456,7 +462,7 @@ final class ReplicationSession implements AutoCloseable {
                 .orElse(0L);
         return new ReplicationLag(behind.isNegative() ? Duration.ZERO : behind, replicator.lateObjectCount(),
                 leftBehind.localCount() + there + leftBehind.changes().total().all(),
-                settings.differences().stream().filter(SettingDifference::blocking).count(), lastDrillPassed);
+                settings.differences().stream().filter(SettingDifference::blocking).count(), readiness.lastDrillPassed());
     }
 
     RetainedReplicas retainedReplicas() {
@@ -478,39 +484,6 @@ final class ReplicationSession implements AutoCloseable {
 
     void stopReplicating(List<String> buckets) throws IOException {
         replicator.replicatedBuckets().stopReplicating(roles.site(), buckets);
-    }
-
-    Assessment promote(boolean lost, List<String> accepted) throws IOException {
-        if (!lost) {
-            return switchOver(Message.SwitchoverMode.NOW, accepted);
-        }
-        Site before = roles.site();
-        List<SettingDifference> differences = settings.differences();
-        roles.promoteByForce();
-        return assessPromotion(before, differences, accepted);
-    }
-
-    Assessment switchOver(Message.SwitchoverMode terms, List<String> accepted) throws IOException {
-        roles.requireSecondary();
-        Site before = roles.site();
-        List<SettingDifference> differences = settings.differences();
-        // Without the primary, the switchover fails with advice on --lost, which needs no acceptance.
-        if (roles.isPeerReachable()) {
-            assessor.requireNoLoss(before, differences, accepted);
-        }
-        roles.switchOver(terms, accepted);
-        return assessPromotion(before, differences, accepted);
-    }
-
-    private Assessment assessPromotion(Site before, List<SettingDifference> differences, List<String> accepted)
-            throws IOException {
-        return assessor.assessPromotion(before, differences).require(SiteClaims.PRIMARY,
-                roles.site().role() == Role.WRITES, "site " + before.name() + " has been promoted again")
-                .accepting(accepted);
-    }
-
-    Assessment assess(VerificationReport report) throws IOException {
-        return assessor.assessVerification(report);
     }
 
     VerificationReport verify() throws IOException {
@@ -565,6 +538,11 @@ final class ReplicationSession implements AutoCloseable {
         if (site.role() != Role.WRITES) {
             throw new IOException("only the primary can confirm that; shred the account there too");
         }
+        try {
+            shreds.release(account);
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
         return switch (outageAlarm.runWithPeer(site, () -> {
             exchangeHeartbeat();
             return replicator.sendShred(account);
@@ -595,105 +573,30 @@ final class ReplicationSession implements AutoCloseable {
         });
     }
 
-    /** Runs a failover drill at the secondary, whichever site that is. */
+    Promotions promotions() {
+        return promotions;
+    }
+
+    ReadinessChecks readiness() {
+        return readiness;
+    }
+
     Assessed<DrillReport> drill(List<String> accepted) throws IOException {
         if (roles.site().role() == Role.WRITES) {
             changeSettings((_, site) -> replicator.announce(site));
         }
-        DrillReport report = assessor.complete(roles.site().role() == Role.FOLLOWS
-                ? drill.run(roles.recoveryPoint())
-                : outageAlarm.runWithPeer(roles.site(), this::askForDrill), settings.differences());
-        Assessment assessment = assessor.assessDrill(report).accepting(accepted);
-        lastDrillPassed = Optional.of(assessment.holds());
-        return new Assessed<>(report, assessment);
-    }
-
-    private DrillReport askForDrill() throws IOException {
-        long number = siteContext.random().nextLong();
-        while (true) {
-            switch (link.send(new Message.BeginDrill(number))) {
-                case Message.DrillResult(Optional<DrillReport> certificate) when certificate.isPresent() -> {
-                    return certificate.get();
-                }
-                case Message.DrillResult _ -> {
-                    if (!Waits.sleep(Intervals.POLL)) {
-                        throw new IOException("the appliance is shutting down");
-                    }
-                }
-                case Message.Failed(String reason) -> throw new IOException(reason);
-                case Response other -> throw new IOException("the other site answered " + other);
-            }
-        }
+        return readiness.drill(accepted);
     }
 
     PairStatus status() {
-        Map<String, BucketProgress> buckets = new TreeMap<>();
-        List<String> alone = new ArrayList<>();
-        List<String> kept = new ArrayList<>();
-        List<String> troubles = new ArrayList<>();
-        Site site = roles.effectiveSite().orElseThrow();
-        Optional<String> silent = outageAlarm.currentOutage(site).map(since -> "site " + site.name() + " " + since);
-        roles.divergence().or(roles::splitBrain).or(() -> silent).or(() -> Optional.ofNullable(problem))
-                .ifPresent(troubles::add);
-        for (ContainerEntry container : replicator.replicatedBuckets().containers()) {
-            String name = container.name().value();
-            try {
-                if (replicator.replicatedBuckets().isReplicaRetained(container)) {
-                    (replicator.replicatedBuckets().isExcludedWithCopy(container) ? kept : alone).add(name);
-                    continue;
-                }
-                Optional<BucketProgress> progress = replicator.progress(container.ref());
-                DirectoryStream stream = siteContext.directory().stream();
-                if (site.role() == Role.WRITES && !stream.isWriting(container.ref())
-                        && !stream.replicationState(container.ref()).whole()) {
-                    troubles.add("bucket " + name
-                            + ": it was not fully replicated when this site was promoted, so it is read-only. When the"
-                            + " other site is back, run there: spillway site promote. If it is permanently lost, run"
-                            + " here: spillway site remove");
-                }
-                if (progress.isPresent()) {
-                    buckets.put(name, progress.get());
-                } else if (replicator.replicatedBuckets().isRetainedAtPeer(container.ref())) {
-                    kept.add(name);
-                } else if (silent.isEmpty() && replicator.willReplicate(site, container)) {
-                    buckets.put(name, BucketProgress.NOT_STARTED);
-                } else {
-                    alone.add(name);
-                }
-            } catch (ObjectStoreException e) {
-                troubles.add("bucket " + name + ": " + e.getMessage());
-            }
-            if (silent.isEmpty()) {
-                replicator.problem(container.ref())
-                        .ifPresent(trouble -> troubles.add("bucket " + name + ": " + trouble));
-            }
-        }
-        Coverage coverage = assessor.coverage(site).orElseGet(() -> Coverage.EMPTY
-                .withRefused(site.role() == Role.FOLLOWS ? receiver.coverage().refused() : List.of()));
-        if (site.role() == Role.FOLLOWS) {
-            coverage.problems().forEach(troubles::add);
-        } else {
-            kept.addAll(replicator.replicatedBuckets().deletedButRetained());
-            replicator.functionProblem().ifPresent(problem -> troubles.add("functions are not replicated: " + problem));
-            if (replicator.withholdsIdentities()) {
-                troubles.add("IAM users, roles and policies are not replicated, and a failover would lose them;"
-                        + " upgrade the standby and run there: spillway cluster upgrade finish");
-            }
-        }
-        settings.problem().ifPresent(troubles::add);
-        replicator.pendingDeletions().forEach((bucket, trouble) -> troubles.add("bucket " + bucket + ": " + trouble));
-        return new PairStatus(site, roles.lastContact(), roles.recoveryPoint(), buckets, alone, kept,
-                troubles.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", troubles)),
-                coverage.refused(), coverage.excluded(),
-                site.role() == Role.FOLLOWS ? assessor.describeLosses(site, settings.differences()) : List.of(),
-                rootKeys.list());
+        return statusReader.read(Optional.ofNullable(problem));
     }
 
     /** Unpairs the sites. Call it after closing this session. */
     void unpair(Site site) {
         rootKeys.delete();
         replica.unpair();
-        replicator.unpair();
+        replicator.replicatedBuckets().unpair();
         alarms.clear(site);
     }
 

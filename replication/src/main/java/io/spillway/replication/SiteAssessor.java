@@ -90,7 +90,8 @@ final class SiteAssessor {
                 .examined(SiteClaims.SETTINGS_WORK, 1, drill.problems().orElse(List.of()))
                 .examined(SiteClaims.BUCKETS_WORK, replicated.size(), drill.buckets().stream()
                         .flatMap(bucket -> bucket.problems().stream().map(problem -> bucket.name() + ": " + problem))
-                        .toList());
+                        .toList())
+                .with(SiteClaims.OBJECTS_READ, describeSample(drill));
         List<String> untried = replicated.stream().filter(name -> !tried.contains(name)).toList();
         if (!untried.isEmpty()) {
             assessment = assessment.unknown(SiteClaims.BUCKETS_WORK,
@@ -103,12 +104,27 @@ final class SiteAssessor {
                 "the secondary is further behind than site.rpo allows; spillway site status shows why");
     }
 
+    /** An object that could not be read is a problem of its bucket. Clients may have written during the drill. */
+    private static Result describeSample(DrillReport drill) {
+        List<BucketDrill> sampled = drill.buckets().stream().filter(bucket -> bucket.read() > 0).toList();
+        return new Result.Passed(drill.at(), sampled.stream().mapToLong(BucketDrill::read).sum(),
+                sampled.stream().mapToLong(bucket -> Math.max(bucket.read(), bucket.objects().orElse(0L))).sum());
+    }
+
     private boolean isCurrent() {
         return roles.recoveryPoint().plus(context.rpo()).isAfter(context.clock().instant());
     }
 
-    Assessment assessVerification(VerificationReport report) throws IOException {
+    /** @param atSecondary the secondary's report of the objects that it knows to be lost */
+    Assessment assessVerification(VerificationReport report, DrillReport atSecondary) throws IOException {
         Site site = roles.site();
+        Set<String> compared = report.buckets().stream().map(VerificationReport.OfBucket::name)
+                .collect(Collectors.toSet());
+        List<String> lost = Stream.concat(findLostObjects(site).stream(),
+                atSecondary.buckets().stream().filter(bucket -> compared.contains(bucket.name()))
+                        .flatMap(bucket -> bucket.problems().stream()
+                                .map(problem -> describeLost(bucket.name(), "site " + site.name(), problem))))
+                .toList();
         List<String> refused = coverage(site).map(Coverage::refused).orElse(List.of());
         return assessScope(SiteClaims.IN_SYNC.assess(report.at()), site, report.buckets().size()).examined(
                 SiteClaims.SAME_VERSIONS, report.buckets().size(),
@@ -118,7 +134,23 @@ final class SiteAssessor {
                         report.others().stream().filter(name -> !refused.contains(name))
                                 .map(name -> "only the secondary has bucket " + name
                                         + "; spillway site status shows why"))
-                        .toList());
+                        .toList())
+                .examined(SiteClaims.NONE_LOST, compared.size(), lost);
+    }
+
+    /** Names a lost object of each replicated bucket that has one here. It may read all metadata of a bucket. */
+    List<String> findLostObjects(Site site) {
+        Set<String> replicated = Set.copyOf(replicatedBuckets(site));
+        return replicator.replicatedBuckets().containers().stream()
+                .filter(bucket -> replicated.contains(bucket.name().value()))
+                .flatMap(bucket -> context.findLost(bucket)
+                        .map(problem -> describeLost(bucket.name().value(), "this site", problem)).stream())
+                .toList();
+    }
+
+    private static String describeLost(String bucket, String where, String problem) {
+        return "in bucket " + bucket + " at " + where + ", " + problem + " (spillway object lost at " + where
+                + " lists all; delete them at the primary, or upload them again)";
     }
 
     private Assessment assessScope(Assessment start, Site site, int replicated) {
@@ -155,8 +187,9 @@ final class SiteAssessor {
      *
      * @param before the pairing before the promotion
      * @param differences of the settings before the promotion
+     * @param lost the result of {@link #findLostObjects}
      */
-    Assessment assessPromotion(Site before, List<SettingDifference> differences) {
+    Assessment assessPromotion(Site before, List<SettingDifference> differences, List<String> lost) {
         // A primary that only renews its epoch leaves nothing at the other site.
         boolean takesOver = before.role() == Role.FOLLOWS;
         Optional<Coverage> known = takesOver ? announced.since(before.epoch()) : Optional.of(Coverage.EMPTY);
@@ -187,6 +220,7 @@ final class SiteAssessor {
                 .examined(SiteClaims.ALL_BUCKETS, buckets.size(), describeLeftBehind(coverage))
                 .examined(SiteClaims.FIRST_COPY, buckets.size(), incomplete)
                 .examined(SiteClaims.NO_LATE_OBJECTS, buckets.size(), late)
+                .examined(SiteClaims.NO_LOST_OBJECTS, buckets.size(), lost)
                 .examined(SiteClaims.SAME_SETTINGS, 1, takesOver ? blocking(differences) : List.of());
     }
 
@@ -201,37 +235,40 @@ final class SiteAssessor {
         return problems;
     }
 
-    /** Returns, at the primary, why it does not step down. An earlier release has no way to accept a loss. */
+    /** Returns, at the primary, why it does not step down. */
     Optional<String> findRefusal(Message.SwitchoverRequest request) {
         List<String> problems = describeLeftBehind(replicator.coverage().orElseThrow());
-        return problems.isEmpty() || request.accepted().isEmpty() || request.accepts(SiteClaims.ALL_BUCKETS.id())
+        return problems.isEmpty() || request.accepts(SiteClaims.ALL_BUCKETS.id())
                 ? Optional.empty()
                 : Optional.of(REFUSAL + describeLoss(SiteClaims.ALL_BUCKETS, String.join("; ", problems)));
     }
 
-    private static String describeLoss(Check check, String reason) {
+    static String describeLoss(Check check, String reason) {
         return reason + ".\nTo accept this loss, add: --accept " + check.id();
     }
 
     /** Returns what the secondary would lack after a forced promotion now, apart from the latest writes. */
     List<String> describeLosses(Site site, List<SettingDifference> differences) {
-        Assessment assessment = assessPromotion(site, differences);
+        // The status is asked for too often to look for lost objects.
+        Assessment assessment = assessPromotion(site, differences, List.of());
         return assessment.unmet().stream().flatMap(check -> failure(assessment, check).stream()).toList();
     }
 
     /** Refuses a planned failover that would end with a loss that was not accepted. */
-    void requireNoLoss(Site site, List<SettingDifference> differences, List<String> accepted) throws IOException {
+    void requireNoLoss(Site site, List<SettingDifference> differences, List<String> lost, List<String> accepted)
+            throws IOException {
         var _ = awaitCoverage(site);
         // The operator may have removed the cause at the primary a moment ago.
-        awaitBriefly(() -> findLosses(site, differences, accepted).isEmpty());
-        List<String> losses = findLosses(site, differences, accepted);
+        awaitBriefly(() -> findLosses(site, differences, lost, accepted).isEmpty());
+        List<String> losses = findLosses(site, differences, lost, accepted);
         if (!losses.isEmpty()) {
             throw new IOException(REFUSAL + String.join("\n", losses));
         }
     }
 
-    private List<String> findLosses(Site site, List<SettingDifference> differences, List<String> accepted) {
-        Assessment assessment = assessPromotion(site, differences).accepting(accepted);
+    private List<String> findLosses(Site site, List<SettingDifference> differences, List<String> lost,
+            List<String> accepted) {
+        Assessment assessment = assessPromotion(site, differences, lost).accepting(accepted);
         // The failover itself waits for first copies, and for objects that are on their way.
         return assessment.unmet().stream()
                 .filter(check -> !check.equals(SiteClaims.FIRST_COPY)

@@ -21,6 +21,8 @@ import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.Result;
+import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.command.Cbor;
@@ -43,6 +45,7 @@ import io.spillway.replication.status.ReplicationLag;
 import io.spillway.replication.status.SettingsStatus;
 import io.spillway.replication.status.VerificationReport;
 import io.spillway.replication.stream.ChangeSender;
+import io.spillway.replication.stream.SharedPacks;
 import io.spillway.replication.transport.LeaderForwarder;
 import io.spillway.replication.transport.PairKey;
 import io.spillway.replication.transport.PairKey.SealException;
@@ -343,19 +346,34 @@ public final class SitePair implements AutoCloseable {
         return sites.find().orElseThrow();
     }
 
-    /** Unpairs the sites. Each keeps its data and accepts writes. The peer's root keys end here. */
-    public synchronized void unpair() {
+    /**
+     * Unpairs the sites. Each keeps its data and accepts writes. The peer's root keys end here.
+     *
+     * @throws IOException if the peer would be exposed to a loss that is not accepted; nothing changes then
+     */
+    public synchronized void unpair(List<String> accepted) throws IOException {
         ReplicationSession former = session;
-        if (former == null) {
-            if (sites.find().isPresent()) {
-                throw new IllegalStateException(LEADER_CHANGED_MESSAGE);
-            }
-            return;
+        Optional<Site> site = sites.find();
+        if (former == null && site.isPresent()) {
+            throw new IllegalStateException(LEADER_CHANGED_MESSAGE);
         }
-        session = null;
-        former.close();
-        sites.find().ifPresent(former::unpair);
-        sites.remove();
+        var packs = new SharedPacks(siteContext);
+        Assessment assessment = SiteClaims.UNPAIRED.assess(siteContext.clock().instant())
+                .examined(SiteClaims.NO_SHARED_OBJECTS, 1, site.flatMap(packs::describeRisk).stream().toList())
+                .accepting(accepted);
+        if (assessment.result(SiteClaims.NO_SHARED_OBJECTS) instanceof Result.Failed(String reason)) {
+            throw new IOException(
+                    assessment.headline() + ": " + SiteAssessor.describeLoss(SiteClaims.NO_SHARED_OBJECTS, reason));
+        }
+        if (former != null) {
+            session = null;
+            former.close();
+            sites.find().ifPresent(former::unpair);
+        }
+        packs.releaseAll();
+        if (former != null) {
+            sites.remove();
+        }
     }
 
     /**
@@ -366,7 +384,8 @@ public final class SitePair implements AutoCloseable {
      * @throws IOException if the peer does not step down in time, or a planned failover would cause another loss
      */
     public Assessment promote(boolean lost, List<String> accepted) throws IOException {
-        return requireSession().promote(lost, accepted);
+        Promotions promotions = requireSession().promotions();
+        return lost ? promotions.promoteByForce(accepted) : promotions.switchOver(Message.SwitchoverMode.NOW, accepted);
     }
 
     /**
@@ -377,7 +396,7 @@ public final class SitePair implements AutoCloseable {
      */
     public Assessed<VerificationReport> failBack(List<String> accepted) throws IOException {
         ReplicationSession current = requireSession();
-        Assessment assessment = current.switchOver(Message.SwitchoverMode.AFTER_COMPARISON, accepted);
+        Assessment assessment = current.promotions().switchOver(Message.SwitchoverMode.AFTER_COMPARISON, accepted);
         return new Assessed<>(current.roles().switchoverReport(), assessment);
     }
 
@@ -392,7 +411,7 @@ public final class SitePair implements AutoCloseable {
 
     /** Returns the verdict on a report that {@link #verify} has just returned. */
     public Assessment assess(VerificationReport report) throws IOException {
-        return requireSession().assess(report);
+        return requireSession().readiness().assess(report);
     }
 
     /**

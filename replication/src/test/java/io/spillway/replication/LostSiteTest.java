@@ -283,7 +283,7 @@ class LostSiteTest extends TwoSites {
                 .contains("spillway site remove"));
         assertThat(a.pair().status().orElseThrow().site().role()).isEqualTo(Role.RESTORED);
         await("an alarm says so too", () -> a.alarms().containsKey("site b, restored"));
-        a.pair().unpair();
+        a.pair().unpair(List.of());
         assertThat(a.alarms()).isEmpty();
         a.put(BUCKET, "k", text("a"));
         assertThat(b.read(BUCKET, "k")).isEqualTo(text("b"));

@@ -1,5 +1,6 @@
 package io.spillway.replication;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -7,9 +8,12 @@ import java.util.function.Predicate;
 
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.keys.AccountKeys;
+import io.spillway.keys.SiteKeyExchange;
 import io.spillway.replication.site.LocalTargets;
-/** Of a site without any. */
-public final class NoTargets implements LocalTargets {
+/** A site without targets, which has keys only for server-side encryption. */
+record NoTargets(AccountKeys accountKeys) implements LocalTargets {
     @Override
     public Map<String, String> fingerprints() {
         return Map.of();
@@ -37,16 +41,22 @@ public final class NoTargets implements LocalTargets {
 
     @Override
     public String sseKeys(Set<AccountName> accounts) {
-        return "";
+        return new SiteKeyExchange(accountKeys).exportSseKeys(accounts);
     }
 
     @Override
     public boolean lacksKey(String id) {
-        return true;
+        return accountKeys.isUnknown(id);
     }
 
     @Override
-    public void importKeys(String keys, Predicate<AccountName> shared) {
-        // Nothing is encrypted with them here.
+    public void importKeys(String keys, Predicate<AccountName> shared) throws IOException {
+        new SiteKeyExchange(accountKeys).merge(NamespaceName.DEFAULT, keys, shared);
+    }
+
+    @Override
+    public Set<String> shred(AccountName account) throws IOException {
+        boolean _ = accountKeys.destroy(account);
+        return accountKeys.destroyedIdsOf(account);
     }
 }

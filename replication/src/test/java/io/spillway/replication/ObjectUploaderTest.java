@@ -199,7 +199,7 @@ class ObjectUploaderTest extends TwoSites {
         }
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             assertThat(new ChangeReceiver(NamespaceName.DEFAULT, b.node(), b.keys(),
-                    new PointerVerifier(RemoteChunks.NONE, threads), new NoTargets())
+                    new PointerVerifier(RemoteChunks.NONE, threads), new NoTargets(b.accountKeys()))
                     .receive(bucket(), section, Set.of()))
                     .isInstanceOf(Message.ContainerState.class);
         }

@@ -67,8 +67,10 @@ class RefusedBucketTest extends TwoSites {
     @Test
     void aRestartedSecondaryNamesItWhileThePrimaryIsDown() throws Exception {
         assertThat(b.pair().drill(List.of()).assessment().holds()).isFalse();
+        assertThat(a.pair().drill(List.of()).assessment().holds()).isFalse();
         restartSecondaryAlone();
 
+        assertThat(a.pair().lag().orElseThrow().ready()).as("the last verdict").contains(false);
         assertThat(a.pair().drill(List.of()).assessment().holds()).isFalse();
         assertThat(a.pair().status().orElseThrow().problem().orElseThrow()).contains("does not accept bucket taken");
     }

@@ -305,8 +305,8 @@ class RetainedCopiesTest extends TwoSites {
         assertThat(b.pair().status().orElseThrow().kept()).containsExactly(BUCKET);
         assertThat(b.contents(BUCKET)).isEqualTo(copy);
 
-        a.pair().unpair();
-        b.pair().unpair();
+        a.pair().unpair(List.of());
+        b.pair().unpair(List.of());
         b.delete(BUCKET, "small", Optional.empty());
         b.delete(BUCKET, "large", Optional.empty());
         b.store().deleteContainer(context(), new ContainerName(BUCKET));
@@ -415,8 +415,8 @@ class RetainedCopiesTest extends TwoSites {
         assertThat(a.contents(BUCKET)).isEqualTo(here);
         a.put(BUCKET, "newer", bytes(10, 4));
 
-        a.pair().unpair();
-        b.pair().unpair();
+        a.pair().unpair(List.of());
+        b.pair().unpair(List.of());
         assertThat(b.contents(BUCKET)).as("nobody loses anything when they part").isEqualTo(copy);
         b.put(BUCKET, "own", bytes(10, 5));
     }

@@ -3,14 +3,29 @@ package io.spillway.replication;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
+import io.spillway.cluster.api.account.AccessKeys.AccessKey;
+import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.verdict.SiteClaims;
+import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.SealedSite.Role;
+import io.spillway.replication.failover.DivergentChanges;
 import io.spillway.replication.protocol.DivergenceQuery;
+import io.spillway.replication.protocol.DivergentChangePage.Cursor;
+import io.spillway.replication.settings.SettingsSync;
+import io.spillway.replication.status.SettingDifference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,6 +34,7 @@ import static io.spillway.replication.SiteOnDisk.await;
 import static io.spillway.replication.SiteOnDisk.awaitEqual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** One site's machine is reverted to a snapshot. */
 @Tag("slow")
@@ -134,6 +150,103 @@ class RevertedSiteTest extends TwoSites {
         assertThat(b.read(BUCKET, "overwritten")).isEqualTo(text("clone"));
         var _ = b.pair().leftBehind().recover(named("overwritten"), Optional.empty(), Optional.empty());
         assertThat(b.read(BUCKET, "overwritten")).isEqualTo(bytes(50_000, 1));
+    }
+
+    @Test
+    void theTagsAndMetadataThatACloneHasChangedAreSetAside() throws Exception {
+        ObjectRef common = ObjectRef.current(new ContainerName(BUCKET), new ObjectKey("common"));
+        var original = new Tags(Map.of("by", "original"));
+        a.put(BUCKET, "untouched", text("untouched"));
+        a.store().setTags(SiteOnDisk.context(), common, original);
+        awaitRecoveryPoint();
+        snapshot(a);
+        a.store().setTags(SiteOnDisk.context(), common, new Tags(Map.of("by", "clone")));
+        var _ = a.node().directory().propose(new ObjectCommand.ReplaceAttributes(
+                a.node().directory().findContainer(common.container()).orElseThrow().ref(), common.key(),
+                a.store().stat(SiteOnDisk.context(), common).version(),
+                new ObjectAttributes(Map.of(), Map.of("by", "clone")), Optional.empty(), WriteCondition.ALWAYS))
+                .applied();
+        failOverFromClone();
+
+        DivergentChanges changes = b.pair().leftBehind().changes();
+        assertThat(changes.recover(ALL_LEFT, Cursor.START).conflicts()).as("a revert looks the same, so --all waits")
+                .hasSize(2).allMatch(conflict -> conflict.entry().change().key().equals(Optional.of(common.key())));
+        assertThat(changes.recover(named("common"), Cursor.START).conflicts()).isEmpty();
+        assertThat(b.store().stat(SiteOnDisk.context(), common)).satisfies(stat -> {
+            assertThat(stat.tags()).isEqualTo(original);
+            assertThat(stat.attributes().metadata()).isEmpty();
+        });
+    }
+
+    @Test
+    void aShredByACloneSparesTheOriginalsKeyUntilAnOperatorRepeatsIt() throws Exception {
+        String id = a.accountKeys().keyFor(SiteOnDisk.ACCOUNT + "/sse").key().id();
+        await("the key arrives", () -> b.accountKeys().find(id).isPresent());
+        snapshot(a);
+        assertThat(a.accountKeys().destroy(SiteOnDisk.ACCOUNT)).isTrue();
+        await("the shred arrives", () -> b.accountKeys().find(id).isEmpty());
+        a.put(BUCKET, "later", text("later"));
+        failOverFromClone();
+        assertThat(a.accountKeys().find(id)).isPresent();
+
+        a.stop();
+        a.open();
+        // The first call after the restart may go to a poll of the stopped session.
+        await("a answers", () -> catchThrowable(() -> b.pair().verify()) == null);
+        assertThat(a.accountKeys().find(id)).isPresent();
+        await("the alarm", () -> a.alarms().getOrDefault("site b, timeline", "").contains("account shred default"));
+        assertThat(b.pair().drill(List.of()).assessment().unmet()).contains(SiteClaims.SETTINGS_WORK);
+        assertThatThrownBy(() -> a.pair().promote(false, List.of())).hasMessageContaining("account shred default");
+
+        assertThat(b.pair().sendShred(SiteOnDisk.ACCOUNT).destroyed()).containsExactly(id);
+        assertThat(a.accountKeys().find(id)).isEmpty();
+        await("the alarm ends", () -> !a.alarms().containsKey("site b, timeline"));
+    }
+
+    @Test
+    void theSettingsOfARevertedPrimaryUndoNoLaterChange() throws Exception {
+        addKey("DELETED");
+        iam(Map.of("role", "open"));
+        var _ = a.pair().verify();
+        snapshot(a);
+        a.keys().remove("DELETED");
+        addKey("ADDED");
+        iam(Map.of("role", "revoked"));
+        a.put(BUCKET, "later", text("later"));
+        failOverFromClone();
+
+        assertThat(b.keys().list()).extracting(KeyEntry::id).containsExactly("ADDED");
+        assertThat(b.identities().documents(SiteOnDisk.ACCOUNT)).isEqualTo(Map.of("role", "revoked"));
+        assertThat(a.keys().list()).isEmpty();
+        assertThat(a.identities().documents(SiteOnDisk.ACCOUNT)).isEqualTo(Map.of("role", "open"));
+        List<SettingDifference> differences = b.pair().settings(true).differences();
+        assertThat(differences).filteredOn(SettingDifference::blocking).extracting(SettingDifference::setting)
+                .containsExactlyInAnyOrder("access-keys/default/ADDED", "identities/default/role");
+        for (SettingDifference difference : differences) {
+            b.pair().resolve(difference.setting(), SettingsSync.Side.PRIMARY);
+        }
+        assertThat(a.keys().list()).extracting(KeyEntry::id).containsExactly("ADDED");
+    }
+
+    private void addKey(String id) {
+        a.keys().add(new AccessKey(id, new Secret("secret-of-" + id), SiteOnDisk.ACCOUNT, KeyRights.ALL),
+                Optional.empty());
+    }
+
+    private void iam(Map<String, String> documents) throws Exception {
+        assertThat(a.identities().write(SiteOnDisk.ACCOUNT,
+                a.identities().revisions().getOrDefault(SiteOnDisk.ACCOUNT, ""), documents)).isTrue();
+    }
+
+    /** Replaces the running primary with its snapshot, promotes the secondary, and lets the snapshot rejoin. */
+    private void failOverFromClone() throws Exception {
+        var _ = a.pair().verify();
+        awaitRecoveryPoint();
+        revert(a);
+        await("the secondary notices", () -> b.alarms().containsKey("site a, timeline"));
+        assertThat(b.pair().promote(true, List.of()).holds()).isTrue();
+        awaitEqual(b, a, BUCKET);
+        var _ = b.pair().verify();
     }
 
     private void writeAfterRevert() throws Exception {

@@ -5,8 +5,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 import io.spillway.cluster.api.verdict.SiteClaims;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.replication.protocol.Message;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +47,22 @@ class SiteAssessorTest extends TwoSites {
         }
         assertThat(a.pair().status().orElseThrow().kept()).as("copies at the secondary").isEmpty();
         assertThat(b.pair().promote(false, List.of()).holds()).isTrue();
+
+        assertThat(a.pair().failBack(List.of()).assessment().holds()).isTrue();
+        a.pair().replicate(List.of("*"), List.of(), List.of());
+        assertThat(a.pair().assess(a.pair().verify()).holds()).isTrue();
+        assertThat(b.pair().status().orElseThrow().excluded()).containsExactly("payroll");
+    }
+
+    @Test
+    void theSwitchoverRequestOfAnEarlierReleaseMayLeaveAStuckObjectBehind() {
+        record EarlierRequest(long number, Message.SwitchoverMode terms) {}
+        var earlier = Cbor.decode(Cbor.encode(new EarlierRequest(1, Message.SwitchoverMode.NOW)),
+                Message.SwitchoverRequest.class);
+
+        assertThat(earlier.accepts(SiteClaims.NO_LATE_OBJECTS.id())).isTrue();
+        assertThat(new Message.SwitchoverRequest(1, Message.SwitchoverMode.NOW, Optional.of(List.of()))
+                .accepts(SiteClaims.NO_LATE_OBJECTS.id())).isFalse();
     }
 
     @Test

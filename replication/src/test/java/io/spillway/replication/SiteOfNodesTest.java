@@ -5,9 +5,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.registry.SealedSites.Site;
+import io.spillway.replication.stream.ChangeSender;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +71,34 @@ class SiteOfNodesTest {
             for (SiteOnDisk node : a.nodes()) {
                 assertThat(role(node)).contains(Role.WRITES);
             }
+        }
+    }
+
+    @Test
+    @Tag("faults")
+    void anotherNodeKnowsTheExclusionsTheDivergentWritesAndTheFence() throws Exception {
+        try (SiteOfNodes a = new SiteOfNodes(folder.resolve("a"), 3);
+                SiteOnDisk b = new SiteOnDisk(folder.resolve("b"))) {
+            a.leading().create(BUCKET);
+            a.leading().create("scrap");
+            a.leading().pairWith(b, BUCKET);
+            a.leading().pair().stopReplicating(List.of("scrap"));
+            var _ = a.leading().pair().verify();
+            b.cutOff();
+            put(a.other(), "unsent", TwoSites.text("x"));
+            assertThat(b.pair().promote(/* lost= */ true, List.of()).holds()).isTrue();
+            b.fail(SiteOnDisk.Fault.NONE);
+            SiteOnDisk.await("the write is set aside", () -> b.pair().leftBehind().peerCount() == 1);
+            a.leading().restore();
+
+            a.loseLeader();
+            SiteOnDisk.await("the next leader reports it", () -> a.leading().pair().lag()
+                    .filter(lag -> lag.left() == 1).isPresent());
+            assertThat(a.other().node().directory().stream().isReplicaRetained(a.other().node().directory()
+                    .findContainer(new ContainerName("scrap")).orElseThrow().ref(), ChangeSender.FOLLOWER)).isTrue();
+            SiteOnDisk.await("the next leader raises the alarm",
+                    () -> a.leading().alarms().containsKey("site b, restored"));
+            assertThatThrownBy(() -> a.other().put("scrap", "k", TwoSites.text("x"))).hasMessageContaining("restored");
         }
     }
 

@@ -79,6 +79,7 @@ import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.store.AccountAuthoriser;
+import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeySource;
 import io.spillway.replication.failover.SiteAuthoriser;
@@ -125,6 +126,7 @@ final class SiteOnDisk implements AutoCloseable {
     private @Nullable ClusterNode node;
     private @Nullable SealedAccessKeys keys;
     private @Nullable SealedSites stored;
+    private @Nullable AccountKeys accountKeys;
     private volatile @Nullable SitePair pair;
 
     /** What becomes of a call. */
@@ -224,9 +226,11 @@ final class SiteOnDisk implements AutoCloseable {
         keys = opening;
         SealedSites sites = SealedSites.open(opened.directory(), master);
         stored = sites;
+        AccountKeys encryption = AccountKeys.open(folder, master, random, Clock.systemUTC());
+        accountKeys = encryption;
         pair = new SitePair(new SiteContext(opened, opened.reader(RemoteChunks.NONE), sites, opening,
                 new SealedIdentities(opened.directory(), master), new SealedFunctions(opened.directory(), master),
-                new NoTargets(), settings, owner.cluster(), new PresentChoice(), new AlarmMap(),
+                new NoTargets(encryption), settings, owner.cluster(), new PresentChoice(), new AlarmMap(),
                 others::ask,
                 new PairClock(), random, Duration.ofMinutes(5)), timeouts);
     }
@@ -389,6 +393,10 @@ final class SiteOnDisk implements AutoCloseable {
 
     SealedAccessKeys keys() {
         return java.util.Objects.requireNonNull(keys);
+    }
+
+    AccountKeys accountKeys() {
+        return java.util.Objects.requireNonNull(accountKeys);
     }
 
     /** Does to the pair what a restore from a backup does. */

@@ -170,7 +170,7 @@ class SitePairTest extends TwoSites {
             assertThat(
                     new ChangeReceiver(NamespaceName.DEFAULT, b.node(), b.keys(),
                             new PointerVerifier(RemoteChunks.NONE, threads),
-                            new NoTargets()).reportState(ref))
+                            new NoTargets(b.accountKeys())).reportState(ref))
                     .isInstanceOf(Message.Failed.class);
         }
         a.pairWith(b, "*");

@@ -15,6 +15,7 @@ import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Delete;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
@@ -260,12 +261,17 @@ public class SiteController {
         return report;
     }
 
-    /** Unpairs the sites. Each keeps its data and accepts writes. The other site's root key ends here. */
+    /**
+     * Unpairs the sites. Each keeps its data and accepts writes. The other site's root key ends here.
+     *
+     * @param accept the names of the losses to accept, separated by commas
+     */
     @Delete("/v1/site")
     @Needs(Role.OPERATOR)
-    void remove() throws TierException {
+    void remove(@Nullable @QueryValue String accept) throws TierException {
+        List<String> accepted = parseLosses(SiteClaims.UNPAIRED, accept == null ? null : List.of(accept.split(",", -1)));
         withPair(pair -> {
-            pair.unpair();
+            pair.unpair(accepted);
             return true;
         });
     }

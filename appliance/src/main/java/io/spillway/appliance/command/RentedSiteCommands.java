@@ -35,6 +35,7 @@ import io.spillway.cloud.api.machine.RentedMachines.Size;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.CommandClaims;
+import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.replication.provision.ProvisioningException;
 import io.spillway.replication.provision.SiteInstance;
 import io.spillway.replication.site.SiteContext;
@@ -226,8 +227,7 @@ final class RentedSiteCommands {
             out().println("site " + rented.name + " is restored, at " + restored.endpoint() + ". On the instance,"
                     + " /var/log/spillway-restore.log shows what is missing, and /var/lib/spillway/credentials has"
                     + " the new root key");
-            return Verdict.concludeQuietly(CommandClaims.change(restored.complete(),
-                    "the instance has not reported a complete restore; read its log"), spec.commandLine());
+            return Verdict.concludeQuietly(restored.assessment(), spec.commandLine());
         }
 
         private Assessment launch(AdminClient appliance, SiteInstance instance, Progress progress) throws Exception {
@@ -378,7 +378,7 @@ final class RentedSiteCommands {
                 if (paired) {
                     // Unpair first: if termination fails, a retry still finds the instance, and nothing connects to it
                     // meanwhile.
-                    appliance.execute(SiteCalls.remove());
+                    appliance.execute(SiteCalls.remove(SiteClaims.UNPAIRED.acceptableLosses()));
                 }
                 progress.update("removing the machine");
                 instance.terminate();

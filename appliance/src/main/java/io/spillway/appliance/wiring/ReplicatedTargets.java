@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -16,6 +17,7 @@ import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.keys.AccountKeys;
+import io.spillway.keys.SiteKeyExchange;
 import io.spillway.replication.site.LocalTargets;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.LostVersions;
@@ -53,12 +55,12 @@ public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, 
 
     @Override
     public String keys(Set<AccountName> accounts) {
-        return accountKeys.exportKeys(accounts);
+        return new SiteKeyExchange(accountKeys).exportTargetKeys(accounts);
     }
 
     @Override
     public String sseKeys(Set<AccountName> accounts) {
-        return accountKeys.exportSseKeys(accounts);
+        return new SiteKeyExchange(accountKeys).exportSseKeys(accounts);
     }
 
     @Override
@@ -68,12 +70,17 @@ public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, 
 
     @Override
     public void importKeys(String keys, Predicate<AccountName> shared) throws IOException {
-        accountKeys.mergeSiteKeys(namespace, keys, shared);
+        new SiteKeyExchange(accountKeys).merge(namespace, keys, shared);
     }
 
     @Override
     public void supersedeKeys() throws IOException {
         accountKeys.supersede(namespace);
+    }
+
+    @Override
+    public void spareKeys(AccountName account) throws IOException {
+        accountKeys.reinstate(account);
     }
 
     @Override
@@ -102,6 +109,16 @@ public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, 
     @Override
     public String toString() {
         return "targets " + fingerprints().keySet();
+    }
+
+    @Override
+    public boolean hasPacks(ContainerRef bucket) throws ObjectStoreException {
+        return !engine.readability().packs().objects().page(bucket, 0, 1).isEmpty();
+    }
+
+    @Override
+    public Optional<String> findLost(Candidates.ContainerEntry bucket) throws ObjectStoreException {
+        return new LostVersions(engine.readability()).firstKnownLoss(bucket);
     }
 
     @Override

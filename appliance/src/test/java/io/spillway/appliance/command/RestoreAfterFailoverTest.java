@@ -1,88 +1,30 @@
 package io.spillway.appliance.command;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executors;
 
-import com.sun.net.httpserver.HttpServer;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cli.common.ExitCode;
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.datadirectory.NodeIdentity;
-import io.spillway.replication.SitePair;
-import io.spillway.replication.transport.PeerCall;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Two sites share an encrypted target, and only the buckets hot-* are replicated. */
+/** Restores from a target that a promoted site has taken over. */
 @Tag("slow")
-class RestoreAfterFailoverTest extends DisasterScenario {
-    private final NodeIdentity first = NodeIdentity.fresh(Clock.systemUTC());
-    private TierOnDisk primary;
-    private TierOnDisk secondary;
-    private SitePair leading;
-    private SitePair following;
-    private HttpServer door;
-
-    @BeforeEach
-    void pair() throws Exception {
-        NodeIdentity second = NodeIdentity.fresh(Clock.systemUTC());
-        primary = start("a", first);
-        secondary = start("b", second);
-        addTarget(primary, "cold", "encryption", "on");
-        addTarget(secondary, "cold", "read-only", "on");
-        following = secondary.pair(second.cluster());
-        door = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        door.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-        door.createContext(PeerCall.PREFIX, exchange -> {
-            try (exchange) {
-                byte[] answer = following
-                        .admit(exchange.getRequestURI().getPath(),
-                                exchange.getRequestHeaders().getFirst("Authorization"))
-                        .orElseThrow().answer(exchange.getRequestBody().readAllBytes());
-                exchange.sendResponseHeaders(200, answer.length);
-                exchange.getResponseBody().write(answer);
-            }
-        });
-        door.start();
-        tier(primary, "hot-1", "k", "cold");
-        tier(primary, "archive", "k", "cold");
-        primary.createBucket("hot-2");
-        primary.createBucket("scrap");
-        backUp(primary, "cold");
-        deleteBucket(primary, "scrap");
-        backUp(primary, "cold");
-        leading = primary.pair(first.cluster());
-        leading.add("b", List.of(URI.create("http://127.0.0.1:" + door.getAddress().getPort())),
-                following.invite(Optional.empty()), "a");
-        leading.replicate(List.of("hot-*"), List.of(), List.of());
-        await(() -> leading.status().orElseThrow().buckets().values().stream()
-                .filter(bucket -> bucket.whole() && bucket.late() == 0).count() == 2);
-    }
-
-    @AfterEach
-    void closeDoor() {
-        door.stop(0);
-    }
-
+class RestoreAfterFailoverTest extends SharedTargetScenario {
     /** Returns what the takeover says. */
     private List<String> failOver() throws Exception {
         primary.close();
         var _ = following.promote(true, List.of());
-        following.unpair();
+        following.unpair(List.of("shared-objects"));
         return secondary.routes().targets().takeOver("cold").details();
     }
 
@@ -122,6 +64,22 @@ class RestoreAfterFailoverTest extends DisasterScenario {
         assertThat(beside.read("archive", "k")).isEqualTo(content("k"));
         assertThat(beside.routes().targets().find("cold").orElseThrow().readOnly()).isTrue();
         backUp(secondary, "cold");
+    }
+
+    @Test
+    void whatAFailoverHasSetAsideSurvivesARestore() throws Exception {
+        ContainerRef archive = primary.engine().findContainer(new ContainerName("archive")).orElseThrow().ref();
+        leading.close();
+        var _ = primary.engine().stream().stopWriting(archive);
+        var _ = primary.engine().stream().rollBackTo(archive, 0);
+        var _ = primary.engine().stream().startWriting(archive, 3, Optional.empty());
+        backUp(primary, "cold");
+        primary.close();
+
+        TierOnDisk restored = start(restore("cold"));
+
+        assertThat(restored.engine().stream().leftBehind(archive, "", Optional.empty(), 10))
+                .extracting(left -> left.key().value()).containsExactly("k");
     }
 
     @Test

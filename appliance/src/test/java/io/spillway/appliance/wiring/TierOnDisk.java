@@ -362,7 +362,7 @@ public final class TierOnDisk implements AutoCloseable {
         return cluster.upkeep();
     }
 
-    ClusterNode cluster() {
+    public ClusterNode cluster() {
         return cluster;
     }
 

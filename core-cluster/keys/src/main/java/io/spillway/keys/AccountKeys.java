@@ -51,7 +51,7 @@ public final class AccountKeys {
     private static final String RECOVERY = "recovery";
     private static final String RETIRED = "retired";
     /** The owner suffix of server-side encryption keys. Keys without it encrypt data in targets. */
-    private static final String SSE_OWNER_SUFFIX = "/sse";
+    static final String SSE_OWNER_SUFFIX = "/sse";
 
     private final Path data;
     private final Path folder;
@@ -467,6 +467,16 @@ public final class AccountKeys {
         }
     }
 
+    /** Undoes {@link #supersede} for one account. */
+    public synchronized void reinstate(AccountName account) throws IOException {
+        List<String> ids = keys.values().stream().filter(storedKey -> storedKey.account().equals(account.value()))
+                .map(storedKey -> storedKey.key().id()).filter(this::isSuperseded).toList();
+        if (!ids.isEmpty()) {
+            superseded = superseded.without(ids, folder);
+            replicator.run();
+        }
+    }
+
     /** Destroys those of a namespace's superseded keys that the former primary has destroyed. */
     public synchronized void completeShreds(NamespaceName namespace, Set<String> ids) throws IOException {
         for (String id : ids) {
@@ -631,72 +641,41 @@ public final class AccountKeys {
         return Set.copyOf(destroyed);
     }
 
-    /** Exports these accounts' keys and all destroyed key IDs for the other site. The result contains secrets. */
-    public synchronized String exportKeys(Set<AccountName> accounts) {
-        Set<String> owners = accounts.stream().map(AccountName::value).collect(Collectors.toSet());
-        List<String> lines = new ArrayList<>();
-        recovery.ifPresent(
-                pair -> lines.add(String.join(" ", RECOVERY, pair.publicHalf().hex(), pair.signing().reveal(),
-                        pair.made().toString(), pair.confirmed().map(Instant::toString).orElse("-"))));
-        if (!retired.isEmpty()) {
-            lines.add(RETIRED + " " + String.join(" ", retired));
+    /** Returns the public keys of earlier recovery keys. */
+    List<String> retiredRecoveryKeys() {
+        return retired;
+    }
+
+    /** Returns whether the recovery key came from the other site of this namespace. */
+    boolean isRecoveryKeyFrom(NamespaceName namespace) {
+        return namespace.value().equals(adoptedIn);
+    }
+
+    /** Makes the recovery key of a namespace's other site this site's too. */
+    synchronized void adoptRecoveryKey(RecoveryKeyState pair, NamespaceName namespace) throws IOException {
+        boolean same = recovery.filter(own -> own.publicHalf().equals(pair.publicHalf())).isPresent();
+        saveRecoveryKey(pair, same ? adoptedIn : namespace.value());
+    }
+
+    /** Returns all keys as they are stored, without wrapping any again. */
+    List<StoredKey> storedKeys() {
+        return List.copyOf(keys.values());
+    }
+
+    /** Stores a key of the other site, unless it is here already or was destroyed here. */
+    synchronized void addSiteKey(String owner, EncryptionKey key) throws IOException {
+        if (!keys.containsKey(key.id()) && !destroyed.contains(key.id())) {
+            StoredKey _ = storeAndReplicate(owner, key, publicHalf(owner));
         }
-        return exportKeys(lines, owners);
     }
 
-    /** Exports the keys for server-side encryption as {@link #exportKeys(Set)} does those for targets. */
-    public String exportSseKeys(Set<AccountName> accounts) {
-        return exportKeys(new ArrayList<>(),
-                accounts.stream().map(account -> account.value() + SSE_OWNER_SUFFIX).collect(Collectors.toSet()));
-    }
-
-    private String exportKeys(List<String> lines, Set<String> owners) {
-        keys.values().stream().filter(storedKey -> owners.contains(storedKey.owner()))
-                .map(storedKey -> String.join(" ", "key", storedKey.key().id(), HexFormat.of().formatHex(storedKey.key()
-                        .secret()),
-                        storedKey.owner()))
-                .sorted().forEach(lines::add);
-        destroyed.stream().sorted().forEach(id -> lines.add("destroyed " + id));
-        return String.join("\n", lines);
-    }
-
-    /**
-     * Merges the other site's keys. A site without a recovery key adopts the other's, so that one key recovers both
-     * sites, and each follows the other's rotations.
-     *
-     * @param namespace the paired namespace; keys of others are ignored
-     * @param accounts selects the accounts whose keys the other site may destroy here
-     */
-    public synchronized void mergeSiteKeys(NamespaceName namespace, String shared, Predicate<AccountName> accounts)
-            throws IOException {
-        // The peer of one namespace must not replace a key that protects the others, unless the key was its own.
-        boolean renewed = (namespace.isDefault() || namespace.value().equals(adoptedIn))
-                && recovery.filter(pair -> shared.lines()
-                        .anyMatch(line -> line.startsWith(RETIRED + " ")
-                                && words(line).contains(pair.publicHalf().hex())))
-                        .isPresent();
-        for (String line : shared.lines().toList()) {
-            String[] words = line.split(" ", -1);
-            if (words[0].equals("destroyed")) {
-                StoredKey known = keys.get(words[1]);
-                if (known == null) {
-                    destroyedElsewhere.add(words[1]);
-                } else if (!known.owner().equals(NAMESPACE_OWNER) && accounts.test(new AccountName(known.account()))) {
-                    destroy(words[1]);
-                }
-            } else if (words[0].equals(RECOVERY)
-                    && (renewed || recovery.map(pair -> pair.publicHalf().hex().equals(words[1])
-                            && pair.confirmed().isEmpty() && !words[4].equals("-")).orElse(true))) {
-                saveRecoveryKey(new RecoveryKeyState(new RecoveryPublicKey(words[1]), new Secret(words[2]),
-                        Instant.parse(words[3]),
-                        words[4].equals("-") ? Optional.empty() : Optional.of(Instant.parse(words[4]))),
-                        recovery.isEmpty() || renewed ? namespace.value() : adoptedIn);
-            } else if (words[0].equals("key") && namespace.contains(words[3]) && !keys.containsKey(words[1])
-                    && !destroyed.contains(words[1])) {
-                StoredKey _ = storeAndReplicate(words[3], new EncryptionKey(words[1],
-                        HexFormat.of().parseHex(words[2])),
-                        publicHalf(words[3]));
-            }
+    /** Destroys a key that the other site has destroyed, if its account is one of these. */
+    synchronized void followShred(String id, Predicate<AccountName> accounts) throws IOException {
+        StoredKey known = keys.get(id);
+        if (known == null) {
+            destroyedElsewhere.add(id);
+        } else if (!known.owner().equals(NAMESPACE_OWNER) && accounts.test(new AccountName(known.account()))) {
+            destroy(id);
         }
     }
 

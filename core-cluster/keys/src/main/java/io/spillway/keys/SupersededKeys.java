@@ -27,6 +27,17 @@ record SupersededKeys(Set<String> ids) {
     SupersededKeys with(List<String> more, Path folder) throws IOException {
         Set<String> all = new TreeSet<>(ids);
         all.addAll(more);
+        return write(all, folder);
+    }
+
+    /** Removes key IDs and writes the file. */
+    SupersededKeys without(List<String> fewer, Path folder) throws IOException {
+        Set<String> all = new TreeSet<>(ids);
+        fewer.forEach(all::remove);
+        return write(all, folder);
+    }
+
+    private static SupersededKeys write(Set<String> all, Path folder) throws IOException {
         PrivateFile.write(folder.resolve(FILE), String.join("\n", all) + "\n");
         return new SupersededKeys(all);
     }

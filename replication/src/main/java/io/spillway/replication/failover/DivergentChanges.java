@@ -129,12 +129,23 @@ public final class DivergentChanges {
             if (entry.change().settings().isPresent()) {
                 return recoverSettings(entry, conflicts);
             }
+            if (entry.change().position() == DivergentChange.UNKNOWN_POSITION && isInEffect(entry)) {
+                return Optional.empty();
+            }
             Optional<String> reason = merge(entry);
             if (reason.isEmpty()) {
                 reason = conflicts.findConflict(entry);
             }
             return reason.or(() -> apply(entry, Scope.ALL));
         });
+    }
+
+    /** A difference may repeat an unreplicated change that was taken before it. */
+    private boolean isInEffect(Entry entry) throws ObjectStoreException {
+        DivergentChange change = entry.change();
+        return exists(entry.container().ref())
+                && directory.findVersionById(entry.container().ref(), change.key().orElseThrow(), change.version())
+                        .filter(version -> change.isInEffectAt(version.head())).isPresent();
     }
 
     private Optional<String> recoverSettings(Entry entry, MetadataConflicts conflicts) {

@@ -8,8 +8,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectContent;
@@ -24,6 +29,7 @@ import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Section.Standing;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 import io.spillway.cluster.directory.engine.port.SiteDirectory;
+import io.spillway.replication.protocol.Message;
 import io.spillway.replication.settings.SettingsReplica;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.BucketDrill;
@@ -43,8 +49,9 @@ public final class FailoverDrill {
     private final SiteDirectory directory;
     private final SettingsReplica settings;
     private final Executor threads;
-    private long number;
-    private Optional<DrillReport> lastReport = Optional.empty();
+    /** The drills that the primary is waiting for, by number. It polls each several times a second. */
+    private final Cache<Long, CompletableFuture<DrillReport>> requested = Caffeine.newBuilder()
+            .expireAfterAccess(Duration.ofMinutes(5)).build();
 
     public FailoverDrill(SiteContext siteContext, SettingsReplica settings, Executor threads) {
         this.settings = settings;
@@ -53,29 +60,36 @@ public final class FailoverDrill {
         this.threads = threads;
     }
 
-    /** Starts the drill with this number if it is new. Returns its report, or empty while it runs. */
-    public synchronized Optional<DrillReport> startOrPoll(long asked, Instant recoveryPoint) {
-        if (asked != number) {
-            number = asked;
-            lastReport = Optional.empty();
-            threads.execute(() -> storeReport(asked, run(recoveryPoint)));
-        }
-        return lastReport;
+    /**
+     * Starts the requested drill if its number is new. Returns its report, or empty while it runs.
+     *
+     * @throws CompletionException if it has failed
+     */
+    public Optional<DrillReport> startOrPoll(Message.BeginDrill request, Instant recoveryPoint) {
+        CompletableFuture<DrillReport> report = requested.get(request.number(), _ -> CompletableFuture.supplyAsync(
+                () -> request.knownLosses().isPresent() ? reportKnownLosses(recoveryPoint) : run(recoveryPoint), threads));
+        return report.isDone() ? Optional.of(report.join()) : Optional.empty();
     }
 
-    private synchronized void storeReport(long asked, DrillReport report) {
-        if (asked == number) {
-            lastReport = Optional.of(report);
-        }
+    private DrillReport reportKnownLosses(Instant recoveryPoint) {
+        Instant begun = siteContext.clock().instant();
+        List<BucketDrill> buckets = containers().stream().map(bucket -> new BucketDrill(bucket.name().value(),
+                /* tried= */ false, 0, 0, siteContext.findLost(bucket).stream().toList(), Optional.empty())).toList();
+        return new DrillReport(begun, recoveryPoint, Duration.between(begun, siteContext.clock().instant()), 0, buckets,
+                Optional.empty(), Optional.empty());
+    }
+
+    private List<ContainerEntry> containers() {
+        return siteContext.accounts().stream().flatMap(account -> directory.containersOf(account).stream()).toList();
     }
 
     public DrillReport run(Instant recoveryPoint) {
         Instant begun = siteContext.clock().instant();
-        List<ContainerEntry> containers = siteContext.accounts().stream()
-                .flatMap(account -> directory.containersOf(account).stream()).toList();
+        List<ContainerEntry> containers = containers();
         List<BucketDrill> buckets = containers.stream().map(this::drillBucket)
                 .sorted(Comparator.comparing(BucketDrill::name)).toList();
-        List<String> problems = settings.drill();
+        List<String> problems = Stream
+                .concat(settings.drill().stream(), new WithheldShreds(siteContext).problem().stream()).toList();
         return new DrillReport(begun, recoveryPoint, Duration.between(begun, siteContext.clock().instant()),
                 (int) siteContext.keys().list().stream().filter(key -> siteContext.namespace().contains(key.account()))
                         .count(),
@@ -91,6 +105,7 @@ public final class FailoverDrill {
         boolean takesWrites = false;
         long read = 0;
         long bytes = 0;
+        long objects = 0;
         try {
             Standing standing = stream.replicationState(container.ref());
             if (!standing.whole() && !stream.isWriting(container.ref())) {
@@ -108,6 +123,7 @@ public final class FailoverDrill {
             if (takesWrites) {
                 stream.rehearseFailover(container.ref());
             }
+            objects = directory.usage(container.ref()).objects();
             for (ObjectVersion version : stream.sampleVersions(container.ref(), SAMPLES_PER_BUCKET,
                     siteContext.random())) {
                 bytes += verifyVersion(container.name(), version, problems);
@@ -121,7 +137,7 @@ public final class FailoverDrill {
         } catch (ObjectStoreException | IOException e) {
             problems.add(String.valueOf(e.getMessage()));
         }
-        return new BucketDrill(container.name().value(), takesWrites, read, bytes, problems);
+        return new BucketDrill(container.name().value(), takesWrites, read, bytes, problems, Optional.of(objects));
     }
 
     /** Reads a version, verifying each block's checksum, and returns the bytes read. */

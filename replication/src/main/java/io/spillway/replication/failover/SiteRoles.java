@@ -58,6 +58,7 @@ public final class SiteRoles {
     private final DivergentWrites leftBehind;
     private final TargetClaims claims;
     private final SiteTimeline timeline;
+    private final WithheldShreds shreds;
     private final Duration peerTimeout;
     private final Instant confirmationDeadline;
     private volatile boolean roleConfirmed;
@@ -90,6 +91,7 @@ public final class SiteRoles {
         this.leftBehind = leftBehind;
         this.claims = claims;
         this.timeline = timeline;
+        this.shreds = new WithheldShreds(siteContext);
         this.peerTimeout = peerTimeout;
         this.confirmationDeadline = siteContext.clock().instant().plus(confirmationTimeout);
         this.roleApplied = confirmationTimeout.isZero();
@@ -182,7 +184,7 @@ public final class SiteRoles {
 
     /** Returns the alarm text if either site was reverted or cloned. */
     public Optional<String> divergence() {
-        return sites.find().flatMap(site -> timeline.problem(site.role(), recoveryPoint));
+        return sites.find().flatMap(site -> timeline.problem(site.role(), recoveryPoint)).or(shreds::problem);
     }
 
     /** Returns the alarm text if both sites are primary in the same epoch. */
@@ -447,6 +449,10 @@ public final class SiteRoles {
         if (timeline.hasPeerDiverged()) {
             throw new IOException(SiteTimeline.PEER_DIVERGED_MESSAGE);
         }
+        Optional<String> withheld = shreds.problem();
+        if (withheld.isPresent()) {
+            throw new IOException("the roles were not changed: " + withheld.get());
+        }
     }
 
     private void awaitPromotion(SwitchoverMode terms, List<String> accepted) throws IOException {
@@ -500,6 +506,7 @@ public final class SiteRoles {
                     "the other site answers; without --lost, a planned failover waits for its latest writes");
         } else {
             siteContext.targets().supersedeKeys();
+            shreds.spareAll();
             becomePrimary(next);
         }
     }

@@ -163,6 +163,10 @@ public final class SiteTimeline {
 
     /** Ends the divergence, once this site is the secondary and has set its own writes aside. */
     void resolve() throws ObjectStoreException {
+        if (diverged && isActive()) {
+            record.setFlag(SyncRecord.DIVERGED_SETTINGS, true);
+            new WithheldShreds(site).expect();
+        }
         record.setFlag(DIVERGED, false);
         diverged = false;
     }

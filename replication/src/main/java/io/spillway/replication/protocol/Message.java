@@ -119,8 +119,9 @@ public sealed interface Message {
      * @param accepted the names of the losses that the operator accepts; absent from releases that have none
      */
     record SwitchoverRequest(long number, SwitchoverMode terms, Optional<List<String>> accepted) {
+        /** An earlier release has no way to accept a loss, and has warned its operator instead. */
         public boolean accepts(String loss) {
-            return accepted.orElse(List.of()).contains(loss);
+            return accepted.map(names -> names.contains(loss)).orElse(true);
         }
     }
 
@@ -350,8 +351,13 @@ public sealed interface Message {
     record FetchLateBytes(ContainerRef container, Item.Version version, long offset,
             long at) implements ContainerRequest {}
 
-    /** Starts a failover drill at the secondary, or polls for its result. */
-    record BeginDrill(long number) implements SiteRequest {}
+    /**
+     * Starts a failover drill at the secondary, or polls for its result.
+     *
+     * @param knownLosses present if only the objects known to be lost are wanted. An earlier release runs a whole drill,
+     *     which names them too.
+     */
+    record BeginDrill(long number, Optional<Boolean> knownLosses) implements SiteRequest {}
 
     /**
      * The response to {@link BeginDrill}.

@@ -40,12 +40,13 @@ public sealed interface SettingsMessage {
      * @param led whether it has been the primary since
      * @param retained credentials that it keeps although the consent has ended
      * @param shredded the IDs of the encryption keys that it has destroyed
+     * @param diverged present if it was reverted or cloned as the primary, so that it may not descend from the base
      */
     record Outline(long ticket, Set<String> kinds, Map<String, String> digests, Map<String, String> base,
             long baseEpoch,
             boolean led,
             Set<String> pinned, Set<String> features, List<String> retained,
-            Set<String> shredded) implements SettingsMessage {}
+            Set<String> shredded, Optional<Boolean> diverged) implements SettingsMessage {}
 
     /** Asks for the {@link Values} of entries of one kind; the answer may cover only the first of them. */
     record Fetch(List<String> names) implements SettingsMessage {}

@@ -115,9 +115,12 @@ final class SettingsExchange {
     private void pull() throws IOException, ObjectStoreException {
         List<String> unsent = new ArrayList<>();
         for (String name : names()) {
+            StateKind kind = local.table(name).kind();
             var verdict = localOutline.pinned().contains(name) || isOfRemovedAccount(name)
                     ? SettingsMerge.Verdict.keep(peerDigest(name))
-                    : merge.pull(local.table(name).kind(), localDigest(name), peerDigest(name), base(name));
+                    : peerOutline.diverged().isPresent()
+                            ? merge.pullFromDiverged(kind, localDigest(name), peerDigest(name), base(name))
+                            : merge.pull(kind, localDigest(name), peerDigest(name), base(name));
             if (verdict.copy()) {
                 unsent.add(name);
             } else {

@@ -86,6 +86,21 @@ final class SettingsMerge {
         return Verdict.keep(isCredential(kind) && primary.equals(ABSENT) ? former : CONFLICT);
     }
 
+    /**
+     * Like {@link #pull}, for a former primary that was reverted or cloned. Its entry may be older than the base or
+     * newer, so the primary takes nothing without an operator. A key that the primary lacks counts as deleted.
+     */
+    Verdict pullFromDiverged(StateKind kind, String primary, String former, String base) {
+        Verdict usual = pull(kind, primary, former, base);
+        // The name of a module's page determines its content, and a page alone changes nothing.
+        if (!usual.copy() || kind == StateKind.FUNCTION_MODULES && !former.equals(ABSENT)) {
+            return usual;
+        }
+        // To send what the former primary lacks overwrites nothing, but could undo a revocation.
+        boolean harmless = former.equals(ABSENT) && !isCredential(kind) && kind != StateKind.IDENTITIES;
+        return Verdict.keep(harmless ? ABSENT : CONFLICT);
+    }
+
     /** While an entry is being written, its base names the digests before and after. */
     static boolean matches(String digest, String base) {
         return List.of(base.split(" ")).contains(digest);

@@ -152,6 +152,7 @@ public final class SettingsReplica {
                 if (complete) {
                     record.put(EPOCH, Optional.of(Long.toString(ticketEpoch)));
                     record.setFlag(WAS_PRIMARY, false);
+                    record.setFlag(SyncRecord.DIVERGED_SETTINGS, false);
                 }
             }
             case SettingsMessage.Report report -> {
@@ -205,7 +206,7 @@ public final class SettingsReplica {
                 received().stream()
                         .filter(name -> table(name).kind().site() == StateKind.Site.WITH_CONSENT && !hasConsent())
                         .toList(),
-                site.targets().destroyedKeys());
+                site.targets().destroyedKeys(), Optional.of(true).filter(_ -> record.has(SyncRecord.DIVERGED_SETTINGS)));
     }
 
     private Map<String, String> digests(String kind) {

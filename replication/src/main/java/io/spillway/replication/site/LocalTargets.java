@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -59,6 +60,9 @@ public interface LocalTargets {
     /** Encrypts nothing new with the present keys, which the lost primary may have destroyed. */
     default void supersedeKeys() throws IOException {}
 
+    /** Undoes {@link #supersedeKeys} for an account, so that {@link #completeShreds} leaves its keys alone. */
+    default void spareKeys(AccountName account) throws IOException {}
+
     default Set<String> destroyedKeys() {
         return Set.of();
     }
@@ -70,6 +74,16 @@ public interface LocalTargets {
 
     /** Destroys the superseded keys among the former primary's {@link #destroyedKeys}. */
     default void completeShreds(Set<String> ids) throws IOException {}
+
+    /** Returns whether the bucket's versions or garbage reference anything in a target. */
+    default boolean hasPacks(ContainerRef bucket) throws ObjectStoreException {
+        return false;
+    }
+
+    /** Like {@link #findUnreadable}, but only from what is known already: it calls no target. */
+    default Optional<String> findLost(Candidates.ContainerEntry bucket) throws ObjectStoreException {
+        return Optional.empty();
+    }
 
     /** Names an object of the bucket whose chunks or pack this site could not read. */
     default Optional<String> findUnreadable(Candidates.ContainerEntry bucket) throws ObjectStoreException {

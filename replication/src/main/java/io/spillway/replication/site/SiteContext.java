@@ -4,6 +4,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
@@ -18,6 +19,7 @@ import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.cluster.registry.SealedSites;
@@ -90,6 +92,15 @@ public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sit
             end = begin + parts[i].length();
         }
         return name.length() - last.length() >= end && name.endsWith(last);
+    }
+
+    /** Names an object of a bucket that is known to be lost at this site, or says why that cannot be told. */
+    public Optional<String> findLost(ContainerEntry bucket) {
+        try {
+            return targets.findLost(new Candidates.ContainerEntry(bucket.ref(), bucket.account(), bucket.name()));
+        } catch (ObjectStoreException e) {
+            return Optional.of("it cannot be read: " + e.getMessage());
+        }
     }
 
     /** Fails unless this site can decrypt an object that it holds. Customer keys are never at hand. */

@@ -13,11 +13,14 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
+import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.site.SiteContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Tracks which buckets are replicated, and which have a retained site replica that no longer changes. */
 public final class ReplicatedBuckets {
@@ -30,7 +33,8 @@ public final class ReplicatedBuckets {
     private static final String REFUSED_MARK = "refused";
 
     /** Marks excluded buckets that were never replicated, so that the peer has no copy and needs no keys. */
-    static final String NO_COPY_MARK = "no copy";
+    private static final String NO_COPY_MARK = "no copy";
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicatedBuckets.class);
 
     private final SiteContext siteContext;
     private final SealedSites sites;
@@ -249,6 +253,23 @@ public final class ReplicatedBuckets {
             throw new IOException(e.getMessage(), e);
         }
         selectionVersion++;
+    }
+
+    /** Unpairs the buckets: replicas become writable, and no change log is retained for the peer. */
+    public void unpair() {
+        for (ContainerEntry container : containers()) {
+            try {
+                if (!stream.isWriting(container.ref())) {
+                    stream.startWriting(container.ref(), 0, Optional.empty());
+                }
+                stream.removeFollower(container.ref(), ChangeSender.FOLLOWER);
+                stream.endReplicaRetention(container.ref(), ChangeSender.FOLLOWER);
+                stream.endReplicaRetention(container.ref(), NO_COPY_MARK);
+                stream.removeFollower(container.ref(), Section.SINCE_FAILOVER_FOLLOWER);
+            } catch (ObjectStoreException e) {
+                LOG.warn("bucket {} could not be detached from the other site", container.name(), e);
+            }
+        }
     }
 
     private List<ContainerEntry> bucketsToResume(Site site, List<String> again) throws IOException,

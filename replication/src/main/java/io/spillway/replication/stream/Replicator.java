@@ -20,10 +20,8 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Feed;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -210,7 +208,7 @@ public final class Replicator implements AutoCloseable {
     /** Forgets what the secondary has acknowledged, because it was reverted. For the thread that runs the rounds. */
     public void resendLost() throws ObjectStoreException {
         for (ContainerEntry container : replicatedBuckets.containers()) {
-            if (!isDamaged(container) && stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
+            if (!Inventory.isDamaged(stream, container) && stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
                 resendUpTo.put(container.ref(), stream.replicationState(container.ref()).position());
                 sender.forget(container.ref());
             }
@@ -294,6 +292,7 @@ public final class Replicator implements AutoCloseable {
         for (ContainerRef container : changedBuckets()) {
             if (!announced.contains(container) && isDeleted(container) && directory.findContainer(container)
                     .filter(entry -> pendingDeletions.contains(entry.name().value())).isEmpty()) {
+                new SharedPacks(siteContext).release(container);
                 stream.removeFollower(container, ChangeSender.FOLLOWER);
                 stream.removeFollower(container, Section.SINCE_FAILOVER_FOLLOWER);
                 sender.forget(container);
@@ -459,46 +458,10 @@ public final class Replicator implements AutoCloseable {
     private boolean announceLocked(Site site) throws IOException, ObjectStoreException {
         // Read the position first, so that the announced state is at least as new.
         Message.AccountsVersion as = new Message.AccountsVersion(site.epoch(), directory.registryPosition());
-        List<ContainerEntry> sent = new ArrayList<>();
-        List<ContainerRef> others = new ArrayList<>();
-        List<ContainerEntry> unreadable = new ArrayList<>();
-        List<ContainerEntry> unselected = new ArrayList<>();
-        List<ContainerEntry> excluded = new ArrayList<>();
-        Set<AccountName> there = new HashSet<>();
-        Map<String, Map<Limit, Long>> limits = new TreeMap<>();
-        for (AccountName account : siteContext.accounts()) {
-            limits.put(account.value(), directory.ownLimits(account));
-            for (ContainerEntry container : directory.containersOf(account)) {
-                // A bucket received from the peer is replicated back until an operator changes the selection.
-                if (isDamaged(container)) {
-                    // The other site keeps its copy, and the remaining buckets are not held up.
-                    others.add(container.ref());
-                    there.add(account);
-                    unreadable.add(container);
-                } else if (replicatedBuckets.isReplicated(site, container)) {
-                    sent.add(container);
-                    there.add(account);
-                } else {
-                    others.add(container.ref());
-                    // A read-only replica is not reported as unreplicated: the other site has the original.
-                    if (stream.isWriting(container.ref())) {
-                        (replicatedBuckets.isReplicaRetained(container) ? excluded : unselected).add(container);
-                    }
-                    if (replicatedBuckets.isExcludedWithCopy(container)
-                            || replicatedBuckets.isRetainedAtPeer(container.ref())) {
-                        there.add(account);
-                    }
-                }
-            }
-        }
-        Map<Boolean, List<ContainerEntry>> damaged = unreadable.stream()
-                .collect(Collectors
-                        .partitioningBy(container -> siteContext.isSelected(site, site.buckets(), container)));
-        unselected.addAll(damaged.getOrDefault(false, List.of()));
-        Coverage covered = new Coverage(names(unselected.stream()), names(excluded.stream()), List.of(),
-                names(damaged.getOrDefault(true, List.of()).stream()),
-                names(sent.stream()
-                        .filter(bucket -> siteContext.selector().isGoverned(bucket.account(), bucket.name()))));
+        Inventory inventory = Inventory.take(siteContext, replicatedBuckets, site);
+        List<ContainerEntry> sent = inventory.sent();
+        List<ContainerRef> others = inventory.others();
+        Set<AccountName> there = inventory.accounts();
         var rootKeys = new PeerRootKeys(siteContext);
         Predicate<AccountName> shared = account -> there.contains(account)
                 || (siteContext.namespace().contains(account) && directory.containersOf(account).isEmpty());
@@ -510,10 +473,10 @@ public final class Replicator implements AutoCloseable {
                 ? List.of()
                 : siteContext.keys()
                         .exportKeys(shared),
-                bucketsOnly ? Map.of() : limits, sent, others,
+                bucketsOnly ? Map.of() : inventory.limits(), sent, others,
                 site.buckets(), site.strict(), targets.keysOf(there),
                 bucketsOnly ? Optional.empty() : siteContext.identities().exportDocuments(shared),
-                Optional.of(true).filter(_ -> bucketsOnly), Optional.of(covered), rootKeys.own()));
+                Optional.of(true).filter(_ -> bucketsOnly), Optional.of(inventory.coverage()), rootKeys.own()));
         if (!(answer instanceof Message.AccountsApplied(var troubles, var kept, var copied, var rootKey))) {
             throw new IOException(answer instanceof Message.Failed(String reason)
                     ? reason
@@ -556,7 +519,7 @@ public final class Replicator implements AutoCloseable {
                     .ifPresent(trouble -> notMade.put(container.ref(), trouble));
         }
         refused = notMade;
-        coverage = Optional.of(covered);
+        coverage = Optional.of(inventory.coverage());
         sender.retainOnly(known);
         problems.keySet().retainAll(known);
         resendUpTo.keySet().retainAll(known);
@@ -565,20 +528,7 @@ public final class Replicator implements AutoCloseable {
                 send(container.ref());
             }
         }
-        return unreadable.isEmpty() && troubles.isEmpty();
-    }
-
-    private static List<String> names(Stream<ContainerEntry> containers) {
-        return containers.map(container -> container.name().value()).sorted().toList();
-    }
-
-    private boolean isDamaged(ContainerEntry container) throws ObjectStoreException {
-        try {
-            boolean _ = stream.isWriting(container.ref());
-            return false;
-        } catch (ObjectStoreException.Damaged _) {
-            return true;
-        }
+        return inventory.readable() && troubles.isEmpty();
     }
 
     /** Implements {@link ReplicatedBuckets.ReplicationStopper}. */
@@ -586,13 +536,16 @@ public final class Replicator implements AutoCloseable {
         if (sender.progress().containsKey(container)) {
             replicatedBuckets.addRetainedAtPeer(container);
         }
-        unfollow(container, ChangeSender.FOLLOWER);
-        unfollow(container, Section.SINCE_FAILOVER_FOLLOWER);
+        var packs = new SharedPacks(siteContext);
+        packs.unfollow(container);
+        if (stream.isFollowed(container, Section.SINCE_FAILOVER_FOLLOWER)) {
+            stream.removeFollower(container, Section.SINCE_FAILOVER_FOLLOWER);
+        }
         sender.forget(container);
         lockBucket(container);
         try {
             // A send in flight may have seen the follower as dropped, and subscribed it again.
-            unfollow(container, ChangeSender.FOLLOWER);
+            packs.unfollow(container);
             sender.forget(container);
             problems.remove(container);
             unconfirmed.remove(container);
@@ -601,12 +554,6 @@ public final class Replicator implements AutoCloseable {
             }
         } finally {
             sending.remove(container);
-        }
-    }
-
-    private void unfollow(ContainerRef container, String follower) throws ObjectStoreException {
-        if (stream.isFollowed(container, follower)) {
-            stream.removeFollower(container, follower);
         }
     }
 
@@ -719,23 +666,6 @@ public final class Replicator implements AutoCloseable {
     private static List<LateObject> toLateObjects(List<LateSlot> late) {
         return late.stream().map(slot -> new LateObject(slot.key().value(), slot.slot().toString(), slot.reason(),
                 slot.since())).toList();
-    }
-
-    /** Unpairs the buckets: replicas become writable, and no change log is retained for the peer. */
-    public void unpair() {
-        for (ContainerEntry container : replicatedBuckets.containers()) {
-            try {
-                if (!stream.isWriting(container.ref())) {
-                    stream.startWriting(container.ref(), 0, Optional.empty());
-                }
-                stream.removeFollower(container.ref(), ChangeSender.FOLLOWER);
-                stream.endReplicaRetention(container.ref(), ChangeSender.FOLLOWER);
-                stream.endReplicaRetention(container.ref(), ReplicatedBuckets.NO_COPY_MARK);
-                stream.removeFollower(container.ref(), Section.SINCE_FAILOVER_FOLLOWER);
-            } catch (ObjectStoreException e) {
-                LOG.warn("bucket {} could not be detached from the other site", container.name(), e);
-            }
-        }
     }
 
     @Override

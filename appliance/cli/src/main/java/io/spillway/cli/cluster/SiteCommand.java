@@ -374,9 +374,12 @@ public final class SiteCommand extends ConsoleCommand {
     }
 
     @Command(name = "remove", description = {"Unpairs the sites. Each keeps its data and accepts writes.",
-            "Run it at both sites. The other site's root key stops working here."},
+            "Run it at both sites. The other site's root key stops working here.",
+            "If the other site reads objects from this site's targets, first unpair that site and recall them there."},
             footer = {"%nExample:", "  spillway site remove"})
-    int remove(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance) throws Exception {
+    int remove(@Mixin AcceptedLosses losses, @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance)
+            throws Exception {
+        List<String> accepted = losses.of(SiteClaims.UNPAIRED);
         try (AdminClient client = appliance.connect()) {
             SiteAnswer site = client.call(SiteCalls.status());
             String warning = "Replication will end, and this site will accept writes independently."
@@ -387,7 +390,7 @@ public final class SiteCommand extends ConsoleCommand {
                 out().flush();
             }
             confirmation.requireAfterShowing(warning);
-            client.execute(SiteCalls.remove());
+            client.execute(SiteCalls.remove(accepted));
         }
         out().println("this site is no longer paired");
         out().flush();

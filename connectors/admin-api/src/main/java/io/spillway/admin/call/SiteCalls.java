@@ -104,8 +104,9 @@ public final class SiteCalls {
         return accepting(Call.post(DrillAnswer.class, "/v1/site/drills"), Map.of(), accepted);
     }
 
-    public static Call<Void> remove() {
-        return Call.delete(Void.class, "/v1/site");
+    public static Call<Void> remove(List<String> accepted) {
+        return Call.delete(Void.class, "/v1/site")
+                .with(accepted.isEmpty() ? Map.of() : Map.of("accept", String.join(",", accepted)));
     }
 
     public static Call<LeftBehindAnswer> leftBehind(Map<String, ?> query) {

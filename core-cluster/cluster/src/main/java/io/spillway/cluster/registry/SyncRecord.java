@@ -23,6 +23,9 @@ public record SyncRecord(RegistryDirectory directory, NamespaceName namespace) {
     /** The key prefix that marks entries created here by replication. */
     public static final String RECEIVED_PREFIX = "received/";
 
+    /** This row marks a former primary that was reverted or cloned, until the sites have merged their settings. */
+    public static final String DIVERGED_SETTINGS = "diverged-settings";
+
     /** The name of an entry, for the other site and for people: {@code admin-keys/anna}. */
     public static String entryName(StateKind kind, String id) {
         return kind.name().toLowerCase(Locale.ROOT).replace('_', '-') + "/" + id;

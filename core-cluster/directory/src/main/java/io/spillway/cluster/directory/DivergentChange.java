@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
@@ -27,6 +28,9 @@ public record DivergentChange(long id, Kind kind, long position, Instant time, O
         Optional<Instant> stays) {
     /** The origin, in the change log, of what is recovered from a former primary. */
     public static final String ORIGIN = "site";
+    /** The position of a difference whose time is unknown, so that it may conflict with any change at the primary. */
+    public static final long UNKNOWN_POSITION = -1;
+
     public static final Section.Settings UNCONFIGURED = new Section.Settings(Versioning.OFF, Optional.empty(),
             Tags.NONE, Optional.empty(), List.of(), Optional.empty(), Optional.empty(), Optional.empty());
 
@@ -66,6 +70,16 @@ public record DivergentChange(long id, Kind kind, long position, Instant time, O
     public static DivergentChange ofNewBucket(long id, Instant time, Section.Settings settings) {
         return new DivergentChange(id, Kind.SETTINGS, 0, time, Optional.empty(), VersionId.NULL, Optional.empty(),
                 Optional.of(settings), /* unmerged= */ false);
+    }
+
+    /** Returns whether a version already has the tags, attributes or ACL that this change would give it. */
+    public boolean isInEffectAt(ObjectHead other) {
+        return head.filter(own -> switch (kind) {
+            case TAGS -> own.tags().equals(other.tags());
+            case ATTRIBUTES -> own.attributes().visible().equals(other.attributes().visible());
+            case ACL -> own.attributes().system(Acl.NAME).equals(other.attributes().system(Acl.NAME));
+            case LOCK, MARKER, DELETE, SETTINGS -> false;
+        }).isPresent();
     }
 
     public DivergentChange merged() {

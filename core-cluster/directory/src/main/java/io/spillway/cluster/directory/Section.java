@@ -60,6 +60,8 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
     public static final String DAMAGED_REASON = "its bytes are damaged at the other site";
     /** The peer site's follower name, which is also the pseudo policy name of versions that it deleted. */
     public static final String SITE_FOLLOWER = "site";
+    /** Retaining a replica of this name keeps the container's present packs, which the peer site's copy points to. */
+    public static final String SHARED_PACKS = "shared packs";
 
     public Section {
         epochs = List.copyOf(epochs);

@@ -101,16 +101,22 @@ public record LostVersions(Readability readability) {
         }
     }
 
-    /** Names the first object of a bucket that clients could not read. It also asks the targets for some packs. */
-    public Optional<String> firstProblem(ContainerEntry bucket) throws ObjectStoreException {
+    /** Names the first object of a bucket that clients are known to be unable to read. */
+    public Optional<String> firstKnownLoss(ContainerEntry bucket) throws ObjectStoreException {
         List<LostVersion> lost = new ArrayList<>();
         var undelete = new UndeleteLookup(readability.packs().targets());
         for (var at = Optional.of(KeptVersions.START); at.isPresent() && lost.isEmpty();) {
             at = collect(bucket, at.get(), lost, undelete);
             lost.removeIf(LostVersion::history);
         }
-        if (!lost.isEmpty()) {
-            return Optional.of(lost.getFirst().version.key() + " " + lost.getFirst().loss.describe());
+        return lost.stream().findFirst().map(first -> first.version.key() + " " + first.loss.describe());
+    }
+
+    /** Names the first object of a bucket that clients could not read. It also asks the targets for some packs. */
+    public Optional<String> firstProblem(ContainerEntry bucket) throws ObjectStoreException {
+        Optional<String> known = firstKnownLoss(bucket);
+        if (known.isPresent()) {
+            return known;
         }
         // A secondary does not audit the primary's targets, so it knows nothing of their packs.
         PackEvidence packs = readability.packs();

@@ -11,28 +11,40 @@ public final class SiteClaims {
     public static final Check CURRENT = Check.of("current", "the secondary is up to date");
     public static final Check BUCKETS_WORK = Check.of("buckets-work",
             "every replicated bucket can be read and written at the secondary");
+    public static final Check OBJECTS_READ = Check.of("objects-read",
+            "objects were read and verified at the secondary", Kind.SAMPLE);
     public static final Check SETTINGS_WORK = Check.of("settings-work",
             "the settings and targets work at the secondary");
 
     public static final Claim FAILOVER_READY = Claim.of("failover-ready", "ready for failover",
-            "not ready for failover", ANY_BUCKET, ALL_BUCKETS, BUCKETS_ARRIVE, CURRENT, BUCKETS_WORK, SETTINGS_WORK);
+            "not ready for failover", ANY_BUCKET, ALL_BUCKETS, BUCKETS_ARRIVE, CURRENT, BUCKETS_WORK, OBJECTS_READ,
+            SETTINGS_WORK);
 
     public static final Check SAME_VERSIONS = Check.of("same-versions", "both sites have the same versions");
 
+    public static final Check NONE_LOST = Check.of("none-lost",
+            "no replicated object is known to be lost at either site");
     public static final Claim IN_SYNC = Claim.of("sites-in-sync", "the sites are in sync",
-            "the sites are not known to be in sync", ANY_BUCKET, ALL_BUCKETS, BUCKETS_ARRIVE, SAME_VERSIONS);
+            "the sites are not known to be in sync", ANY_BUCKET, ALL_BUCKETS, BUCKETS_ARRIVE, SAME_VERSIONS, NONE_LOST);
 
     public static final Check PRIMARY = Check.of("primary", "this site is the primary", Kind.ESSENTIAL);
     public static final Check FIRST_COPY = Check.of("first-copy", "the first copy of every bucket is complete",
             Kind.ACCEPTABLE);
     public static final Check NO_LATE_OBJECTS = Check.of("late-objects", "the data of every object has arrived",
             Kind.ACCEPTABLE);
+    public static final Check NO_LOST_OBJECTS = Check.of("lost-objects",
+            "no replicated object is known to be lost at this site", Kind.ACCEPTABLE);
     public static final Check SAME_SETTINGS = Check.of("settings", "the failover ends no hold, pause or other setting",
             Kind.ACCEPTABLE);
 
     /** A forced promotion also lacks the writes after the recovery point, which is the loss that it names. */
     public static final Claim PROMOTED = Claim.of("promoted", "promoted", "the promotion is incomplete", PRIMARY,
-            ALL_BUCKETS, FIRST_COPY, NO_LATE_OBJECTS, SAME_SETTINGS);
+            ALL_BUCKETS, FIRST_COPY, NO_LATE_OBJECTS, NO_LOST_OBJECTS, SAME_SETTINGS);
+
+    public static final Check NO_SHARED_OBJECTS = Check.of("shared-objects",
+            "the other site reads no object from this site's targets", Kind.ACCEPTABLE);
+    public static final Claim UNPAIRED = Claim.of("unpaired", "this site is no longer paired",
+            "the sites were not unpaired", NO_SHARED_OBJECTS);
 
     public static final Check ANY_WRITE = Check.of("any-write", "any divergent write matches");
     public static final Check NONE_SKIPPED = Check.of("none-skipped", "no divergent write was skipped");

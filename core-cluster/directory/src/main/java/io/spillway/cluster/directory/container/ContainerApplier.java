@@ -166,7 +166,7 @@ public final class ContainerApplier {
                 yield new Outcome.Done();
             }
             case StreamCommand.DropFollower(_, String follower, long position) -> {
-                ChangeTable.dropFollower(tx, follower, position);
+                ChangeTable.dropSlowFollower(tx, follower, position);
                 yield new Outcome.Done();
             }
             case StreamCommand.AcknowledgeChanges(_, String follower, long position) -> {

@@ -23,6 +23,7 @@ import io.spillway.cluster.directory.UpkeepCommand.SettleGarbage;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.site.ChangeTable;
 import io.spillway.cluster.directory.container.site.PeerProgressTable;
 import io.spillway.cluster.directory.container.version.WriteTable;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -280,11 +281,12 @@ public final class GarbageTable {
 
     /**
      * Lists the due notes of remote data, which have no write. The peer site may reference that data, so each note
-     * waits until the peer has applied its change.
+     * waits until the peer has applied its change, or, if its replication has ended, until the sites are unpaired.
      */
     public static List<GarbageNote> listDueRemote(Database file, long now, long passed, Optional<GarbageNote> after,
             int limit) {
-        return listDue(file, "AND write IS NULL AND position<" + PeerProgressTable.collectableBefore(file, passed), now,
+        return listDue(file, "AND write IS NULL AND position<" + PeerProgressTable.collectableBefore(file, passed)
+                + " AND (pack IS NULL OR pack>=" + ChangeTable.firstUnsharedPack(file) + ")", now,
                 passed, after, limit);
     }
 

@@ -122,6 +122,11 @@ public final class ExpiredTable {
                 after.map(last -> Ids.toBytes(last.version())).orElse(new byte[0]), limit);
     }
 
+    /** Returns whether a failover has set aside this row, which {@link #find} has returned. */
+    public static boolean isDivergent(Database file, VersionRow version) {
+        return ExpiryBatchTable.isDivergent(file, expiredTableOf(version).batch());
+    }
+
     private static RowTable.Expired expiredTableOf(VersionRow version) {
         return (RowTable.Expired) version.table();
     }

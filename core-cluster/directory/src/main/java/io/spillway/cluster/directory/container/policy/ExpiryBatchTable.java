@@ -73,6 +73,10 @@ public final class ExpiryBatchTable {
                 .orElse(0L);
     }
 
+    static boolean isDivergent(Database file, long batch) {
+        return file.queryFirst("SELECT 1 FROM expiry WHERE id=? AND " + IS_DIVERGENT, _ -> true, batch).isPresent();
+    }
+
     public static boolean isOfRule(Database file, long batch) {
         return file.queryFirst("SELECT 1 FROM expiry WHERE id=?", _ -> true, batch).isPresent();
     }

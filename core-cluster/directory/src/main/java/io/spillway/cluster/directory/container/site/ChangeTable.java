@@ -27,6 +27,7 @@ import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.container.Header;
 import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.location.PackTable;
 import io.spillway.cluster.directory.container.version.Listings;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
@@ -230,14 +231,26 @@ public final class ChangeTable {
             if (position != known.position || command.points() != known.points) {
                 store(tx, new Follower(known.name, position, false, command.points()));
             }
+            if (command.all() && tx.header().level.isAtLeast(FormatLevel.V27)) {
+                unfreezeReplica(tx, Section.SHARED_PACKS);
+            }
             if (command.points() && command.all()) {
                 PeerProgressTable.recordProgress(tx, command.position(), command.graces().remote());
             }
         });
     }
 
+    /** Drops a follower for its backlog. The packs that a site may point to stay until it has caught up. */
+    public static void dropSlowFollower(Transaction tx, String name, long position) {
+        if (tx.header().level.isAtLeast(FormatLevel.V27) && findFollower(tx.file(), name)
+                .filter(slow -> slow.points && !slow.dropped && slow.position <= position).isPresent()) {
+            freezeReplica(tx, Section.SHARED_PACKS);
+        }
+        dropFollower(tx, name, position);
+    }
+
     /** Drops a follower unless it has passed this position. */
-    public static void dropFollower(Transaction tx, String name, long position) {
+    private static void dropFollower(Transaction tx, String name, long position) {
         findFollower(tx.file(), name).filter(follower -> !follower.dropped && follower.position <= position)
                 .ifPresent(slow -> store(tx, new Follower(name, slow.position, true, slow.points)));
     }
@@ -297,17 +310,34 @@ public final class ChangeTable {
     }
 
     public static void freezeReplica(Transaction tx, String name) {
+        boolean boundsPacks = name.equals(Section.SHARED_PACKS) && tx.header().level.isAtLeast(FormatLevel.V27);
         tx.file().updateChecked("INSERT OR REPLACE INTO follower VALUES (?,?,?,?,?)", FROZEN_PREFIX + name,
-                tx.header().lastChange, FROZEN_REPLICA_CODE, 0);
+                boundsPacks ? PackTable.nextId(tx.file()) : tx.header().lastChange, FROZEN_REPLICA_CODE,
+                boundsPacks ? 1 : 0);
+    }
+
+    /**
+     * Returns the lowest pack ID that no copy at the peer site points to, since it stopped following. A row from
+     * below format level 27 has no such bound, and keeps all packs. A site that follows again is protected as a follower.
+     */
+    public static long firstUnsharedPack(Database file) {
+        return file.queryFirst(SELECT_FOLLOWER + "WHERE name=?", ChangeTable::read, FROZEN_PREFIX + Section.SHARED_PACKS)
+                .filter(_ -> findFollower(file, Section.SITE_FOLLOWER).filter(site -> site.points && !site.dropped)
+                        .isEmpty())
+                .map(mark -> mark.points ? mark.position : Long.MAX_VALUE).orElse(0L);
     }
 
     public static void unfreezeReplica(Transaction tx, String name) {
         tx.file().update("DELETE FROM follower WHERE name=?", FROZEN_PREFIX + name);
     }
 
-    /** Deletes all records of frozen replicas, because a restored node cannot know whether they still exist. */
+    /**
+     * Deletes the records of frozen replicas, because a restored node cannot know whether they still exist. For the same
+     * reason, it keeps the packs that they may point to.
+     */
     public static void unfreezeAllReplicas(Database file) {
-        file.update("DELETE FROM follower WHERE dropped=" + FROZEN_REPLICA_CODE);
+        file.update("DELETE FROM follower WHERE dropped=" + FROZEN_REPLICA_CODE + " AND name<>?",
+                FROZEN_PREFIX + Section.SHARED_PACKS);
     }
 
     private static Optional<Follower> findFollower(Database file, String name) {

@@ -157,6 +157,25 @@ public final class DivergentTable {
         }
     }
 
+    /**
+     * Keeps the tags, ACL and metadata of a divergent version that the primary turns out to have with others. A clone of
+     * this site may have changed them there.
+     */
+    static void saveDivergentMetadata(Transaction tx, VersionRow row, ObjectHead atPrimary) {
+        if (tx.header().level.isAtLeast(FormatLevel.V27) && tableExists(tx.file())
+                && ExpiredTable.isDivergent(tx.file(), row)) {
+            ObjectHead head = loadObjectHead(tx, row);
+            for (Kind kind : List.of(Kind.TAGS, Kind.ATTRIBUTES, Kind.ACL)) {
+                var change = new DivergentChange(nextId(tx), kind, DivergentChange.UNKNOWN_POSITION, tx.instant(),
+                        Optional.of(row.key()), row.version(), Optional.of(head), Optional.empty(),
+                        /* unmerged= */ false);
+                if (!change.isInEffectAt(atPrimary)) {
+                    store(tx, change);
+                }
+            }
+        }
+    }
+
     private static ObjectHead loadObjectHead(Transaction tx, VersionRow row) {
         return VersionTable.loadVersion(tx.file(), row).head();
     }

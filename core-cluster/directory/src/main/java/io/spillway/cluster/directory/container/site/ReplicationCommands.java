@@ -240,7 +240,10 @@ public final class ReplicationCommands {
             if (replaced.filter(this::isLocked).isPresent()) {
                 return false;
             }
-            if (ExpiredTable.find(tx.file(), version.key(), version.version()).isEmpty()) {
+            Optional<VersionRow> aside = ExpiredTable.find(tx.file(), version.key(), version.version());
+            if (aside.isPresent()) {
+                DivergentTable.saveDivergentMetadata(tx, aside.get(), version.head());
+            } else {
                 missing = verifyReceivedData(version);
                 if (missing.isPresent()) {
                     ReplicationProgressRow.markLate(tx, version.key(), version.slot(), missing.get());

@@ -19,6 +19,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Expiry.Expired;
 import io.spillway.cluster.api.transition.Expiry.Position;
 import io.spillway.cluster.directory.ContainerCommand;
@@ -138,6 +139,11 @@ public final class DirectoryStream {
     /** Returns whether remote objects are retained because this follower may reference them. */
     public boolean mayReferenceTargets(ContainerRef container, String follower) throws ObjectStoreException {
         return router.read(container, reads -> reads.isPointing(follower));
+    }
+
+    /** Returns the deleted containers whose files still have garbage or followers. */
+    public List<Candidates.ContainerEntry> deletedContainers() {
+        return new DirectoryCandidates(router).deletedContainers();
     }
 
     /** Returns the section size that fits in a log entry of this site, with one item to spare. */

@@ -1,0 +1,90 @@
+package io.spillway.replication;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.SealedSite.Role;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
+import io.spillway.cluster.registry.SealedSites.Site;
+import io.spillway.replication.failover.SiteRoles;
+import io.spillway.replication.settings.SettingsSync;
+import io.spillway.replication.site.PeerRootKeys;
+import io.spillway.replication.site.SiteContext;
+import io.spillway.replication.status.BucketProgress;
+import io.spillway.replication.status.Coverage;
+import io.spillway.replication.status.PairStatus;
+import io.spillway.replication.stream.AnnouncedCoverage;
+import io.spillway.replication.stream.Replicator;
+
+/** Puts together what {@code site status} shows. */
+record PairStatusReader(SiteContext siteContext, SiteRoles roles, Replicator replicator, AnnouncedCoverage announced,
+        SettingsSync settings, SiteAssessor assessor, PeerOutageAlarm outageAlarm) {
+    /** @param roundProblem why the last round of replication has failed */
+    PairStatus read(Optional<String> roundProblem) {
+        Map<String, BucketProgress> buckets = new TreeMap<>();
+        List<String> alone = new ArrayList<>();
+        List<String> kept = new ArrayList<>();
+        List<String> troubles = new ArrayList<>();
+        Site site = roles.effectiveSite().orElseThrow();
+        Optional<String> silent = outageAlarm.currentOutage(site).map(since -> "site " + site.name() + " " + since);
+        roles.divergence().or(roles::splitBrain).or(() -> silent).or(() -> roundProblem)
+                .ifPresent(troubles::add);
+        for (ContainerEntry container : replicator.replicatedBuckets().containers()) {
+            String name = container.name().value();
+            try {
+                if (replicator.replicatedBuckets().isReplicaRetained(container)) {
+                    (replicator.replicatedBuckets().isExcludedWithCopy(container) ? kept : alone).add(name);
+                    continue;
+                }
+                Optional<BucketProgress> progress = replicator.progress(container.ref());
+                DirectoryStream stream = siteContext.directory().stream();
+                if (site.role() == Role.WRITES && !stream.isWriting(container.ref())
+                        && !stream.replicationState(container.ref()).whole()) {
+                    troubles.add("bucket " + name
+                            + ": it was not fully replicated when this site was promoted, so it is read-only. When the"
+                            + " other site is back, run there: spillway site promote. If it is permanently lost, run"
+                            + " here: spillway site remove");
+                }
+                if (progress.isPresent()) {
+                    buckets.put(name, progress.get());
+                } else if (replicator.replicatedBuckets().isRetainedAtPeer(container.ref())) {
+                    kept.add(name);
+                } else if (silent.isEmpty() && replicator.willReplicate(site, container)) {
+                    buckets.put(name, BucketProgress.NOT_STARTED);
+                } else {
+                    alone.add(name);
+                }
+            } catch (ObjectStoreException e) {
+                troubles.add("bucket " + name + ": " + e.getMessage());
+            }
+            if (silent.isEmpty()) {
+                replicator.problem(container.ref())
+                        .ifPresent(trouble -> troubles.add("bucket " + name + ": " + trouble));
+            }
+        }
+        Coverage coverage = assessor.coverage(site).orElseGet(() -> Coverage.EMPTY
+                .withRefused(site.role() == Role.FOLLOWS ? announced.refused() : List.of()));
+        if (site.role() == Role.FOLLOWS) {
+            coverage.problems().forEach(troubles::add);
+        } else {
+            kept.addAll(replicator.replicatedBuckets().deletedButRetained());
+            replicator.functionProblem().ifPresent(problem -> troubles.add("functions are not replicated: " + problem));
+            if (replicator.withholdsIdentities()) {
+                troubles.add("IAM users, roles and policies are not replicated, and a failover would lose them;"
+                        + " upgrade the standby and run there: spillway cluster upgrade finish");
+            }
+        }
+        settings.problem().ifPresent(troubles::add);
+        replicator.pendingDeletions().forEach((bucket, trouble) -> troubles.add("bucket " + bucket + ": " + trouble));
+        return new PairStatus(site, roles.lastContact(), roles.recoveryPoint(), buckets, alone, kept,
+                troubles.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", troubles)),
+                coverage.refused(), coverage.excluded(),
+                site.role() == Role.FOLLOWS ? assessor.describeLosses(site, settings.differences()) : List.of(),
+                new PeerRootKeys(siteContext).list());
+    }
+}
