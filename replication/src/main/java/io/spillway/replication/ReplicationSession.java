@@ -144,7 +144,8 @@ final class ReplicationSession implements AutoCloseable {
         var assessor = new SiteAssessor(siteContext, roles, replicator, receiver.coverage());
         this.promotions = new Promotions(roles, assessor, settings, replicator, switchoverCheck);
         this.readiness = new ReadinessChecks(siteContext, roles, assessor, drill, settings, outageAlarm, link);
-        this.statusReader = new PairStatusReader(siteContext, roles, replicator, receiver.coverage(), settings, assessor,
+        this.statusReader = new PairStatusReader(siteContext, roles, replicator, receiver.coverage(), settings,
+                assessor,
                 outageAlarm);
         this.shreds = new WithheldShreds(siteContext);
         this.rootKeys = new PeerRootKeys(siteContext);
@@ -462,7 +463,8 @@ final class ReplicationSession implements AutoCloseable {
                 .orElse(0L);
         return new ReplicationLag(behind.isNegative() ? Duration.ZERO : behind, replicator.lateObjectCount(),
                 leftBehind.localCount() + there + leftBehind.changes().total().all(),
-                settings.differences().stream().filter(SettingDifference::blocking).count(), readiness.lastDrillPassed());
+                settings.differences().stream().filter(SettingDifference::blocking).count(),
+                readiness.lastDrillPassed());
     }
 
     RetainedReplicas retainedReplicas() {

@@ -269,7 +269,8 @@ public class SiteController {
     @Delete("/v1/site")
     @Needs(Role.OPERATOR)
     void remove(@Nullable @QueryValue String accept) throws TierException {
-        List<String> accepted = parseLosses(SiteClaims.UNPAIRED, accept == null ? null : List.of(accept.split(",", -1)));
+        List<String> accepted = parseLosses(SiteClaims.UNPAIRED,
+                accept == null ? null : List.of(accept.split(",", -1)));
         withPair(pair -> {
             pair.unpair(accepted);
             return true;

@@ -40,7 +40,7 @@ final class VerdictScenes {
             target cache, target off-site, key recovery generate
             policy apply, policy delete, policy history, policy lifecycles, policy list, policy show, policy convert
             policy suggest, policy outlook, backup branch delete, backup branch list
-            site add, site invite, site set-endpoint, site remove, site replicate, site status, site divergent list
+            site add, site invite, site set-endpoint, site replicate, site status, site divergent list
             site settings list, site start, site stop, site terminate
             namespace create, namespace delete, namespace list
             account delete, account list, account quota, account identity list, account identity revoke
@@ -54,7 +54,8 @@ final class VerdictScenes {
             """.strip().split(", |\n")).toList();
 
     /** These need a machine that this test cannot set up. The named test has their scenes. */
-    static final Map<String, String> ELSEWHERE = Map.of("site launch", "RentedSiteIT", "node doctor", "DoctorTest");
+    static final Map<String, String> ELSEWHERE = Map.of("site remove", "SharedTargetIT", "site launch", "RentedSiteIT",
+            "node doctor", "DoctorTest");
 
     private static final String SLOWLY = " --rate 1KB --wait --timeout 1s";
     /** (module (memory (export "memory") 1) (func (export "_start"))) */

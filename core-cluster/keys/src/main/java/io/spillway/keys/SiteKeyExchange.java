@@ -68,7 +68,8 @@ public record SiteKeyExchange(AccountKeys keys) {
             // The peer of one namespace must not replace a key that protects the others, unless the key was its own.
             boolean renewed = (namespace.isDefault() || keys.isRecoveryKeyFrom(namespace)) && keys.recovery()
                     .filter(own -> lines.stream()
-                            .anyMatch(words -> words.getFirst().equals(RETIRED) && words.contains(own.publicHalf().hex())))
+                            .anyMatch(words -> words.getFirst().equals(RETIRED)
+                                    && words.contains(own.publicHalf().hex())))
                     .isPresent();
             for (List<String> words : lines) {
                 if (words.getFirst().equals(DESTROYED)) {
@@ -79,7 +80,8 @@ public record SiteKeyExchange(AccountKeys keys) {
                         keys.adoptRecoveryKey(theirs, namespace);
                     }
                 } else if (words.getFirst().equals(KEY) && namespace.contains(words.get(3))) {
-                    keys.addSiteKey(words.get(3), new EncryptionKey(words.get(1), HexFormat.of().parseHex(words.get(2))));
+                    keys.addSiteKey(words.get(3),
+                            new EncryptionKey(words.get(1), HexFormat.of().parseHex(words.get(2))));
                 }
             }
         }

@@ -226,8 +226,10 @@ class RentedSiteIT {
                 Path output = Files.createTempFile("site-", ".log");
                 ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
                         .redirectOutput(output.toFile());
-                builder.environment().putAll(Map.of("AWS_ENDPOINT_URL", cloud.toString(), "AWS_ENDPOINT_URL_EC2", ec2.toString(), "AWS_ACCESS_KEY_ID", "test",
-                        "AWS_SECRET_ACCESS_KEY", "test"));
+                builder.environment()
+                        .putAll(Map.of("AWS_ENDPOINT_URL", cloud.toString(), "AWS_ENDPOINT_URL_EC2", ec2.toString(),
+                                "AWS_ACCESS_KEY_ID", "test",
+                                "AWS_SECRET_ACCESS_KEY", "test"));
                 Process process = builder.start();
                 try {
                     assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))

@@ -106,6 +106,12 @@ class SharedTargetIT {
                 assertThat(wrong(there, objects)).isEmpty();
                 there.put("after", new byte[]{1});
             }
+
+            CommandProcess refused = CommandProcess.within("site", "remove", "--yes", "--data", second.data());
+            assertThat(refused.code()).as("%s", refused).isOne();
+            assertThat(refused.err()).contains(BUCKET, "--accept shared-objects");
+            assertThat(CommandProcess.within("site", "remove", "--yes", "--accept", "shared-objects", "--data",
+                    second.data()).code()).isZero();
         } finally {
             a.close();
             b.close();

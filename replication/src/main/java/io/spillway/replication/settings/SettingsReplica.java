@@ -206,7 +206,8 @@ public final class SettingsReplica {
                 received().stream()
                         .filter(name -> table(name).kind().site() == StateKind.Site.WITH_CONSENT && !hasConsent())
                         .toList(),
-                site.targets().destroyedKeys(), Optional.of(true).filter(_ -> record.has(SyncRecord.DIVERGED_SETTINGS)));
+                site.targets().destroyedKeys(),
+                Optional.of(true).filter(_ -> record.has(SyncRecord.DIVERGED_SETTINGS)));
     }
 
     private Map<String, String> digests(String kind) {

@@ -79,7 +79,8 @@ public record SharedPacks(SiteContext context) {
                     stream().removeFollower(bucket.ref(), ChangeSender.FOLLOWER);
                 }
             } catch (ObjectStoreException e) {
-                LOG.warn("bucket {} still keeps packs for the other site; run spillway site remove again", bucket.name(), e);
+                LOG.warn("bucket {} still keeps packs for the other site; run spillway site remove again",
+                        bucket.name(), e);
             }
         }
     }

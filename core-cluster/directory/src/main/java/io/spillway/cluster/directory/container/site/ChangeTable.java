@@ -321,7 +321,8 @@ public final class ChangeTable {
      * below format level 27 has no such bound, and keeps all packs. A site that follows again is protected as a follower.
      */
     public static long firstUnsharedPack(Database file) {
-        return file.queryFirst(SELECT_FOLLOWER + "WHERE name=?", ChangeTable::read, FROZEN_PREFIX + Section.SHARED_PACKS)
+        return file
+                .queryFirst(SELECT_FOLLOWER + "WHERE name=?", ChangeTable::read, FROZEN_PREFIX + Section.SHARED_PACKS)
                 .filter(_ -> findFollower(file, Section.SITE_FOLLOWER).filter(site -> site.points && !site.dropped)
                         .isEmpty())
                 .map(mark -> mark.points ? mark.position : Long.MAX_VALUE).orElse(0L);
