@@ -1,3 +1,4 @@
+@import io.spillway.admin.PolicyAnswer
 @import io.spillway.admin.StatusAnswer
 @import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.Forecast
@@ -125,7 +126,7 @@ aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 cp holiday.jpg s3:/
 <thead><tr><th scope="col">Policy</th><th scope="col">Runs next</th><th scope="col">State</th></tr></thead>
 <tbody>
 @for(var policy : overview.next())
-<tr><td class="key"><a href="/policies/${policy.policy()}">${policy.policy()}</a></td><td>@template.part.time(at = policy.next())</td><td><span class="badge ${policy.state().equals("in force") ? "good" : "warn"}">${Words.capitalize(policy.state())}</span></td></tr>
+<tr><td class="key"><a href="/policies/${policy.policy()}">${policy.policy()}</a></td><td>@template.part.time(at = policy.next())</td><td><span class="badge ${policy.state() == PolicyAnswer.State.IN_FORCE ? "good" : "warn"}">${Words.capitalize(policy.state().toString())}</span></td></tr>
 @endfor
 </tbody>
 </table>

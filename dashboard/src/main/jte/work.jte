@@ -1,3 +1,4 @@
+@import io.spillway.admin.PolicyAnswer
 @import io.spillway.dashboard.policy.PolicyPages
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.WorkPage.Work
@@ -35,7 +36,7 @@
 <thead><tr><th scope="col">Policy</th><th scope="col">Last run</th><th scope="col">Found</th><th scope="col">Runs next</th><th scope="col" class="wide"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var policy : work.policies())
-<tr><td><a href="/policies/${policy.policy()}">${policy.policy()}</a></td><td>@if(policy.last() == null)none yet@else@template.part.time(at = policy.last().asked()), ${policy.last().state().label()}@endif</td><td>@if(policy.last() != null)${PolicyPages.describeRunResult(policy.last())}@endif</td><td>@if(policy.state().equals("in force"))@template.part.time(at = policy.next())@else${policy.state()}@endif</td><td class="wide">@if(visit.hasRole("author"))<button class="quiet" hx-post="/policies/${policy.policy()}/${policy.state().equals("paused") ? "resume" : "pause"}" hx-target="#answer">${policy.state().equals("paused") ? "Resume" : "Pause"}<span class="unseen"> ${policy.policy()}</span></button>@endif</td></tr>
+<tr><td><a href="/policies/${policy.policy()}">${policy.policy()}</a></td><td>@if(policy.last() == null)none yet@else@template.part.time(at = policy.last().asked()), ${policy.last().state().label()}@endif</td><td>@if(policy.last() != null)${PolicyPages.describeRunResult(policy.last())}@endif</td><td>@if(policy.state() == PolicyAnswer.State.IN_FORCE)@template.part.time(at = policy.next())@else${policy.state().toString()}@endif</td><td class="wide">@if(visit.hasRole("author"))<button class="quiet" hx-post="/policies/${policy.policy()}/${policy.state() == PolicyAnswer.State.PAUSED ? "resume" : "pause"}" hx-target="#answer">${policy.state() == PolicyAnswer.State.PAUSED ? "Resume" : "Pause"}<span class="unseen"> ${policy.policy()}</span></button>@endif</td></tr>
 @endfor
 </tbody>
 </table>

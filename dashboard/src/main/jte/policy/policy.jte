@@ -1,3 +1,4 @@
+@import io.spillway.admin.PolicyAnswer
 @import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.policy.PolicyPages
 @import io.spillway.dashboard.policy.PolicyPages.InForce
@@ -12,7 +13,7 @@
 <div class="deeds">
 <a class="button" href="/editor?policy=${policy.policy()}">Edit</a>
 <form hx-post="/policies/${policy.policy()}/run" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "author", label = "Run now", look = "main")</form>
-@if(policy.state().equals("paused"))
+@if(policy.state() == PolicyAnswer.State.PAUSED)
 <form hx-post="/policies/${policy.policy()}/resume" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "author", label = "Resume")</form>
 @else
 <form hx-post="/policies/${policy.policy()}/pause" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "author", label = "Pause")</form>

@@ -1,3 +1,4 @@
+@import io.spillway.admin.PolicyAnswer
 @import io.spillway.dashboard.Words
-@param String state
-<span class="badge ${state.equals("in force") ? "good" : state.equals("paused") ? "warn" : "bad"}">${state.equals("in force") ? "Active" : Words.capitalize(state)}</span>
+@param PolicyAnswer.State state
+<span class="badge ${state == PolicyAnswer.State.IN_FORCE ? "good" : state == PolicyAnswer.State.PAUSED ? "warn" : "bad"}">${state == PolicyAnswer.State.IN_FORCE ? "Active" : Words.capitalize(state.toString())}</span>

@@ -1,3 +1,4 @@
+@import io.spillway.admin.TargetState
 @import io.spillway.admin.StatusAnswer
 @import io.spillway.admin.LineAnswer
 @import io.spillway.dashboard.targets.TargetPages.Targets
@@ -18,7 +19,7 @@
 @for(var row : targets.rows())
 !{var name = row.target().name(); var holds = row.holds(); var hasKeys = !row.target().type().equals("directory") && visit.hasRole("operator");}
 <section class="target">
-<div class="title"><h2>@template.part.swatch(places = targets.places(), target = name) ${name} <span class="badge ${row.isInService() ? "good" : "bad"}">${row.isInService() ? Words.capitalize(row.target().state()) : "Needs attention"}</span></h2><p class="key">${row.target().where()}</p></div>
+<div class="title"><h2>@template.part.swatch(places = targets.places(), target = name) ${name} <span class="badge ${row.isInService() ? "good" : "bad"}">${row.isInService() ? Words.capitalize(row.target().describeState()) : "Needs attention"}</span></h2><p class="key">${row.target().where()}</p></div>
 @template.part.alarms(alarms = row.alarms())
 @if(row.target().awaitsRecoveryKey())<p class="notice warn">Local copies stay and offloads wait until you <a href="/targets/recovery-key">confirm the key</a>.</p>@endif
 @if(row.isContested())
@@ -28,8 +29,8 @@
 </div>
 <div class="answer" aria-live="polite"></div>
 @endif
-        @if(!row.isInService() && !holds.state().equals("alarm"))
-<p class="notice bad">Target ${name} ${Words.formatEmbeddedTimes(row.target().state())}. @if(targets.counted())It has the only copy of ${Words.size(StatusAnswer.orZero(holds.bytesOnlyThere()))}.@endif</p>
+        @if(!row.isInService() && holds.state() != TargetState.ALARM)
+<p class="notice bad">Target ${name} ${Words.formatEmbeddedTimes(row.target().describeState())}. @if(targets.counted())It has the only copy of ${Words.size(StatusAnswer.orZero(holds.bytesOnlyThere()))}.@endif</p>
 @endif
 <dl class="stats">
 <div><dt>Stored</dt><dd>${targets.counted() ? Words.size(StatusAnswer.orZero(holds.bytes())) : "Unknown"}</dd><dd class="muted">${targets.counted() ? Words.count(StatusAnswer.orZero(holds.objects()), "object version") : "still being counted"}</dd></div>

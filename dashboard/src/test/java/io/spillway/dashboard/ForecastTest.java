@@ -31,7 +31,7 @@ class ForecastTest {
                 new BillAnswer("id", WorkState.DONE, null, 9, 9, 9, NOW, "USD", List.of("list, 2026-10-15"), total,
                         List.of(), List.of(weeks), List.of(new Standing("cold", "aws:x:Y", 9, 4.0)), room, List.of(),
                         null,
-                        null, List.of(), List.of(), List.of()),
+                        null, List.of(), List.of(), List.of(), null),
                 new Places(List.of("cold")));
     }
 
@@ -102,8 +102,7 @@ class ForecastTest {
                 true, null, null, null, null);
         Forecast forecast = new Forecast(
                 new BillAnswer("id", WorkState.DONE, null, 9, 9, 9, NOW, "USD", List.of(), rule,
-                        List.of(rule), List.of(), List.of(), null, List.of(), null, null, List.of(), List.of(),
-                        List.of()),
+                        List.of(rule), List.of(), List.of(), null, List.of(), null, null, List.of(), List.of(), List.of(), null),
                 new Places(List.of()));
 
         assertThat(HostileNamesTest.page(out -> JtebillGenerated.render(out, null, HostileNamesTest.VISIT, forecast)))

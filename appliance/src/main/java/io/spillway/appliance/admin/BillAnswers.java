@@ -1,5 +1,7 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.cluster.api.verdict.CommandClaims;
+import io.spillway.admin.AssessmentAnswer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -64,7 +66,8 @@ public final class BillAnswers {
                 Stream.of(bill.protection(), terms.warnings(), bill.warnings()).flatMap(List::stream).toList(),
                 bill.unread().isEmpty() ? null : new BillAnswer.Unread(unreadRows, bill.unread()), finishTime(bill),
                 bill.prognosis().upkeep().stream().map(BillAnswers::toBillLine).toList(), caveats(bill),
-                bill.prognosis().offers().stream().map(BillAnswers::toOffer).toList());
+                bill.prognosis().offers().stream().map(BillAnswers::toOffer).toList(),
+ AssessmentAnswer.of(CommandClaims.report(stage.state() == WorkState.DONE && bill.unread().isEmpty(), "the estimate leaves out rows that could not be read")));
     }
 
     private static BillAnswer.Offer toOffer(Prognosis.Offer offer) {

@@ -1,5 +1,9 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.admin.AssessmentAnswer;
+import io.spillway.cluster.api.verdict.JobClaims;
+import io.spillway.cluster.api.verdict.Assessment;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -225,7 +229,7 @@ public class PolicyController {
     @Needs(Role.VIEWER)
     List<RunAnswer> history(@PathVariable String policy) {
         return policyScheduler.history(RequestNamespace.qualifyPolicy(policy)).stream()
-                .map(run -> toAnswer(run, IntentCounts.NONE, null, List.of())).toList();
+                .map(run -> toAnswer(run, IntentCounts.NONE, null, List.of(), List.of())).toList();
     }
 
     /** Starts a policy run; {@code note} explains any delay. */
@@ -238,14 +242,14 @@ public class PolicyController {
                 + asked.run().number() + " follows it").orElse(asked.joined()
                         ? "run " + asked.run().number() + " was already queued and covers this request"
                         : null);
-        return new AskedAnswer(toAnswer(asked.run(), IntentCounts.NONE, null, List.of()), note);
+        return new AskedAnswer(toAnswer(asked.run(), IntentCounts.NONE, null, List.of(), List.of()), note);
     }
 
     @Get("/{policy}/runs/{run}")
     @Needs(Role.VIEWER)
     public RunAnswer look(@PathVariable String policy, @PathVariable long run) throws ObjectStoreException {
         PolicyRunRecord found = find(policy, run);
-        return toAnswer(found, countIntents(found), null, List.of());
+        return toAnswer(found, countIntents(found), null, List.of(), List.of());
     }
 
     /** Waits up to a timeout for the run's pending and due moves; {@code settled} reports whether they finished. */
@@ -269,7 +273,7 @@ public class PolicyController {
             engine.alarms().stream().filter(alarm -> alarm.kind() == AlarmKind.TARGET)
                     .forEach(alarm -> waitsFor.add(alarm.subject() + ", which " + alarm.message()));
         }
-        return toAnswer(found, counts, settled, waitsFor);
+        return toAnswer(found, counts, settled, waitsFor, settled ? runProgress.describeUndone(found) : List.of());
     }
 
     /**
@@ -305,20 +309,34 @@ public class PolicyController {
                         "there is no run " + run + " of policy " + policy + "; its last 100 are known"));
     }
 
-    private RunAnswer toAnswer(PolicyRunRecord run, IntentCounts counts, @Nullable Boolean settled,
-            List<String> waitsFor) {
+    private RunAnswer toAnswer(PolicyRunRecord run, IntentCounts counts, @Nullable Boolean settled, List<String> delays, List<String> undone) {
         RunReport report = run.report();
         List<RunAnswer.Rule> rules = run.policy().equals(BucketLifecycles.NAME)
                 ? report.rules().stream().map(count -> toAnswer(count, "", counts)).toList()
                 : policies.version(run.policy(), run.version())
                         .map(version -> version.policy().rules()).orElse(List.of()).stream()
                         .map(rule -> toAnswer(rule, report, counts)).toList();
+        List<String> problems = problems(report, /* wait= */ false).toList();
+        List<String> waitsFor = Stream.concat(problems(report, /* wait= */ true), delays.stream()).toList();
+        long abandoned = rules.stream().mapToLong(RunAnswer.Rule::givenUp).sum();
+        Assessment assessment = JobClaims.DONE.assess(clock.instant())
+                .require(JobClaims.ENDED, run.problem().isEmpty(), "the run ended early: " + run.problem().orElse(""))
+                .require(JobClaims.ENDED, run.state() == PolicyRunRecord.State.DONE && !Boolean.FALSE.equals(settled),
+                        "the run did not finish in time and is still running"
+                                + (waitsFor.isEmpty() ? "" : "; it waits for " + String.join(", and for ", waitsFor))
+                                + "; check it with: spillway policy history " + run.policy())
+                .require(JobClaims.COMPLETE, problems.isEmpty(),
+                        "the run met " + Plural.count(problems.size(), "problem"))
+                .require(JobClaims.COMPLETE, abandoned == 0, Plural.count(abandoned, "move", "was", "were")
+                        + " abandoned; spillway object explain shows why");
+        if (Boolean.TRUE.equals(settled)) {
+            assessment = assessment.examined(JobClaims.COMPLETE, 1,
+                    Stream.concat(undone.stream(), problems(report, /* wait= */ true)).toList());
+        }
         return new RunAnswer(run.policy(), run.number(), run.version(), lowerCaseName(run.trigger()), run.asked(),
-                run.instant(),
-                run.ended().orElse(null), WorkState.of(run.state()), run.problem().orElse(null), report.containers(),
-                report.objects(), report.passed(), report.staying(), rules,
-                problems(report, /* wait= */ false).toList(), settled,
-                Stream.concat(problems(report, /* wait= */ true), waitsFor.stream()).toList());
+                run.instant(), run.ended().orElse(null), WorkState.of(run.state()), run.problem().orElse(null),
+                report.containers(), report.objects(), report.passed(), report.staying(), rules, problems, settled,
+                waitsFor, AssessmentAnswer.of(assessment));
     }
 
     private static Stream<String> problems(RunReport report, boolean wait) {
@@ -347,7 +365,7 @@ public class PolicyController {
     private PolicyAnswer toAnswer(PolicyRecord record, @Nullable PromiseAnswer promise) {
         Optional<PolicyVersion> version = policies.newest(record.policy());
         Optional<Instant> paused = records.timing(record.policy()).flatMap(PolicyRecords.Timing::paused);
-        String state = policies.isFrozen(record.policy()) ? "frozen" : paused.isPresent() ? "paused" : "in force";
+        PolicyAnswer.State state = policies.isFrozen(record.policy()) ? PolicyAnswer.State.FROZEN : paused.isPresent() ? PolicyAnswer.State.PAUSED : PolicyAnswer.State.IN_FORCE;
         return new PolicyAnswer(record.policy(), record.number(), record.registered(), state,
                 version.map(known -> known.policy().applies().account()).orElse(""),
                 version.map(known -> known.policy().applies().containers().stream().map(Glob::pattern).toList())
@@ -356,7 +374,7 @@ public class PolicyController {
                 version.map(known -> known.policy().window().toString()).orElse(""),
                 policyScheduler.nextRunTime(record.policy()).orElse(null),
                 policyScheduler.history(record.policy()).stream().findFirst()
-                        .map(run -> toAnswer(run, IntentCounts.NONE, null, List.of())).orElse(null),
+                        .map(run -> toAnswer(run, IntentCounts.NONE, null, List.of(), List.of())).orElse(null),
                 record.text(), promise);
     }
 

@@ -1,5 +1,7 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.cluster.api.verdict.CommandClaims;
+import io.spillway.admin.AssessmentAnswer;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -194,7 +196,8 @@ public class PolicyPlanController {
                 : found.map(PlanResult::objects).orElse(0L);
         WorkState state = found.isPresent() ? WorkState.DONE : problem != null ? WorkState.FAILED : WorkState.RUNNING;
         var buckets = planned.change().basis().buckets();
-        return new PlanAnswer(planned.id(), planned.change().policy(),
+        List<String> problems = found.stream().flatMap(done -> problems(done, next)).toList();
+ return new PlanAnswer(planned.id(), planned.change().policy(),
                 planned.change().plan().from().map(PolicyVersion::number).orElse(null),
                 next.map(PolicyVersion::number).orElse(null),
                 next.map(version -> version.policy().run()
@@ -208,10 +211,11 @@ public class PolicyPlanController {
                 toAnswer(found.map(PlanResult::holdsEnding)), toAnswer(found.map(PlanResult::movesEnding)),
                 found.map(PlanResult::examples).orElse(List.of()).stream().map(effect -> toAnswer(planned, effect))
                         .toList(),
-                found.stream().flatMap(done -> problems(done, next)).toList(), plans.warnings(planned),
+                problems, plans.warnings(planned),
                 found.flatMap(PlanResult::bill).map(BillAnswers::finishTime).orElse(null),
                 found.flatMap(PlanResult::bill).map(BillAnswers::caveats).orElse(List.of()).stream()
-                        .filter(caveat -> !caveat.figure().equals("cost")).toList());
+                        .filter(caveat -> !caveat.figure().equals("cost")).toList(),
+ AssessmentAnswer.of(CommandClaims.report(found.isPresent() && problems.isEmpty(), "the plan could not read every bucket")));
     }
 
     private Stream<String> problems(PlanResult found, Optional<PolicyVersion> next) {

@@ -1,9 +1,9 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.admin.TargetState;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -136,8 +136,17 @@ public class StatusController {
                 notice.severity().toString(), notice.effect(), notice.remedy(), notice.cause(), notice.link());
     }
 
-    static String describeOutage(Instant since) {
-        return "does not answer since " + since.truncatedTo(ChronoUnit.SECONDS);
+    static TargetState stateOf(TargetAdministration.TargetDescription target, boolean alarmed, Optional<Instant> silentSince) {
+        if (alarmed) {
+            return TargetState.ALARM;
+        }
+        if (silentSince.isPresent()) {
+            return TargetState.UNRESPONSIVE;
+        }
+        if (target.evacuationText().isPresent()) {
+            return TargetState.BEING_EMPTIED;
+        }
+        return target.readOnly() ? TargetState.READ_ONLY : TargetState.IN_SERVICE;
     }
 
     private Target toTargetStatus(TargetAdministration.TargetDescription target, Optional<TierStatistics.Count> count,
@@ -152,12 +161,7 @@ public class StatusController {
                 there.map(TargetTotals::bytes).orElse(null), there.map(TargetTotals::bytesOnlyThere).orElse(null),
                 moved.moved(), moved.bytes(),
                 moved.givenUp(),
-                there.map(TargetTotals::moving).orElse(null), there.map(TargetTotals::releasing).orElse(null), alarmed
-                        ? "alarm"
-                        : engine.watch().unresponsiveSince(name).map(StatusController::describeOutage)
-                                .or(() -> target.evacuationText().map(_ -> "being emptied"))
-                                .orElse(target.readOnly() ? "read only" : "in service"),
-                target.owner(),
+                there.map(TargetTotals::moving).orElse(null), there.map(TargetTotals::releasing).orElse(null), stateOf(target, alarmed, engine.watch().unresponsiveSince(name)), target.owner(),
                 // Ignore backups dated in the future by a wrong clock; the next backup follows soon.
                 backup.last().filter(at -> !at.isAfter(clock.instant()))
                         .or(() -> there.flatMap(TargetTotals::backup).filter(at -> !at.isAfter(clock.instant())))

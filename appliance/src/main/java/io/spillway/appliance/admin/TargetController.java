@@ -1,5 +1,6 @@
 package io.spillway.appliance.admin;
 
+import java.time.temporal.ChronoUnit;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -231,11 +232,12 @@ public class TargetController {
         AlarmSubject subject = AlarmKind.TARGET.of(target.record().name());
         Optional<String> alarm = engine.alarms().stream().filter(one -> one.about().equals(subject))
                 .map(Alarm::message).findFirst();
-        return new TargetAnswer(target.record().name(), target.record().kind(), target.where(), target.shownClass(),
+        Optional<Instant> silentSince = engine.watch().unresponsiveSince(target.record().name());
+ return new TargetAnswer(target.record().name(), target.record().kind(), target.where(), target.shownClass(),
                 target.record().fingerprint(), target.record().ownerEpoch(), target.owner(),
-                alarm.or(() -> engine.watch().unresponsiveSince(target.record().name())
-                        .map(StatusController::describeOutage))
-                        .or(target::evacuationText).orElse(target.readOnly() ? "read only" : "in service"),
+                StatusController.stateOf(target, alarm.isPresent(), silentSince),
+                alarm.or(() -> silentSince.map(since -> "does not answer since " + since.truncatedTo(ChronoUnit.SECONDS)))
+                        .or(target::evacuationText).orElse(null),
                 target.layout(),
                 target.packs().bytes(), target.packs().objects(),
                 target.encryption().toString(), target.compression(), target.accounts(),

@@ -42,7 +42,7 @@ final class RecoveryCommand extends ConsoleCommand {
             @Option(names = "--recovery-key", paramLabel = "FILE",
                     description = "A file with the key, instead of asking for it.") Optional<Path> file,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        RecoveryKey key = file.isPresent() ? read(file.get()) : promptForKey();
+        RecoveryKey key = file.isPresent() ? parse(RecoveryKeyFile.readStoredCopy(file.get())) : promptForKey();
         try (AdminClient client = appliance.connect()) {
             String answered = client.json(AccessCalls.checkRecoveryKey(key.publicHalf().hex()));
             answer.print(answered, () -> "this is the recovery key of this node\n");
@@ -85,6 +85,7 @@ final class RecoveryCommand extends ConsoleCommand {
     private static RecoveryKey promptForKey() throws RefusedException, IOException {
         Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
         if (terminal.isEmpty()) {
+ RecoveryKeyFile.requireStoredApart(Path.of("/dev/stdin"));
             return parse(new String(System.in.readNBytes(RecoveryKeyFile.MAX_BYTES), StandardCharsets.UTF_8));
         }
         char[] typed = terminal.get().readPassword("Recovery key (it is not shown): ");

@@ -1,5 +1,6 @@
 package io.spillway.appliance.free;
 
+import io.spillway.transfer.free.ProvenFile;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -148,9 +149,9 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
     }
 
     @Override
-    public void checkTargets(List<CheckedFile> files) throws TransferException.Unreachable, ObjectStoreException {
-        if (files.isEmpty()) {
-            return;
+    public List<ProvenFile> checkTargets(List<CheckedFile> files) throws TransferException.Unreachable, ObjectStoreException {
+ if (files.isEmpty()) {
+ return List.of();
         }
         ContainerRef bucket = findBucket().ref();
         Map<Held, List<CheckedFile>> byPack = new HashMap<>();
@@ -161,9 +162,13 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
         }
         try {
             RestoreEvidence.Findings found = evidence.verify(bucket, byPack.keySet());
+            List<ProvenFile> proven = new ArrayList<>();
+            found.verified().forEach((pack, proof) -> byPack.getOrDefault(pack, List.of())
+                    .forEach(file -> proven.add(new ProvenFile(file, proof))));
             byPack.keySet().removeAll(found.verified().keySet());
             byPack.forEach((pack, kept) -> kept.forEach(file -> file.keepOnShare(Outcome.DAMAGED,
                     found.damaged().getOrDefault(pack, "its pack was not verified"))));
+ return proven;
         } catch (CopyVerifier.NotTrustedException e) {
             throw new TransferException.Unreachable("no file is removed while " + e.getMessage());
         } catch (IOException e) {

@@ -51,7 +51,7 @@ record ProtectionAssessor(Targets targets, PolicyRegistry policies, AccountKeys 
         return ProtectionClaims.BUCKET_PROTECTED.assess(now)
                 .with(ProtectionClaims.RECOVERY_POINT, recoveryPoint(restore, lag, now))
                 .examined(ProtectionClaims.OFF_SITE, places.size(),
-                        places.stream().filter(targets::isAtSite).map(ProtectionAssessor::describeAtSite).toList())
+                        places.stream().filter(targets::isAtSite).map(place -> describeAtSite(bucket, place)).toList())
                 .examined(ProtectionClaims.SOLE_WRITER, members.size(),
                         members.stream().filter(member -> member.ownership().holdsDeletions())
                                 .map(member -> "another copy of this appliance may be using target "
@@ -78,9 +78,15 @@ record ProtectionAssessor(Targets targets, PolicyRegistry policies, AccountKeys 
                 : new Result.Unknown(STILL_COPYING);
     }
 
-    private static String describeAtSite(String place) {
+    private String describeAtSite(ContainerEntry bucket, String place) {
         String name = NamespaceName.local(place);
-        return "target " + name + " does not count as off-site. If it would survive the loss of this site, run:"
+        String problem = policies.governingPolicy(bucket.account().value(), bucket.name().value())
+                .filter(_ -> !policies.destination(bucket, place).equals(place))
+                .map(version -> "some objects are only in target " + name + ", which is at this site. To copy those that a"
+                        + " rule tiers, run: spillway policy run " + NamespaceName.local(version.policy().name())
+                        + " --wait. Bring the others back with: spillway object recall")
+                .orElse("target " + name + " does not count as off-site");
+        return problem + ". If the target would survive the loss of this site, run:"
                 + " spillway target off-site " + name.replaceFirst("\\+.*", "");
     }
 

@@ -30,7 +30,7 @@ public record EngineDirectTargets(PolicyRegistry policies, PolicyScheduler runs,
         Clock clock) implements DirectTargets {
     @Override
     public Optional<PackSize> packSize(TransferRequest request, PolicyVersion policy, Tally.Effect move) {
-        return move.target().filter(_ -> isAllowed(request, policy)).flatMap(uploads::packLimits)
+        return move.target().filter(_ -> isAllowed(request, policy)).flatMap(target -> uploads.packLimits(request.account(), target))
                 .map(limits -> new PackSize(limits.bytes(), limits.objects()));
     }
 

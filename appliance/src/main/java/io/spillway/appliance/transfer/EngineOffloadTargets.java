@@ -70,7 +70,7 @@ public record EngineOffloadTargets(EngineDirectTargets direct, TieringEngine eng
         closedWindow(policy)
                 .ifPresent(reason -> notices.add(new Notice("The upload waits, because " + reason + ".", false)));
         for (String target : targets) {
-            CopyVerifier.findObstacle(open(target))
+            CopyVerifier.findObstacle(open(target), request.account())
                     .ifPresent(reason -> notices.add(new Notice("The upload waits, because " + reason, false)));
         }
         if (!direct.registry().sites().isEmpty()) {
@@ -146,23 +146,23 @@ public record EngineOffloadTargets(EngineDirectTargets direct, TieringEngine eng
     public Optional<DirectPack> open(TransferRequest request, PolicyVersion policy, Tally.Effect move, long bytes)
             throws TransferException, ObjectStoreException {
         return Optional
-                .of(direct.uploads().openOffloadPack(entryOf(request.bucket()), admit(policy.policy(), move), bytes,
+                .of(direct.uploads().openOffloadPack(entryOf(request.bucket()), admit(request, policy.policy(), move), bytes,
                         direct.causeOf(policy, move), () -> direct.isInForce(request, policy)));
     }
 
     @Override
     public DirectObject openObject(TransferRequest request, PolicyVersion policy, Tally.Effect move, long bytes)
             throws TransferException, ObjectStoreException {
-        return direct.uploads().openObject(entryOf(request.bucket()), admit(policy.policy(), move), bytes,
+        return direct.uploads().openObject(entryOf(request.bucket()), admit(request, policy.policy(), move), bytes,
                 direct.causeOf(policy, move), () -> direct.isInForce(request, policy));
     }
 
     /** Returns the target of a move if an upload may start now. Windows, pauses and budgets let running ones finish. */
-    private String admit(Policy policy, Tally.Effect move) throws TransferException {
+    private String admit(TransferRequest request, Policy policy, Tally.Effect move) throws TransferException {
         String target = move.target().orElseThrow();
         requireOpen(policy);
         requireSuitable(policy, target);
-        Optional<String> obstacle = CopyVerifier.findObstacle(open(target));
+        Optional<String> obstacle = CopyVerifier.findObstacle(open(target), request.account());
         if (obstacle.isPresent()) {
             throw new TransferException.Deferred(obstacle.get(), OPERATOR_POLL);
         }

@@ -62,14 +62,6 @@ public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, Tieri
     }
 
     @Override
-    public void releaseEarly(ContainerName bucket, String prefix) throws ObjectStoreException, InterruptedException {
-        Optional<Candidates.ContainerEntry> entry = find(bucket);
-        if (entry.isPresent()) {
-            engine.releaseEarly(entry.get().ref(), prefix);
-        }
-    }
-
-    @Override
     public boolean hasOpenMoves(ContainerName bucket) throws ObjectStoreException {
         Optional<Candidates.ContainerEntry> entry = find(bucket);
         return entry.isPresent() && !transitions.openIntents(entry.get().ref(), Optional.empty(), 1).isEmpty();

@@ -1,5 +1,6 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.admin.TargetState;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -139,8 +140,7 @@ class EvacuationRoutesTest {
         client.post("/v1/policy-plans/" + plan.plan() + "/apply", Map.of());
         assertThat(status().alarms()).singleElement().satisfies(alarm -> assertThat(alarm.message())
                 .startsWith(warning));
-        assertThat(status().targets()).extracting(StatusAnswer.Target::state).containsExactly("being emptied",
-                "in service");
+        assertThat(status().targets()).extracting(StatusAnswer.Target::state).containsExactly(TargetState.BEING_EMPTIED, TargetState.IN_SERVICE);
 
         client.delete("/v1/evacuations/cold");
         assertThat(status().alarms()).isEmpty();

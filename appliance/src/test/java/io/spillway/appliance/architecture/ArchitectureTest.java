@@ -151,6 +151,11 @@ class ArchitectureTest {
                             && call.getName().matches("get|post|delete")));
 
     @ArchTest
+    static final ArchRule ONLY_THE_VERIFIER_MAKES_PROOFS = noClasses().that()
+            .doNotHaveFullyQualifiedName("io.spillway.tier.release.CopyVerifier$VerifiedCopy").should()
+            .implement("io.spillway.cluster.api.transition.CopyProof");
+
+    @ArchTest
     static final ArchRule NO_JAVA_SERIALISATION = noClasses().should().dependOnClassesThat()
             .haveFullyQualifiedName("java.io.ObjectInputStream");
 

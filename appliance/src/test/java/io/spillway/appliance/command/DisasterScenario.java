@@ -121,8 +121,8 @@ abstract class DisasterScenario {
                 versions.current(ref, new ObjectKey(key)).orElseThrow().generation().version(), target);
         assertThat(node.routes().engine().awaitRunMoves("none", Instant.now().plusSeconds(3600), Duration.ofMinutes(2)))
                 .isTrue();
-        node.routes().engine().releaseEarly(ref, key);
-        assertThat(versions.current(ref, new ObjectKey(key)).orElseThrow().local()).isFalse();
+        await(() -> node.routes().engine().awaitRunMoves("none", Instant.now(), Duration.ofMinutes(2))
+                && !versions.current(ref, new ObjectKey(key)).orElseThrow().local());
     }
 
     static void deleteBucket(TierOnDisk node, String bucket) throws Exception {

@@ -1,5 +1,11 @@
 package io.spillway.appliance.command;
 
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import io.spillway.cluster.api.account.CredentialsFile;
+import java.util.List;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +62,9 @@ class SafeTargetsTest extends DisasterScenario {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key))).isEqualTo("rw-------");
         apply(TIER.formatted("far"));
 
-        assertThat(run(0, "policy run safe --at +1d --wait")).contains("local copies stay", "key recovery check");
+        assertThat(run(4, "policy run safe --wait")).contains("local copies stay", "key recovery check");
+        run(4, "policy run safe --at +1d --wait");
+        run(4, "policy run " + folder.resolve("safe.yaml") + " --wait");
         assertThat(explain()).contains("tier to far: committed");
         assertThat(run("status")).contains("recovery key", "local copies stay");
         Files.write(folder.resolve("share/other"), new byte[100_000]);
@@ -91,6 +99,118 @@ class SafeTargetsTest extends DisasterScenario {
         run(0, "key recovery check --recovery-key " + key);
         run(0, "bucket protection films");
         run(0, "bucket protection");
+    }
+
+    @Test
+    void anObjectWithServerSideEncryptionKeepsItsLocalCopyUntilTheKeyIsConfirmed() throws Exception {
+        importFilm();
+        Map<String, String> root = CredentialsFile.read(node.data().resolve("credentials"));
+        try (S3Client s3 = S3Client.builder().endpointOverride(node.s3()).region(Region.US_EAST_1).forcePathStyle(true)
+                .credentialsProvider(() -> AwsBasicCredentials.create(root.get("aws_access_key_id"),
+                        root.get("aws_secret_access_key")))
+                .build()) {
+            s3.putObject(put -> put.bucket("films").key("film").serverSideEncryption("AES256"),
+                    RequestBody.fromBytes(new byte[100_000]));
+        }
+        String added = add("far", "--encryption off");
+        apply(TIER.formatted("far"));
+
+        String waiting = run("policy run safe --at +1d --wait");
+        assertThat(explain()).contains("tier to far: committed");
+        assertThat(List.of(added, waiting, run("status")))
+                .allSatisfy(text -> assertThat(text).contains("local copies stay", "spillway key recovery rotate"));
+        run(4, "policy run safe --wait");
+
+        add("far", "--recovery-key " + SuppliedKey.FILE);
+        run(0, "policy run safe --at +1d --wait");
+        assertThat(explain()).contains("tier to far: released");
+    }
+
+    @Test
+    void aKeyFileThatTheApplianceOrItsTargetHoldsConfirmsNothing() throws Exception {
+        Path key = folder.resolve("key");
+        add("far", "--off-site --save-key " + key);
+        Path inData = Files.copy(key, Files.createDirectory(node.data().resolve("notes")).resolve("key"));
+
+        for (Path copy : List.of(inData, Files.createSymbolicLink(folder.resolve("link"), inData),
+                Files.copy(key, folder.resolve("far/key")))) {
+            assertThat(run(1, "key recovery check --recovery-key " + copy)).contains("is inside");
+            assertThat(run(1, "target add far --type directory --recovery-key " + copy)).contains("is inside");
+        }
+        assertThat(run(0, "target list --json")).contains("\"awaitsRecoveryKey\":true");
+    }
+
+    @Test
+    void anEvacuationKeepsTheOffSiteCopiesOfAProtectedBucket() throws Exception {
+        importFilm();
+        add("far", "--off-site --recovery-key " + SuppliedKey.FILE);
+        add("near", "");
+        add("remote", "--off-site");
+        apply(PROTECT + TIER.formatted("remote"));
+        run(0, "policy run safe --at +1d --wait");
+
+        assertThat(run(1, "target evacuate remote --to near --yes --wait")).contains("bucket films", "off-site");
+
+        // The order was harmless when it was given.
+        run(0, "target off-site near");
+        run(0, "target limit near --budget 1B/day");
+        run(0, "backup create --to near");
+        run(0, "target evacuate remote --to near --yes");
+        run(0, "target off-site near --no");
+        run(0, "target limit near --budget none");
+        assertThat(run(4, "target evacuate remote --wait --timeout 1s")).contains("bucket films", "off-site");
+        run("policy run safe --wait");
+        assertThat(run(0, "target evacuate remote")).contains("holds 1 object");
+        run(0, "job pause evacuation:remote");
+
+        run(0, "target evacuate remote --to far --yes --wait");
+        assertThat(run(0, "target off-site far --no")).contains("policy safe");
+    }
+
+    @Test
+    void aRunCopiesOffSiteWhatWaitsOutItsGraceInAFolderAtTheSite() throws Exception {
+        importFilm();
+        add("far", "--off-site --recovery-key " + SuppliedKey.FILE);
+        add("near", "");
+        apply(TIER.formatted("near"));
+        run(0, "policy run safe --wait");
+        assertThat(run(0, "policy run safe --wait")).contains("1 committed (with earlier runs; this run planned 0)");
+        apply(PROTECT + TIER.formatted("near"));
+        assertThat(run(4, "bucket protection films --wait")).contains("spillway policy run safe");
+
+        run(0, "policy run safe --wait");
+
+        assertThat(explain()).contains("tier to far+near: committed");
+        await(() -> execute("bucket protection films").code() == 0);
+    }
+
+    @Test
+    void aRunCopiesOffSiteWhatIsInATargetThatNoLongerCountsAsOffSite() throws Exception {
+        importFilm();
+        add("far", "--off-site --recovery-key " + SuppliedKey.FILE);
+        add("near", "--off-site");
+        apply(PROTECT + TIER.formatted("near"));
+        run(0, "policy run safe --at +1d --wait");
+        later = Duration.ofHours(2);
+        run(0, "policy run safe --wait");
+        later = Duration.ofHours(4);
+        run(0, "policy run safe --wait");
+        run(0, "target off-site near --no");
+
+        run(0, "policy run safe --wait");
+
+        assertThat(explain()).contains("tier to far+near: committed");
+    }
+
+    @Test
+    void aRunWhoseWindowIsClosedIsNotDone() throws Exception {
+        importFilm();
+        add("far", "--recovery-key " + SuppliedKey.FILE);
+        int hour = Instant.now().atZone(ZoneOffset.UTC).getHour();
+        apply("window: { from: '%02d:00', to: '%02d:00' }\n".formatted((hour + 5) % 24, (hour + 6) % 24) + TIER.formatted("far"));
+
+        run(0, "policy run safe");
+        assertThat(run(4, "policy run safe --wait")).contains("its window");
     }
 
     @Test
@@ -173,6 +293,32 @@ class SafeTargetsTest extends DisasterScenario {
             huge.setLength(1L << 30);
         }
         assertThat(run(1, "key recovery check --recovery-key " + other)).contains("far too large");
+    }
+
+    @Test
+    void aConfigurationFolderHandsABucketToAnotherPolicyWithoutEndingItsHold() throws Exception {
+        importFilm();
+        Path config = folder.resolve("config");
+        run(0, "config export " + config);
+        Path policies = Files.createDirectories(config.resolve("policies"));
+        String hold = "apiVersion: spillway/v1\npolicy: %s\napplies: { containers: [%s] }\n"
+                + "rules: [{ name: kept, when: 'object.size > 0', then: { hold: {} } }]";
+        Files.writeString(policies.resolve("a.yaml"), hold.formatted("a", "films, music"));
+        run(0, "config apply --yes " + config);
+
+        Files.writeString(policies.resolve("a.yaml"), hold.formatted("a", "music"));
+        Files.writeString(policies.resolve("b.yaml"), hold.formatted("b", "films"));
+        assertThat(run(0, "config apply --yes " + config)).containsSubsequence("applied policy b", "applied policy a");
+
+        Files.delete(policies.resolve("b.yaml"));
+        Files.writeString(policies.resolve("c.yaml"), hold.formatted("c", "films"));
+        assertThat(run(1, "config apply --yes " + config)).contains("a bucket has one policy");
+        assertThat(run(0, "config apply --yes --prune " + config)).containsSubsequence("applied policy c", "removed policy b");
+
+        Files.writeString(policies.resolve("a.yaml"), hold.formatted("a", "films"));
+        Files.writeString(policies.resolve("c.yaml"), hold.formatted("c", "music"));
+        assertThat(run(1, "config apply --yes " + config)).contains("exchange buckets");
+        assertThat(run(0, "policy show c")).contains("[films]");
     }
 
     private void importFilm() {

@@ -29,7 +29,7 @@ public record BillAnswer(@Nullable String simulation, WorkState state, @Nullable
         long bytes,
         Instant from, String currency, List<String> prices, Line total, List<Line> rules, List<Week> weeks,
         List<Standing> targets, @Nullable Room room, List<String> warnings, @Nullable Unread unread,
-        @Nullable Instant finishes, List<Line> upkeep, List<Caveat> caveats, List<Offer> comparison) {
+        @Nullable Instant finishes, List<Line> upkeep, List<Caveat> caveats, List<Offer> comparison, @Nullable AssessmentAnswer assessment) {
     public BillAnswer {
         // Earlier releases send none.
         comparison = comparison == null ? List.of() : comparison;
@@ -120,7 +120,6 @@ public record BillAnswer(@Nullable String simulation, WorkState state, @Nullable
 
     /** Assesses whether the estimate covers every row of its inventory. */
     public Assessment verdict() {
-        return CommandClaims.report(state == WorkState.DONE && unread == null,
-                "the estimate leaves out rows that could not be read");
+        return AssessmentAnswer.read(CommandClaims.REPORT_COMPLETE, assessment);
     }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param policies the active policies that move objects to the target
  * @param waits why objects are not moving; empty unless running
  * @param time the transfer time after any restores; null without a destination
- * @param stranded the part of {@code objects} that does not move: the histories of deleted buckets, and the
+ * @param stranded the part of {@code objects} that does not move: the histories of deleted buckets, the off-site copies that a protected bucket would lose, and the
  *     objects of shredded accounts
  */
 @Serdeable

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 @Serdeable
 public record OneOffRunAnswer(String run, String policy, long version, Instant at, boolean dryRun, WorkState state,
         @Nullable String problem, long containers, long objects, long staying, List<RunAnswer.Rule> rules,
-        List<String> problems, @Nullable Boolean settled) {
+        List<String> problems, @Nullable Boolean settled, @Nullable AssessmentAnswer assessment) {
 
     public static OneOffRunAnswer of(RunAnswer run) {
         return new OneOffRunAnswer(run.policy() + "." + run.run(), run.policy(), run.version(), run.at(), false,
                 run.isOpen() ? WorkState.RUNNING : run.state(), run.problem(), run.containers(), run.objects(),
-                run.staying() + run.passed(), run.rules(), run.problems(), run.settled());
+                run.staying() + run.passed(), run.rules(), run.problems(), run.settled(), run.assessment());
     }
 
     /** A dry run is a plan. */
@@ -36,13 +36,12 @@ public record OneOffRunAnswer(String run, String policy, long version, Instant a
         return new OneOffRunAnswer(plan.plan() + ".dry", plan.policy(), Objects.requireNonNullElse(plan.next(), 0L), at,
                 true,
                 plan.state(), plan.problem(), plan.gained().size() + plan.kept().size(), plan.looked(),
-                plan.looked() - rules.stream().mapToLong(RunAnswer.Rule::matched).sum(), rules, plan.problems(), null);
+                plan.looked() - rules.stream().mapToLong(RunAnswer.Rule::matched).sum(), rules, plan.problems(), null, plan.assessment());
     }
 
     /** Converts this one-off run to a numbered run, for printing. */
     public RunAnswer numbered() {
         return new RunAnswer(policy, dryRun ? 0 : Long.parseLong(run.substring(run.lastIndexOf('.') + 1)), version,
-                "person", at, at, null, state, problem, containers, objects, 0, staying, rules, problems, settled,
-                List.of());
+                "person", at, at, null, state, problem, containers, objects, 0, staying, rules, problems, settled, List.of(), assessment);
     }
 }

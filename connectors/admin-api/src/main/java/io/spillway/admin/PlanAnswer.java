@@ -24,7 +24,7 @@ public record PlanAnswer(String plan, String policy, @Nullable Long version, @Nu
         @Nullable String runs, WorkState state, @Nullable String problem, long looked, List<String> gained,
         List<String> lost, List<String> kept, List<RulePlan> rules, Volume holdsEnding, Volume movesEnding,
         List<ObjectEffect> examples, List<String> problems, List<String> warnings, @Nullable Instant finishes,
-        List<Caveat> caveats) {
+        List<Caveat> caveats, @Nullable AssessmentAnswer assessment) {
     /** What a person has to confirm about the policy's locks; empty if it sets none. */
     public Optional<String> irreversible() {
         List<RulePlan> locking = rules.stream().filter(RulePlan::locks).toList();
@@ -62,9 +62,8 @@ public record PlanAnswer(String plan, String policy, @Nullable Long version, @Nu
     @Serdeable
     public record ObjectsAnswer(List<ObjectEffect> objects, @Nullable String bucket, @Nullable String after) {}
 
-    /** Assesses whether the plan covers every bucket. */
-    public Assessment verdict() {
-        return CommandClaims.report(state == WorkState.DONE && problems.isEmpty(),
-                "the plan could not read every bucket");
+    /** Returns whether the plan covers every bucket, as the appliance has assessed it. */
+public Assessment verdict() {
+        return AssessmentAnswer.read(CommandClaims.REPORT_COMPLETE, assessment);
     }
 }

@@ -5,9 +5,6 @@ import java.util.List;
 import java.util.Map;
 
 import io.micronaut.serde.annotation.Serdeable;
-import io.spillway.cluster.api.text.Plural;
-import io.spillway.cluster.api.verdict.Assessment;
-import io.spillway.cluster.api.verdict.JobClaims;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,37 +17,13 @@ import org.jspecify.annotations.Nullable;
  * @param passed the {@code objects} skipped because they have neither changed nor become due since the last run
  * @param settled whether no move is pending or due as of {@code at}; null until requested
  * @param waitsFor the known reasons why the run has not settled
+ * @param assessment covers the scan, and also the moves if {@code settled} is known
  */
 @Serdeable
 public record RunAnswer(String policy, long run, long version, String by, Instant asked, Instant at,
         @Nullable Instant ended, WorkState state, @Nullable String problem, long containers, long objects, long passed,
         long staying, List<Rule> rules, List<String> problems, @Nullable Boolean settled, List<String> waitsFor,
         @Nullable AssessmentAnswer assessment) {
-    /** Assesses the run: its scan, and also its moves if {@code settled} is known. */
-    public RunAnswer(String policy, long run, long version, String by, Instant asked, Instant at,
-            @Nullable Instant ended, WorkState state, @Nullable String problem, long containers, long objects,
-            long passed, long staying, List<Rule> rules, List<String> problems, @Nullable Boolean settled,
-            List<String> waitsFor) {
-        this(policy, run, version, by, asked, at, ended, state, problem, containers, objects, passed, staying, rules,
-                problems, settled, waitsFor,
-                AssessmentAnswer.of(assess(policy, state, problem, rules, problems, settled, waitsFor)));
-    }
-
-    private static Assessment assess(String policy, WorkState state, @Nullable String problem, List<Rule> rules,
-            List<String> problems, @Nullable Boolean settled, List<String> waitsFor) {
-        long abandoned = rules.stream().mapToLong(Rule::givenUp).sum();
-        return JobClaims.DONE.assess(Instant.now())
-                .require(JobClaims.ENDED, problem == null, "the run ended early: " + problem)
-                .require(JobClaims.ENDED, state == WorkState.DONE && !Boolean.FALSE.equals(settled),
-                        "the run did not finish in time and is still running"
-                                + (waitsFor.isEmpty() ? "" : "; it waits for " + String.join(", and for ", waitsFor))
-                                + "; check it with: spillway policy history " + policy)
-                .require(JobClaims.COMPLETE, problems.isEmpty(),
-                        "the run met " + Plural.count(problems.size(), "problem"))
-                .require(JobClaims.COMPLETE, abandoned == 0, Plural.count(abandoned, "move", "was", "were")
-                        + " abandoned; spillway object explain shows why");
-    }
-
     /**
      * What one rule decided. {@code givenUp} counts the moves of this run that were abandoned, as explain tells.
      * {@code states} counts all intents that it has brought about, in this run and before, as the journal has them: how

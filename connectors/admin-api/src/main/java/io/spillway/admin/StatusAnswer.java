@@ -101,7 +101,7 @@ public record StatusAnswer(String version, String cluster, String node, String s
     @Serdeable
     public record Target(String target, @Nullable Long objects, @Nullable Long bytes, @Nullable Long bytesOnlyThere,
             long movedToday, long bytesToday, long givenUpToday, @Nullable Long waiting, @Nullable Long releasing,
-            String state, String owner, @Nullable Instant lastBackup,
+            TargetState state, String owner, @Nullable Instant lastBackup,
             Instant nextBackup, @Nullable Long shredded, @Nullable Long deadBytes, @Nullable Instant restsUntil,
             @Nullable Instant lastRestoreCheck, @Nullable Instant windowOpens) {}
 }

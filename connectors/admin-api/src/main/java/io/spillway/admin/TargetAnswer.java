@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A target, without secrets. Layout, packing, encryption and compression apply to new uploads.
  *
+ * @param stateDetail the alarm, the start of the outage or the destination of the evacuation; otherwise null
  * @param layout {@code packs}, or {@code native} to store each object under its own name
  * @param packBytes the maximum size of a pack of small objects
  * @param packObjects the maximum number of objects in a pack
@@ -30,12 +31,17 @@ import org.jspecify.annotations.Nullable;
  */
 @Serdeable
 public record TargetAnswer(String name, String type, String where, String storageClass, String fingerprint,
-        long ownerEpoch, String owner, String state, String layout, long packBytes,
+        long ownerEpoch, String owner, TargetState state, @Nullable String stateDetail, String layout, long packBytes,
         int packObjects, String encryption, String compression, List<String> accounts,
         @Nullable String recoveryKey,
         @Nullable String pace, List<String> budget, @Nullable Instant restsUntil, long calls, long failedCalls,
         long bytesStored, long bytesRead, long originalBytes, long compressedBytes, @Nullable List<String> details,
         @Nullable LineAnswer line, boolean offSite, boolean onNodeDisk, boolean awaitsRecoveryKey) {
+    /** Returns the state with its details. */
+    public String describeState() {
+        return stateDetail == null ? state.label() : stateDetail;
+    }
+
     /** Returns the connection details, which earlier releases omit. */
     @Override
     public List<String> details() {

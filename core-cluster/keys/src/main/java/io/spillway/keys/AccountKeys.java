@@ -596,6 +596,12 @@ public final class AccountKeys {
         return any;
     }
 
+    /** Returns the accounts that have a key for server-side encryption. */
+    public Set<AccountName> sseAccounts() {
+        return keys.values().stream().filter(StoredKey::isSse).map(key -> new AccountName(key.account()))
+                .collect(Collectors.toSet());
+    }
+
     public boolean holdsKeyOf(AccountName account) {
         return keys.values().stream().anyMatch(key -> key.account().equals(account.value()));
     }

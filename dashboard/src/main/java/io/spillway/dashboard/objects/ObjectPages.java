@@ -1,5 +1,6 @@
 package io.spillway.dashboard.objects;
 
+import io.spillway.admin.TargetState;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -98,8 +99,8 @@ public class ObjectPages {
         HistoryAnswer history = visit.call(ObjectCalls.history(query));
         List<TargetAnswer> all = List.of(visit.call(TargetCalls.list()));
         Explained object = new Explained(placement, history, version == null, Places.of(all),
-                all.stream().filter(target -> !target.state().equals("in service"))
-                        .collect(Collectors.toMap(TargetAnswer::name, TargetAnswer::state)));
+                all.stream().filter(target -> target.state() != TargetState.IN_SERVICE)
+                        .collect(Collectors.toMap(TargetAnswer::name, TargetAnswer::describeState)));
         return Visit.renderHtml(out -> JteobjectGenerated.render(out, null, visit, object));
     }
 

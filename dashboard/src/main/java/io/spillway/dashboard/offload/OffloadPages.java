@@ -1,5 +1,6 @@
 package io.spillway.dashboard.offload;
 
+import io.spillway.admin.TargetState;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
@@ -54,7 +55,7 @@ public class OffloadPages {
                 Stream.of(Step.values()).filter(known -> known.parameter().equals(step)).findAny().orElse(Step.SURVEY),
                 visit.call(SurveyCalls.saving(localCost == null ? Map.of() : Map.of("localCost", localCost))),
                 visit.call(TransferCalls.folders()),
-                Stream.of(visit.call(TargetCalls.list())).filter(target -> !target.state().equals("read only"))
+                Stream.of(visit.call(TargetCalls.list())).filter(target -> target.state() != TargetState.READ_ONLY)
                         .map(target -> NamespaceName.local(target.name())).toList(),
                 visit.hasRole("operator") ? List.of(visit.call(SurveyCalls.list())) : List.of(),
                 List.of(visit.call(TransferCalls.shares())), List.of(visit.call(FreeCalls.list())));

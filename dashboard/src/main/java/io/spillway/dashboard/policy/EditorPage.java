@@ -1,5 +1,6 @@
 package io.spillway.dashboard.policy;
 
+import io.spillway.admin.TargetState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -69,9 +70,9 @@ public class EditorPage {
             @Nullable @QueryValue Long version) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.currentVisit(request);
         List<TargetAnswer> writable = Stream.of(visit.call(TargetCalls.list()))
-                .filter(target -> !target.state().equals("read only")).toList();
+                .filter(target -> target.state() != TargetState.READ_ONLY).toList();
         List<String> targets = writable.stream()
-                .sorted(Comparator.comparing(target -> !target.state().equals("in service"))).map(TargetAnswer::name)
+                .sorted(Comparator.comparing(target -> target.state() != TargetState.IN_SERVICE)).map(TargetAnswer::name)
                 .map(NamespaceName::local)
                 .toList();
         List<String> words = Stream.concat(targets.stream(), Stream.of(visit.call(PolicyCalls.keywords()))).toList();

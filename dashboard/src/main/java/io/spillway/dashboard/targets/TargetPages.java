@@ -177,8 +177,7 @@ public class TargetPages {
         }
 
         public boolean isInService() {
-            return target.state().equals("in service") || target.state().equals("read only")
-                    || target.state().startsWith("being emptied");
+            return target.state().works();
         }
     }
 

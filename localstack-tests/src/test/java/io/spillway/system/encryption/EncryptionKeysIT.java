@@ -49,8 +49,10 @@ class EncryptionKeysIT {
             if (recoveryKey.isTextual()) {
                 site.ask("key", "recovery", "check", "--recovery-key",
                         Files.writeString(folder.resolve("paper"), recoveryKey.asText()));
+                site.tierAll(folder);
+            } else {
+                site.uploadAll(folder);
             }
-            site.tierAll(folder);
             assertThat(site.head("customer", CUSTOMER).storageClassAsString()).isNotNull();
             site.ask("master-key", "renew");
             Poll.awaitThat("a backup", Site.SOON, () -> site.run("backup", "--to", "cold").code() == 0);

@@ -214,13 +214,22 @@ final class Site implements AutoCloseable {
 
     /** Moves the bucket's objects to the target "cold". */
     void tierAll(Path scratch) throws IOException {
+        assertThat(runTieringPolicy(scratch)).matches(run -> run.code() == 0);
+    }
+
+    /** Without a recovery key, encrypted objects reach the target and keep their local copies. */
+    void uploadAll(Path scratch) throws IOException {
+        assertThat(runTieringPolicy(scratch)).matches(run -> run.code() == 4 && run.out().contains("key recovery rotate"));
+    }
+
+    private CommandProcess runTieringPolicy(Path scratch) throws IOException {
         ask("policy", "apply", Files.writeString(scratch.resolve("policy.yaml"), """
                 apiVersion: spillway/v1
                 policy: all
                 applies: { containers: [secrets] }
                 rules: [{ name: cold, when: object.age > days(1), then: { tier: cold } }]
                 """), "--yes");
-        ask("policy", "run", "all", "--at", Instant.now().plus(Duration.ofDays(2)), "--wait");
+        return run("policy", "run", "all", "--at", Instant.now().plus(Duration.ofDays(2)), "--wait");
     }
 
     void replicateTo(Site other) throws IOException {

@@ -106,7 +106,7 @@ class VaultIT {
             site.put("secret", 300_000, S3);
             site.ask("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
                     folder.resolve("cold"));
-            site.tierAll(folder);
+            site.uploadAll(folder);
             post("transit/keys/master/rotate", Map.of());
             site.ask("master-key", "renew");
             post("transit/keys/master/config", Map.of("min_decryption_version", 2));

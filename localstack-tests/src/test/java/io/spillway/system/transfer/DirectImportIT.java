@@ -1,5 +1,6 @@
 package io.spillway.system.transfer;
 
+import io.spillway.system.command.SuppliedKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,7 +64,7 @@ class DirectImportIT {
     private static void addTarget(String name) {
         operator.ask("target", "add", name, "--encryption", "off", "--type", "directory", "--path", home.resolve(name),
                 "--pack-objects", 300,
-                "--compression", "on");
+                "--compression", "on", "--recovery-key", SuppliedKey.FILE);
     }
 
     private static void connect() throws Exception {

@@ -31,7 +31,7 @@ class ImportInTroubleIT {
     @TempDir
     private Path folder;
 
-    /** The defaults would keep each local copy for an hour, and the rule for a week more. */
+    /** The defaults keep each local copy for an hour, and the rule for a week more, unless an operator releases it. */
     @Test
     void anArchiveLargerThanTheDiskFlowsThroughToItsTarget() throws Exception {
         Path share = folder.resolve("share");
@@ -54,7 +54,15 @@ class ImportInTroubleIT {
                 operator.apply("large",
                         "{ name: old, when: object.age > days(730), then: { tier: cold, keep: { local: 7d } } }");
 
-                JsonNode job = operator.await(id, now -> !now.get("state").asText().equals("running"));
+                operator.ask("policy", "run", "large", "--wait");
+                operator.await(id, job -> job.path("problem").asText().contains("tier.release-grace"));
+                assertThat(operator.ask("policy", "run", "large", "--wait").at("/rules/0/states").fieldNames())
+                        .toIterable().containsExactly("committed");
+
+                JsonNode job = operator.await(id, now -> {
+                    operator.ask("policy", "run", "large", "--at", "+8d", "--wait");
+                    return !now.get("state").asText().equals("running");
+                });
                 assertThat(objects(job, "/report/identical")).isEqualTo(100);
                 assertThat(s3.getObjectAsBytes(request -> request.bucket("large").key("f0")).asByteArray())
                         .isEqualTo(bytes("f0", 12 << 20));

@@ -1,5 +1,6 @@
 package io.spillway.cli.cluster;
 
+import io.spillway.admin.TargetState;
 import java.net.URI;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -161,7 +162,7 @@ public final class StatusCommand extends ClientCommand {
         for (Target target : status.targets()) {
             backups.add(target.target(), target.owner(),
                     target.lastBackup() != null ? TIME_FORMAT.format(target.lastBackup()) : counted ? "none yet" : "?",
-                    target.state().equals("read only") ? "not from here" : TIME_FORMAT.format(target.nextBackup()));
+                    target.state() == TargetState.READ_ONLY ? "not from here" : TIME_FORMAT.format(target.nextBackup()));
         }
         StringBuilder text = new StringBuilder(table.toString());
         text.append('\n').append(backups);
@@ -211,11 +212,11 @@ public final class StatusCommand extends ClientCommand {
         boolean alarm = status.alarms().stream().map(Warning::subject).filter(subject -> subject.startsWith("target "))
                 // The alarm subject of a mirrored pair names both targets.
                 .anyMatch(subject -> List.of(subject.substring(7).split("\\+")).contains(target.target()));
-        if (alarm || target.state().equals("alarm")) {
+        if (alarm || target.state() == TargetState.ALARM) {
             return "an alarm above says why";
         }
-        if (!target.state().equals("in service")) {
-            return "the target " + target.state();
+        if (target.state() != TargetState.IN_SERVICE) {
+            return "the target " + (target.state().works() ? "is " : "") + target.state();
         }
         if (target.restsUntil() == null && target.windowOpens() != null) {
             return "a policy's window is closed, and its moves wait until " + TIME_FORMAT.format(target.windowOpens());

@@ -1,5 +1,6 @@
 package io.spillway.cli.config;
 
+import io.spillway.cli.tiering.RecoveryKeyFile;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -114,6 +115,9 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
             Reference at = secret.getValue();
             try {
                 if (at.source.equals("file")) {
+                    if (secret.getKey().equals("recovery-key")) {
+                        RecoveryKeyFile.requireStoredApart(folder.resolve(at.name));
+                    }
                     values.put(secret.getKey(),
                             PolicyCommand.readText(folder.resolve(at.name), "secret file").replaceFirst("[\r\n]+$",
                                     ""));

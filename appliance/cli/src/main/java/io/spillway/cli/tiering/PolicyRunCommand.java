@@ -1,5 +1,6 @@
 package io.spillway.cli.tiering;
 
+import io.spillway.cluster.api.verdict.CommandClaims;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -50,7 +51,7 @@ public final class PolicyRunCommand extends ClientCommand {
 
     @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class,
             description = "Evaluate the rules as of this time: "
-                    + InstantConverter.FORMATS_HELP + ". Also releases the local copies that are due by then.")
+                    + InstantConverter.FORMATS_HELP + ". With --wait, also releases the local copies whose grace ends by then.")
     private Optional<Instant> at = Optional.empty();
 
     @Option(names = "--dry-run",
@@ -74,7 +75,7 @@ public final class PolicyRunCommand extends ClientCommand {
                     answer.printNotice(TargetCommand.keyNotice(target).stripTrailing());
                 }
             }
-            return answer.conclude(JobClaims.DONE, result.assessment());
+            return answer.conclude(dryRun ? CommandClaims.REPORT_COMPLETE : JobClaims.DONE, result.assessment());
         }
     }
 
@@ -196,6 +197,7 @@ public final class PolicyRunCommand extends ClientCommand {
             parts.add("cannot check whether it applies to " + rule.unknown());
         }
         return rule.rule() + (rule.action().isEmpty() ? "" : " (" + rule.action() + ")") + ": "
-                + (parts.isEmpty() ? "nothing to do" : String.join(", ", parts));
+                + (parts.isEmpty() ? "nothing to do" : String.join(", ", parts))
+ + (rule.states().values().stream().mapToLong(Long::longValue).sum() > rule.planned() ? " (with earlier runs; this run planned " + rule.planned() + ")" : "");
     }
 }

@@ -49,7 +49,7 @@ final class RecoveryKeyOptions {
         }
         StringBuilder text = new StringBuilder();
         if (supplied.isPresent()) {
-            client.call(AccessCalls.supplyRecoveryKey(RecoveryKeyFile.read(supplied.get()))).left()
+            client.call(AccessCalls.supplyRecoveryKey(RecoveryKeyFile.readStoredCopy(supplied.get()))).left()
                     .forEach(problem -> text.append(Paragraph.of("warning: " + problem)));
         }
         String json = client.json(TargetCalls.add(request));

@@ -113,7 +113,8 @@ public final class TargetCommand extends ConsoleCommand {
                         .of(target.name() + ": local copies stay and offloads wait until you have stored the recovery"
                                 + " key away from this site, and have run:")
                         + "  spillway key recovery check\n"
-                : "";
+ + (target.encryption().equals("on") ? "" : Paragraph.of("This concerns the accounts that use server-side encryption. If you have no"
+ + " recovery key, first run:") + "  spillway key recovery rotate\n") : "";
     }
 
     @Command(name = "off-site", description = {"Declares that a target would survive the loss of this site.",
@@ -124,7 +125,7 @@ public final class TargetCommand extends ConsoleCommand {
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, TargetCalls.declareOffSite(name, !no),
                 target -> "target %s counts as %s%n".formatted(target.name(), location(target))
-                        + (no ? "" : diskNotice(target)) + keyNotice(target));
+                        + (no ? warnings(target) : diskNotice(target)) + keyNotice(target));
     }
 
     private static String location(TargetAnswer target) {
@@ -161,7 +162,7 @@ public final class TargetCommand extends ConsoleCommand {
                                             : "%s; encryption %s; compression %s%s".formatted(packs(target),
                                                     target.encryption(), target.compression(),
                                                     formatCompressionSavings(target)),
-                                    target.state(), target.pace() == null ? "" : "; at most " + target.pace())));
+                                    target.describeState(), target.pace() == null ? "" : "; at most " + target.pace())));
             text.append(details(target)).append(keyNotice(target));
             if (target.line() != null) {
                 text.append(Paragraph.of(target.name() + ": " + target.line()));
@@ -180,6 +181,11 @@ public final class TargetCommand extends ConsoleCommand {
         return target.details().isEmpty()
                 ? ""
                 : Paragraph.of(target.name() + ": " + String.join("; ", target.details()));
+    }
+
+    private static String warnings(TargetAnswer target) {
+        return target.details().stream().filter(line -> line.startsWith("warning: ")).map(Paragraph::of)
+                .collect(Collectors.joining());
     }
 
     private static String packs(TargetAnswer target) {
@@ -370,8 +376,7 @@ public final class TargetCommand extends ConsoleCommand {
             answer.print(client, TargetCalls.takeOver(name),
                     taken -> "target %s belongs to %s; a backup of everything has begun%n".formatted(taken.name(),
                             taken.owner())
-                            + taken.details().stream().filter(line -> line.startsWith("warning: ")).map(Paragraph::of)
-                                    .collect(Collectors.joining()));
+                            + warnings(taken));
         }
         return ExitCode.DONE;
     }

@@ -27,12 +27,6 @@ public interface Tiering {
     /** False if the policy is paused or frozen, or runs only on request. */
     boolean isScheduled(PolicyVersion policy);
 
-    /**
-     * Releases the local copies of objects under a prefix that are verified in a target, even if a rule would keep them
-     * longer.
-     */
-    void releaseEarly(ContainerName bucket, String prefix) throws ObjectStoreException, InterruptedException;
-
     /** Whether objects of the bucket are on their way to or from a target. */
     boolean hasOpenMoves(ContainerName bucket) throws ObjectStoreException;
 

@@ -1,5 +1,7 @@
 package io.spillway.transfer.free;
 
+import java.util.stream.Collectors;
+import java.util.Map;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -322,11 +324,12 @@ final class FreeRun {
         SafetyCheck check = newCheck(share, own);
         FileWindows windows = FileWindows.ofQuarantine(own, progress().cursor(), run.throttle());
         for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
-            check.checkAll(files);
-            if (files.stream().anyMatch(CheckedFile::isSafe)) {
+            Map<String, List<ProvenFile>> proven = check.checkAll(files).stream()
+                    .collect(Collectors.groupingBy(each -> CheckedFile.folderOf(each.file().name())));
+            if (!proven.isEmpty()) {
                 enableVersioning();
             }
-            forEachSafeFolder(files, (folder, members) -> Quarantine.delete(own, folder, members, share));
+            forEachSafeFolder(files, (folder, _) -> Quarantine.delete(own, folder, proven.getOrDefault(folder, List.of()), share));
             Amount deleted = FileWindows.sum(CheckedFile.stillSafe(files));
             long holes = CheckedFile.stillSafe(files).stream().mapToLong(CheckedFile::holeBytes).sum();
             save(progressAfter(files, files.stream().filter(file -> !file.isSafe()).toList())

@@ -16,10 +16,9 @@ public interface OffsiteCopies {
     void checkRecords(List<CheckedFile> files, Instant horizon) throws ObjectStoreException;
 
     /**
-     * Keeps each file whose pack the target does not confirm by its checksum. When this returns, the target belongs to
-     * this appliance, and holds the keys and a verified backup that names the objects of the others.
+     * Returns the files for whose objects the verifier has made its proof, and keeps the others.
      */
-    void checkTargets(List<CheckedFile> files) throws Unreachable, ObjectStoreException;
+    List<ProvenFile> checkTargets(List<CheckedFile> files) throws Unreachable, ObjectStoreException;
 
     /** Returns whether the object is in an archive class, and has no restored copy that could be read back. */
     boolean needsRestore(ObjectStat object) throws ObjectStoreException;

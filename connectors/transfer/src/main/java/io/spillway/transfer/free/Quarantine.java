@@ -130,10 +130,11 @@ public final class Quarantine implements Closeable {
         }
     }
 
-    /** Deletes checked files of one folder below a job's folder, and gives an outcome to each file that stays. */
-    static void delete(Descriptor job, String folder, List<CheckedFile> files, Share origin) throws IOException {
+    /** Deletes proven files of one folder below a job's folder, and gives an outcome to each file that stays. */
+    static void delete(Descriptor job, String folder, List<ProvenFile> files, Share origin) throws IOException {
         try (Descriptor opened = job.openFolder(folder)) {
-            for (CheckedFile file : files) {
+            for (ProvenFile proven : files) {
+                CheckedFile file = proven.file();
                 try {
                     file.measureHoles(opened);
                     opened.requireInPlace();

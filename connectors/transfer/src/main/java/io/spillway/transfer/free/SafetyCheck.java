@@ -1,5 +1,7 @@
 package io.spillway.transfer.free;
 
+import java.util.stream.Collectors;
+import java.util.Set;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,8 +55,8 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
         }
     }
 
-    /** Makes all checks. The caller must still confirm that a file is unused right before it removes the file. */
-    void checkAll(List<CheckedFile> files) throws TransferException, ObjectStoreException, InterruptedException {
+    /** Makes all checks, and returns the files that pass. The caller must still confirm that a file is unused right before it removes the file. */
+    List<ProvenFile> checkAll(List<CheckedFile> files) throws TransferException, ObjectStoreException, InterruptedException {
         checkMetadata(files);
         var contents = new ContentCheck(job.request().bucket(), tree, reads, throttle);
         if (isInQuarantine()) {
@@ -62,9 +64,13 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
         } else {
             contents.compareWithTarget(CheckedFile.stillSafe(files));
         }
-        offsite.checkTargets(CheckedFile.stillSafe(files));
+        List<ProvenFile> proven = offsite.checkTargets(CheckedFile.stillSafe(files));
         // Large files take hours, in which an object may be deleted or a key rotated.
         checkRecords(files);
+        Set<CheckedFile> withProof = proven.stream().map(ProvenFile::file).collect(Collectors.toSet());
+        files.stream().filter(file -> !withProof.contains(file))
+                .forEach(file -> file.keepOnShare(Outcome.NOT_IN_TARGET, "its copy was not verified"));
+        return proven.stream().filter(each -> each.file().isSafe()).toList();
     }
 
     private boolean isInQuarantine() {

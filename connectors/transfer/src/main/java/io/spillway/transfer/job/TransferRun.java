@@ -350,7 +350,7 @@ final class TransferRun {
         }
 
         /** Returns what the job is waiting for. */
-        String requestSpace() throws ObjectStoreException, InterruptedException {
+        String requestSpace() throws ObjectStoreException {
             TransferRequest request = job.request();
             List<PolicyVersion> policies = transfers.tiering().governingPolicies(request.account(), request.bucket());
             if (!policies.equals(asked) || refusal.isPresent()
@@ -361,12 +361,11 @@ final class TransferRun {
                 asked = policies;
                 askedAt = ticker.nanos();
             }
-            transfers.tiering().releaseEarly(request.bucket(), request.prefix());
             return "the local disks are full, and " + (policies.isEmpty()
                     ? "no policy moves objects of bucket " + request.bucket() + "; apply one, or add a volume"
                     : refusal.or(() -> transfers.tiering().targetAlarm().map(alarm -> "there is an alarm on " + alarm))
-                            .orElse("the import continues as the bucket's policy moves objects; if none is due,"
-                                    + " add a volume"));
+                            .orElse("the import continues as the bucket's policy moves objects, and their local copies have"
+ + " waited out tier.release-grace and the rule's keep time; if none is due, add a volume"));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.spillway.transfer.free;
 
+import io.spillway.cluster.api.transition.CopyProof;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
@@ -119,7 +120,7 @@ class QuarantineTest {
                 channel.map(FileChannel.MapMode.READ_WRITE, 0, 3, mapping);
             }
             var again = new CheckedFile("a/file", FileStatus.of(moved));
-            Quarantine.delete(own, "a/", List.of(again), share);
+            Quarantine.delete(own, "a/", List.of(new ProvenFile(again, new CopyProof() {})), share);
             assertThat(again.result().outcome()).isEqualTo(Outcome.IN_USE);
         }
         assertThat(moved).hasContent("old");

@@ -1,5 +1,6 @@
 package io.spillway.tier.encryption;
 
+import java.util.Set;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +80,11 @@ public interface EncryptionKeys {
     /** Whether new objects and backups are encrypted. */
     default boolean encrypts() {
         return false;
+    }
+
+    /** Returns the accounts whose objects may need the recovery key even in a plaintext target. */
+    default Set<AccountName> sseAccounts() {
+        return Set.of();
     }
 
     /** Returns how well the recovery key is kept, without which no restore reads what is encrypted here. */

@@ -72,8 +72,6 @@ final class GroupEngines {
         /** The groups that the node led throughout; empty if work is left in them. */
         Optional<List<Integer>> settle(String policy, Instant instant, Duration limit) throws IOException;
 
-        boolean releaseEarly(ContainerRef bucket, String prefix) throws IOException;
-
         long undeleted();
 
         /** The root's leader calls this while it runs the release of format 26. */
@@ -185,16 +183,6 @@ final class GroupEngines {
         return groups;
     }
 
-    void releaseEarly(ContainerRef bucket, String prefix) throws ObjectStoreException, InterruptedException {
-        try {
-            if (otherNodes.atLeader(bucket, node -> node.releaseEarly(bucket, prefix)).isEmpty()) {
-                transitions.releaseEarly(bucket, prefix);
-            }
-        } catch (IOException e) {
-            throw new ObjectStoreException.Unavailable(String.valueOf(e.getMessage()), Duration.ofSeconds(5), e);
-        }
-    }
-
     long undeletedBytesOnOtherNodes() {
         return otherNodes.atOthers(EngineCalls::undeleted).stream().mapToLong(Long::longValue).sum();
     }
@@ -229,14 +217,6 @@ final class GroupEngines {
         @Override
         public Optional<List<Integer>> settle(String policy, Instant instant, Duration limit) throws IOException {
             return peers.runForPeer(() -> settleLed(policy, instant, limit));
-        }
-
-        @Override
-        public boolean releaseEarly(ContainerRef bucket, String prefix) throws IOException {
-            return peers.runForPeer(() -> {
-                transitions.releaseEarly(bucket, prefix);
-                return true;
-            });
         }
 
         @Override

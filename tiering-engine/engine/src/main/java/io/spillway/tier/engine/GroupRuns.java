@@ -1,5 +1,6 @@
 package io.spillway.tier.engine;
 
+import io.spillway.tier.run.OffSiteMirrors;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
@@ -158,7 +159,7 @@ final class GroupRuns {
                 spending.allowance(request.policy().policy()),
                 new Expirer(ports.directory().expiry(), ports.copies(),
                         ports.policies()::newest, ports.directory().time(), braked, request.policy()),
-                course, copies, ports.policies()::destination).run();
+                course, copies, OffSiteMirrors.of(ports.policies(), ports.directory().objects(), journal, ports.store().chunks())).run();
         AlarmSubject goal = PressureRelief.shortfallAlarmSubject(request.policy().policy().name());
         pressed.describeShortfall(report).ifPresentOrElse(why -> alarms.raise(goal, why),
                 () -> alarms.clear(goal));

@@ -219,7 +219,7 @@ public final class TieringEngine implements AutoCloseable {
                 directory.stateStore(), node.cluster(), clock);
         var importBackups = new ImportBackups(backups, ports.targets(), directory.candidates(), directory.stateStore(),
                 alarms, tools.clock());
-        verifier = new CopyVerifier(backups, retention, importBackups, backupCheck, clock);
+        verifier = new CopyVerifier(directory.candidates(), backups, retention, importBackups, backupCheck, clock);
         var releaser = new Releaser(journal, ports.targets(), breaker, gate, verifier, ports.store().chunks(), former,
                 alarms, failpoints);
         collector = new RemoteCollector(ports.ledDirectory().garbage(), backups,
@@ -235,9 +235,8 @@ public final class TieringEngine implements AutoCloseable {
         var ledRows = new Evacuator.Directory(ports.ledDirectory().candidates(), directory.objects(),
                 directory.transitions(),
                 directory.time());
-        evacuator = new Evacuator(ledRows, journal, ports.store().chunks(), ports.targets(), breaker);
-        mirrorEvacuator = new MirrorEvacuator(ledRows, directory.garbage(), ports.targets(),
-                moves, backups);
+        evacuator = new Evacuator(ledRows, journal, ports.store().chunks(), ports.policies(), ports.targets(), breaker);
+        mirrorEvacuator = new MirrorEvacuator(ledRows, directory.garbage(), ports.policies(), ports.targets(), moves, backups);
         restorePrefetcher = new RestorePrefetcher(rows, directory.metachunks(), ports.targets(), restores);
 
         auditor = new Auditor(new AuditPorts(directory.objects(), directory.candidates(), directory.transitions(),
@@ -339,14 +338,6 @@ public final class TieringEngine implements AutoCloseable {
         new RequestedMoves(ports.directory().candidates(), journal,
                 ports.targets(), ports.policies())
                 .plan(container, key, version, target, tools.clock().instant());
-    }
-
-    /**
-     * Releases the local copies of objects under a prefix whose move is committed, without waiting for the grace or for
-     * what their rule keeps. The backup and the verification that precede every release still apply.
-     */
-    public void releaseEarly(ContainerRef container, String prefix) throws ObjectStoreException, InterruptedException {
-        engines.releaseEarly(container, prefix);
     }
 
     /** Requests the permanent recall of an object, which starts at once. */

@@ -1,5 +1,6 @@
 package io.spillway.tier.evacuate;
 
+import io.spillway.tier.run.PolicyVersions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -46,6 +47,7 @@ public final class Evacuator {
     private final Directory directory;
     private final IntentJournal journal;
     private final LocalChunks chunks;
+ private final PolicyVersions policies;
     private final Targets targets;
     private final TargetCircuitBreaker breaker;
     /** One scan for each evacuating target. */
@@ -55,11 +57,12 @@ public final class Evacuator {
     public record Directory(Candidates candidates, RemoteObjects objects, Transitions transitions,
             InstantSource time) {}
 
-    public Evacuator(Directory directory, IntentJournal journal, LocalChunks chunks, Targets targets,
+    public Evacuator(Directory directory, IntentJournal journal, LocalChunks chunks, PolicyVersions policies, Targets targets,
             TargetCircuitBreaker breaker) {
         this.directory = directory;
         this.journal = journal;
         this.chunks = chunks;
+ this.policies = policies;
         this.targets = targets;
         this.breaker = breaker;
     }
@@ -169,6 +172,9 @@ public final class Evacuator {
 
     private void plan(Scan scan, TargetVersionScanner.Page page, String from, Target to) throws ObjectStoreException {
         ContainerEntry container = page.container();
+        if (policies.dropsOffSiteCopy(container, from, to.name())) {
+            return;
+        }
         List<Generation> there = new ArrayList<>();
         List<Generation> copies = new ArrayList<>();
         List<Intent> plannedMoves = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.spillway.tier.evacuate;
 
+import io.spillway.tier.run.PolicyVersions;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,17 +58,19 @@ public final class MirrorEvacuator {
 
     private final Directory directory;
     private final Garbage garbage;
-    private final Targets targets;
+    private final PolicyVersions policies;
+ private final Targets targets;
     private final MovePipeline pipeline;
     private final BackupMaker backups;
     /** The evacuations in effect during the last idle scan. */
     private Map<String, Evacuation> idleEvacuations = Map.of();
     private Instant pausedUntil = Instant.MIN;
 
-    public MirrorEvacuator(Directory directory, Garbage garbage, Targets targets, MovePipeline pipeline,
+    public MirrorEvacuator(Directory directory, Garbage garbage, PolicyVersions policies, Targets targets, MovePipeline pipeline,
             BackupMaker backups) {
         this.directory = directory;
         this.garbage = garbage;
+ this.policies = policies;
         this.targets = targets;
         this.pipeline = pipeline;
         this.backups = backups;
@@ -151,7 +154,7 @@ public final class MirrorEvacuator {
             for (Held copy : copies) {
                 moves.add(threads.submit(() -> {
                     Optional<PairRoute> route = targets.movePause(destination).isEmpty()
-                            ? findRoute(copy.object().target(), source, destination)
+                            ? findRoute(copy.object().target(), source, destination).filter(found -> !policies.dropsOffSiteCopy(container, found.from().name(), found.to().name()))
                             : Optional.empty();
                     try (var _ = TransferMeters.NODE.of(new TransferId(TransferId.Kind.EVACUATION, source, ""))
                             .begin(Work.Point.UPLOAD, copy.object().length(), 1)) {

@@ -1,5 +1,6 @@
 package io.spillway.tier.move;
 
+import io.spillway.cluster.api.name.AccountName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -38,8 +39,8 @@ public record DirectUploads(MovePipeline pipeline, CopyVerifier verifier, Import
     private static final Logger LOG = LoggerFactory.getLogger(DirectUploads.class);
 
     /** Returns the size of a pack, or nothing if the target takes none from imports now. */
-    public Optional<PackLimits> packLimits(String target) {
-        return admitImport(target, 0).map(_ -> pipeline.admission().packLimits(target))
+    public Optional<PackLimits> packLimits(AccountName account, String target) {
+ return admitImport(account, target, 0).map(_ -> pipeline.admission().packLimits(target))
                 .filter(limits -> limits.objects() > 1);
     }
 
@@ -50,14 +51,14 @@ public record DirectUploads(MovePipeline pipeline, CopyVerifier verifier, Import
      */
     public Optional<DirectPack> open(ContainerEntry bucket, String target, long bytes, Cause cause,
             BooleanSupplier stillWanted) {
-        return admitImport(target, bytes)
+        return admitImport(bucket.account(), target, bytes)
                 .map(found -> new OpenPack(new Delivery(bucket, found, cause, stillWanted), bytes,
                         /* hasFallback= */ true));
     }
 
-    private Optional<Target> admitImport(String target, long bytes) {
+    private Optional<Target> admitImport(AccountName account, String target, long bytes) {
         return pipeline.admission().admitImport(target, bytes)
-                .filter(found -> CopyVerifier.findObstacle(found).isEmpty());
+                .filter(found -> CopyVerifier.findObstacle(found, account).isEmpty());
     }
 
     public PackLimits offloadPackLimits(String target) {

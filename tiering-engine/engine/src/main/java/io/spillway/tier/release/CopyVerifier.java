@@ -1,5 +1,9 @@
 package io.spillway.tier.release;
 
+import io.spillway.cluster.api.transition.CopyProof;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.name.AccountName;
+import java.util.Set;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -32,7 +36,7 @@ import io.spillway.tier.targets.Target;
  * need a {@link VerifiedCopy}, which only this class makes, and only if:
  * <ul>
  * <li>the target belongs to this appliance, and no other copy of the appliance disputes it;
- * <li>the recovery key is confirmed, if the copy or its backup is encrypted;
+ * <li>the recovery key is confirmed, if the copy or its backup is encrypted, or the account uses server-side encryption;
  * <li>a backup in the target names the copy;
  * <li>the target confirms the copy's length, checksum and last byte.
  * </ul>
@@ -41,14 +45,16 @@ import io.spillway.tier.targets.Target;
 public final class CopyVerifier {
     private static final Duration MAX_COMMIT_DELAY = Duration.ofHours(1);
 
+    private final Candidates candidates;
     private final BackupMaker backups;
     private final RetentionKeeper retention;
     private final ImportBackups imports;
     private final BackupCheck check;
     private final Clock clock;
 
-    public CopyVerifier(BackupMaker backups, RetentionKeeper retention, ImportBackups imports, BackupCheck check,
+    public CopyVerifier(Candidates candidates, BackupMaker backups, RetentionKeeper retention, ImportBackups imports, BackupCheck check,
             Clock clock) {
+        this.candidates = candidates;
         this.backups = backups;
         this.retention = retention;
         this.imports = imports;
@@ -57,7 +63,7 @@ public final class CopyVerifier {
     }
 
     /** The proof that a restore would bring back one remote object. */
-    public static final class VerifiedCopy {
+    public static final class VerifiedCopy implements CopyProof {
         private final RemoteObject remote;
         private final Evidence evidence;
 
@@ -87,10 +93,12 @@ public final class CopyVerifier {
     /** A target whose owner is confirmed and whose backup is ready, so that its copies can be verified. Thread-safe. */
     public final class BackedUpTarget {
         private final Target target;
+        private final Optional<AccountName> account;
         private final KeyCustody needed;
         private final boolean sentBackup;
 
-        private BackedUpTarget(Target target, KeyCustody needed, boolean sentBackup) {
+        private BackedUpTarget(Target target, Optional<AccountName> account, KeyCustody needed, boolean sentBackup) {
+ this.account = account;
             this.target = target;
             this.needed = needed;
             this.sentBackup = sentBackup;
@@ -106,16 +114,26 @@ public final class CopyVerifier {
                     clock.instant().truncatedTo(ChronoUnit.MILLIS));
             RemoteVerifier.requireLastByte(target, target.exactRef(remote), remote.length());
             // The backup has listed the target's timeline, and the key may have been rotated meanwhile.
-            requireKey(target, needed, List.of(remote));
+            requireKey(target, account, needed, List.of(remote));
             requireSoleWriter(target);
             return new VerifiedCopy(remote, again);
         }
     }
 
-    /** Returns why the target may not get the only copy of a new object now. It makes no request. */
-    public static Optional<String> findObstacle(Target target) {
+    /** Returns why the target may not get the only copy of a new object of the account now. It makes no request. */
+    public static Optional<String> findObstacle(Target target, AccountName account) {
+        return findObstacle(target, Optional.of(account), List.of());
+    }
+
+    /** Returns why the local copies of these packs may not go now. It makes no request to the target. */
+    public Optional<String> findObstacle(ContainerRef bucket, Target target, Collection<RemoteObject> packs)
+            throws ObjectStoreException {
+        return findObstacle(target, accountOf(bucket), packs);
+    }
+
+    private static Optional<String> findObstacle(Target target, Optional<AccountName> account, Collection<RemoteObject> packs) {
         try {
-            requireKey(target, KeyCustody.SAVED, List.of());
+            requireKey(target, account, KeyCustody.SAVED, packs);
             requireSoleWriter(target);
             return Optional.empty();
         } catch (NotTrustedException e) {
@@ -130,12 +148,13 @@ public final class CopyVerifier {
      */
     Optional<BackedUpTarget> prepareRelease(ContainerRef bucket, Target target, List<Intent> due,
             Map<RemoteObject, List<Intent>> byPack) throws CloudException, IOException, ObjectStoreException {
-        requireTrusted(target, KeyCustody.SAVED, byPack.keySet());
+        Optional<AccountName> account = accountOf(bucket);
+ requireTrusted(target, account, KeyCustody.SAVED, byPack.keySet());
         Optional<Backup> backup = backups.backUp(bucket, target, due, retention.backupWeight(bucket, target));
         if (backup.isPresent()) {
             retention.lockBeforeRelease(bucket, target, byPack);
         }
-        return backup.map(made -> new BackedUpTarget(target, KeyCustody.SAVED, made instanceof Backup.Sent));
+        return backup.map(made -> new BackedUpTarget(target, account, KeyCustody.SAVED, made instanceof Backup.Sent));
     }
 
     /**
@@ -145,8 +164,9 @@ public final class CopyVerifier {
      */
     public VerifiedCopy verifyImport(ContainerRef bucket, Target target, RemoteObject remote, Evidence first)
             throws CloudException, NotTrustedException, ObjectStoreException {
-        requireTrusted(target, KeyCustody.SAVED, List.of(remote));
-        VerifiedCopy copy = new BackedUpTarget(target, KeyCustody.SAVED, false).verify(remote, first);
+        Optional<AccountName> account = accountOf(bucket);
+ requireTrusted(target, account, KeyCustody.SAVED, List.of(remote));
+        VerifiedCopy copy = new BackedUpTarget(target, account, KeyCustody.SAVED, false).verify(remote, first);
         imports.beginCommit(bucket, target);
         return copy;
     }
@@ -165,7 +185,8 @@ public final class CopyVerifier {
         /** @param newest when the last of the packs was uploaded */
         public BackedUpTarget prepare(ContainerRef bucket, Target target, Collection<RemoteObject> packs,
                 Instant newest) throws CloudException, IOException, ObjectStoreException {
-            requireTrusted(target, KeyCustody.CHECKED, packs);
+            Optional<AccountName> account = accountOf(bucket);
+ requireTrusted(target, account, KeyCustody.CHECKED, packs);
             Instant now = clock.instant();
             Instant last = backedUp.get(target.name());
             if (last == null || Duration.between(last, now).abs().compareTo(BackupCheck.CHECK_INTERVAL) > 0
@@ -189,28 +210,41 @@ public final class CopyVerifier {
                 }
             }
             requireSoleWriter(target);
-            return new BackedUpTarget(target, KeyCustody.CHECKED, false);
+            return new BackedUpTarget(target, account, KeyCustody.CHECKED, false);
         }
     }
 
-    private static void requireTrusted(Target target, KeyCustody needed, Collection<RemoteObject> packs)
+    /** Returns nothing for a deleted bucket, whose history may still have local copies. */
+    private Optional<AccountName> accountOf(ContainerRef bucket) throws ObjectStoreException {
+        return candidates.container(bucket).map(Candidates.ContainerEntry::account);
+    }
+
+    private static void requireTrusted(Target target, Optional<AccountName> account, KeyCustody needed, Collection<RemoteObject> packs)
             throws CloudException, NotTrustedException {
         // The key comes first, because it may stay unconfirmed for days and its check costs no request.
-        requireKey(target, needed, packs);
+        requireKey(target, account, needed, packs);
         target.ownership().verify();
         requireSoleWriter(target);
     }
 
-    private static void requireKey(Target target, KeyCustody needed, Collection<RemoteObject> packs)
+    private static void requireKey(Target target, Optional<AccountName> account, KeyCustody needed, Collection<RemoteObject> packs)
             throws NotTrustedException {
         // Encryption may have been turned off since a pack was written.
         boolean encrypted = target.members().stream().anyMatch(member -> member.keys().encrypts())
                 || packs.stream().anyMatch(pack -> pack.fingerprint().equals(target.fingerprint())
                         && Target.isEncrypted(target.cloudKey(pack.key())));
         for (Target member : target.members()) {
-            if (encrypted && !member.keys().custody().isAtLeast(needed)) {
+            if (member.keys().custody().isAtLeast(needed)) {
+                continue;
+            }
+            if (encrypted) {
                 throw new NotTrustedException("the recovery key of target " + NamespaceName.local(member.name())
                         + " is not confirmed; " + KeyCustody.REMEDY);
+            }
+            Set<AccountName> encrypting = member.keys().sseAccounts();
+            if (account.map(encrypting::contains).orElse(!encrypting.isEmpty())) {
+                throw new NotTrustedException("objects with server-side encryption need a confirmed recovery key; "
+                        + KeyCustody.REMEDY + ". If you have no such key, first run: spillway key recovery rotate");
             }
         }
     }

@@ -83,9 +83,17 @@ public final class PolicyGate {
                         .filter(isHeld(holder.get(), container.get(), clock.instant())).isPresent()) {
                     objections.put(intent, "policy " + holder.get().policy().name() + " now holds this version");
                 }
+            } else if (container.isPresent() && evacuatesToSite(container.get(), intent)) {
+                objections.put(intent, "its bucket is protected, and the evacuation would take its off-site copy");
             }
         }
         return objections;
+    }
+
+    private boolean evacuatesToSite(ContainerEntry container, Intent intent) {
+        return intent.cause() instanceof Cause.ByRequest(String request, var _) && Targets.Evacuation.isRequest(request)
+                && intent.movement() instanceof Movement.Tier tier
+                && versions.dropsOffSiteCopy(container, Targets.Evacuation.sourceTargetOfRequest(request), tier.target());
     }
 
     /** Whether the move must free space now, so that its local copy gets no grace period. */

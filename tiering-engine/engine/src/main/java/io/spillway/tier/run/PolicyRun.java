@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -86,7 +85,7 @@ public final class PolicyRun {
     private Optional<Retainer> retainer = Optional.empty();
     /** Whether rules depend on the locks that this run sets in the current container. */
     private boolean ownLocks;
-    private final BiFunction<ContainerEntry, String, String> destinations;
+    private final OffSiteMirrors mirrors;
     /** Gives the target, or the pair, to which a rule's target leads in the current container. */
     private UnaryOperator<String> destination = UnaryOperator.identity();
     /** The current container, if it is protected. */
@@ -95,14 +94,14 @@ public final class PolicyRun {
     public PolicyRun(Candidates candidates, IntentJournal journal, Targets targets, RunRequest request,
             Spending.Allowance allowance, Expirer expirer, RunControl control) {
         this(candidates, journal, targets, request, allowance, expirer, control, new RunningCopies(journal,
-                _ -> false), (_, target) -> target);
+                _ -> false), OffSiteMirrors.NONE);
     }
 
     public PolicyRun(Candidates candidates, IntentJournal journal, Targets targets, RunRequest request,
             Spending.Allowance allowance, Expirer expirer, RunControl control, RunningCopies copies,
-            BiFunction<ContainerEntry, String, String> destinations) {
+            OffSiteMirrors mirrors) {
         this.copies = copies;
-        this.destinations = destinations;
+        this.mirrors = mirrors;
         this.candidates = candidates;
         this.journal = journal;
         this.targets = targets;
@@ -153,10 +152,12 @@ public final class PolicyRun {
     private void scanContainer(ContainerEntry container) {
         containers++;
         Map<String, String> known = new HashMap<>();
-        destination = target -> known.computeIfAbsent(target, _ -> destinations.apply(container, target));
+        destination = target -> known.computeIfAbsent(target, _ -> mirrors.destination(container, target));
         try {
             Standing standing = candidates.scanState(container.ref());
-            Optional<Review> since = standing.reviews().stream().filter(this::allowsIncrementalScan).findFirst();
+            // A target's location can change without a change of the policy or of the objects there.
+            Optional<Review> since = mirrors.areMissing(container) ? Optional.empty()
+                    : standing.reviews().stream().filter(this::allowsIncrementalScan).findFirst();
             objects += standing.objects();
             needsRescan = false;
             protectedContainer = Optional.of(container).filter(copies::isProtected).map(ContainerEntry::ref);
@@ -414,7 +415,34 @@ public final class PolicyRun {
         }
     }
 
-    private Optional<PendingMove> toPendingMove(Candidate candidate, Verdict.Apply verdict) {
+    /**
+     * Takes back a move to a target at the site that still waits out its grace, if the bucket has become protected since.
+     *
+     * @return the version as it is afterwards
+     */
+    private Candidate revokeMoveWithoutMirror(Candidate candidate) {
+        if (protectedContainer.isEmpty() || !candidate.local()
+                || candidate.tieredTo().filter(place -> !destination.apply(place).equals(place)).isEmpty()) {
+            return candidate;
+        }
+        try {
+            Generation version = candidate.generation();
+            Optional<Candidate> after = mirrors.revoke(protectedContainer.get(), version)
+                    ? candidates.findVersion(protectedContainer.get(), version.key(), version.version())
+                    : Optional.empty();
+            if (after.isPresent()) {
+                return after.get();
+            }
+            reportObstacle("some objects get their off-site copy only from a run after their release");
+        } catch (ObjectStoreException e) {
+            reportObstacle("some due objects are left to the next run: " + e.getMessage());
+        }
+        needsRescan = true;
+        return candidate;
+    }
+
+    private Optional<PendingMove> toPendingMove(Candidate scanned, Verdict.Apply verdict) {
+        Candidate candidate = verdict.then() instanceof Action.Tier && !isCapacityRule(verdict.rule()) ? revokeMoveWithoutMirror(scanned) : scanned;
         if (verdict.then() instanceof Action.Store then) {
             if (StoragePolicyChanges.isDue(candidate, then, request.instant())) {
                 tally(verdict.rule()).addDue(candidate.generation().length());

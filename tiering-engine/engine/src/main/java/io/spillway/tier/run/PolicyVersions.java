@@ -31,6 +31,11 @@ public interface PolicyVersions {
         return target;
     }
 
+    /** Returns whether a move between two targets or pairs would take the off-site copy from a protected bucket. */
+    default boolean dropsOffSiteCopy(ContainerEntry bucket, String from, String to) {
+        return !destination(bucket, to).equals(to) && destination(bucket, from).equals(from);
+    }
+
     /** Whether this release refuses the policy's text: then all that it governs is held until it is corrected. */
     boolean isFrozen(String policy);
 

@@ -5,21 +5,17 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Movement;
-import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.line.pace.Backoff;
 import io.spillway.tier.evacuate.Evacuator;
@@ -28,7 +24,6 @@ import io.spillway.tier.move.MovePipeline;
 import io.spillway.tier.move.MoveResult;
 import io.spillway.tier.pace.MoveThrottle;
 import io.spillway.tier.recall.RecallJobs;
-import io.spillway.tier.release.ReleaseCount;
 import io.spillway.tier.run.PolicyGate;
 import io.spillway.tier.targets.TargetCircuitBreaker;
 
@@ -52,7 +47,7 @@ public final class TransitionScheduler {
     /** New work in other buckets waits at most this long behind a large backlog. */
     private static final Duration FAIRNESS_INTERVAL = Duration.ofMinutes(1);
 
-    private static final int RELEASE_PAGE_SIZE = 1000;
+    
 
     private final Transitions transitions;
     private final InstantSource time;
@@ -150,26 +145,6 @@ public final class TransitionScheduler {
                 workers.start(batch, Duration.ofNanos(Math.max(0, end - System.nanoTime())));
             }
         }
-    }
-
-    /** Releases the local copies of committed moves under a prefix, without waiting for their grace period. */
-    public void releaseEarly(ContainerRef container, String prefix) throws ObjectStoreException, InterruptedException {
-        List<Intent> page = transitions.openIntents(container, Optional.empty(), RELEASE_PAGE_SIZE);
-        while (!page.isEmpty() && !closed) {
-            Map<String, List<Intent>> byTarget = new TreeMap<>();
-            for (Intent intent : page) {
-                if (intent.state() instanceof TransitionState.Committed committed
-                        && intent.movement() instanceof Movement.Tier tier && tier.from().isEmpty()
-                        && intent.generation().key().value().startsWith(prefix)) {
-                    byTarget.computeIfAbsent(committed.remote().target(), _ -> new ArrayList<>()).add(intent);
-                }
-            }
-            for (Map.Entry<String, List<Intent>> due : byTarget.entrySet()) {
-                ReleaseCount _ = releases.release(container, due.getKey(), due.getValue());
-            }
-            page = transitions.openIntents(container, Optional.of(page.getLast().id()), RELEASE_PAGE_SIZE);
-        }
-        releases.backUpNamespace();
     }
 
     /** Runs rounds until the policy's moves and due releases are done; returns false on timeout. */

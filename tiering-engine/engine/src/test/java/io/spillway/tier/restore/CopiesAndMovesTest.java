@@ -152,7 +152,8 @@ class CopiesAndMovesTest extends ProtectedScenario {
         assertThat(node.candidate("held").local()).isTrue();
 
         protect(BOTH, "{ name: held, when: 'object.key == \"held\"', then: { hold: { copy: false } } }", ALL);
-        node.engine().releaseEarly(bucket, "");
+        clock.advance(Duration.ofDays(2));
+ assertThat(node.engine().awaitRunMoves("safe", now(), Duration.ofMinutes(2))).isTrue();
 
         assertThat(node.candidate("z").local()).isFalse();
         assertThat(node.candidate("held").local()).isTrue();

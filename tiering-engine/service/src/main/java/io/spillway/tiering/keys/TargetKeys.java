@@ -93,6 +93,11 @@ public final class TargetKeys implements EncryptionKeys {
         return custody(keys, location);
     }
 
+    @Override
+    public Set<AccountName> sseAccounts() {
+        return keys.sseAccounts();
+    }
+
     /** Judges the copies of the recovery key for a target in this location. */
     public static KeyCustody custody(AccountKeys keys, Location location) {
         if (keys.isRecoveryKeyChecked()) {

@@ -1,5 +1,6 @@
 package io.spillway.tiering.policy;
 
+import java.util.List;
 import java.time.Duration;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -35,6 +36,11 @@ public final class RunProgress {
         // An operator is waiting, so the last releases do not wait for tomorrow's backup.
         engine.expediteReleases();
         return engine.awaitRunMoves(run.policy(), run.instant(), limit);
+    }
+
+    /** Describes what a settled run leaves undone. */
+    public List<String> describeUndone(PolicyRunRecord run) throws ObjectStoreException {
+        return UndoneMoves.of(engine, run);
     }
 
     /** Counts the policy's intents by state. */

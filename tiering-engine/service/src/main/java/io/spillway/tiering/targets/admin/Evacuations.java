@@ -1,5 +1,10 @@
 package io.spillway.tiering.targets.admin;
 
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.name.AccountName;
+import java.util.stream.Stream;
+import java.util.HashSet;
+import java.util.TreeSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +51,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
      * @param policies the active policies that name the target, and move nothing to it meanwhile
      * @param waits the reasons for delays
      * @param arriving objects still being uploaded to the target
-     * @param stranded the part of {@code left} in deleted buckets' histories, which does not move
+     * @param stranded the part of {@code left} that does not move: deleted buckets' histories, and off-site copies that a protected bucket would lose
      * @param shredded the part of {@code left} whose key was destroyed
      */
     public record EvacuationStatus(String target, Optional<Evacuation> evacuation, RemoteUsage left,
@@ -91,12 +96,21 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
         RemoteUsage left = RemoteUsage.NOTHING;
         RemoteUsage archived = RemoteUsage.NOTHING;
         long inBoth = 0;
+        long lastOffSite = 0;
+        Set<String> exposed = new TreeSet<>();
+        Set<AccountName> accounts = new HashSet<>();
         List<ContainerEntry> buckets = KeptVersions.liveBuckets(candidates);
         for (ContainerEntry container : buckets) {
             for (Map.Entry<String, RemoteUsage> there : objects.usageByTarget(container.ref()).entrySet()) {
                 List<String> members = TargetRecords.members(there.getKey());
                 if (members.contains(target)) {
                     left = left.plus(there.getValue());
+                    accounts.add(container.account());
+                    if (other.isPresent() && there.getValue().objects() > 0 && policies.dropsOffSiteCopy(container, there.getKey(),
+                            placeAfter(members, target, other.get()))) {
+                        lastOffSite += there.getValue().objects();
+                        exposed.add(container.name().localName());
+                    }
                     archived = archived.plus(
                             members.stream().allMatch(targets::isArchive) ? there.getValue() : RemoteUsage.NOTHING);
                     inBoth += to.filter(members::contains).isPresent() ? there.getValue().objects() : 0;
@@ -112,18 +126,37 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                     + " objects have a copy in each of the two. Name a third target, or let their rule name one of"
                     + " the two alone");
         }
+        Optional<String> exposure = other.filter(_ -> !exposed.isEmpty()).map(name -> describeExposure(exposed, name));
+        // An order that stands can still be paused, and its other buckets move.
+        if (exposure.isPresent() && !other.equals(evacuation.map(Evacuation::to))) {
+            throw new TierException("target " + target + " is not evacuated, because " + exposure.get());
+        }
         RemoteUsage all = left.plus(stranded);
         long unreadable = evacuation.isPresent() ? countShredded(buckets, target) : 0;
         Optional<Archived> restores = archived(target, archived);
         return new EvacuationStatus(target, evacuation, all, restores, other.flatMap(name -> cost(target, name, all)),
                 targets.encrypts(target) && other.filter(name -> !targets.encrypts(name)).isPresent(),
                 policies.policiesUsing(target), evacuation.filter(wanted -> !wanted.paused() && all.objects() > 0)
-                        .map(wanted -> delayReasons(target, wanted.to(), restores, unreadable, frozen))
+                        .map(wanted -> Stream.concat(exposure.map("some objects stay, because "::concat).stream(), delayReasons(target, wanted.to(), accounts, restores, unreadable, frozen).stream()).toList())
                         .orElse(arriving == 0
                                 ? List.of()
                                 : List.of(Plural.count(arriving, "object", "is", "are") + " still being uploaded to "
                                         + target)),
-                arriving, stranded.objects(), unreadable);
+                arriving, stranded.objects() + lastOffSite, unreadable);
+    }
+
+    /** Returns the target or pair that holds an object once its copy in one target has moved to another. */
+    private static String placeAfter(List<String> members, String from, String to) {
+        return members.stream().filter(member -> !member.equals(from)).findFirst()
+                .map(stays -> TargetRecords.pairName(stays, to)).orElse(to);
+    }
+
+    private static String describeExposure(Set<String> buckets, String to) {
+        return ("the protected %s %s%s would lose the off-site copy: target %s is at this site. Evacuate to an off-site"
+                + " target, or first change \"protect\" in the policy. If %4$s would survive the loss of this site, run:"
+                + " spillway target off-site %4$s").formatted(buckets.size() == 1 ? "bucket" : "buckets",
+                        String.join(", ", buckets.stream().limit(MAX_REASONS).toList()),
+                        buckets.size() > MAX_REASONS ? " and others" : "", NamespaceName.local(to));
     }
 
     private long countShredded(List<ContainerEntry> containers, String target) throws ObjectStoreException {
@@ -137,7 +170,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
     }
 
     /** Lists the reasons for delays without contacting a target, which might hang. */
-    private List<String> delayReasons(String from, String to, Optional<Archived> archived, long shredded,
+    private List<String> delayReasons(String from, String to, Set<AccountName> accounts, Optional<Archived> archived, long shredded,
             List<DeletedHistory> frozen) {
         List<String> waits = new ArrayList<>(frozen.stream().limit(MAX_REASONS).map(DeletedHistory::describe).toList());
         if (shredded > 0) {
@@ -158,7 +191,8 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                     .filter(_ -> waits.stream().noneMatch(told -> told.startsWith("target " + name + ":")))
                     .ifPresent(_ -> waits.add("target " + name + " does not answer"));
         }
-        engine.directUploads().targets().find(to).flatMap(CopyVerifier::findObstacle).ifPresent(waits::add);
+        engine.directUploads().targets().find(to).flatMap(target -> accounts.stream()
+                .flatMap(account -> CopyVerifier.findObstacle(target, account).stream()).findFirst()).ifPresent(waits::add);
         engine.waitReason(to).ifPresent(budget -> waits
                 .add(budget.reason() + budget.until().map(until -> " until " + until).orElse("")));
         archived.filter(archive -> archive.restoring() > 0)

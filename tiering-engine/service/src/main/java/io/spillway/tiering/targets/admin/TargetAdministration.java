@@ -208,13 +208,17 @@ public final class TargetAdministration {
         TargetRecord record = records.find(name).orElseThrow();
         Map<String, String> settings = new HashMap<>(record.settings());
         settings.put(TargetRequest.OFF_SITE, offSite ? "on" : "off");
-        return describe(put(record, settings));
+        return describe(put(record, settings), offSite ? List.of() : use.policiesProtectingTo(name).stream()
+                .map(policy -> "warning: the buckets of policy " + NamespaceName.local(policy)
+                        + " do not pass as protected until its \"protect\" names an off-site target").toList());
     }
 
-    /** Returns whether local copies stay, because the target is encrypted and the recovery key is not confirmed for it. */
+    /** Returns whether local copies stay, because a restore from the target needs a recovery key that is not confirmed. */
     public boolean awaitsRecoveryKey(TargetDescription target) {
-        return target.encryption() == Encryption.ON && !target.readOnly()
-                && TargetKeys.custody(keys, target.location()) == KeyCustody.UNCONFIRMED;
+        NamespaceName namespace = NamespaceName.of(target.record().name());
+        return (target.encryption() == Encryption.ON
+                || keys.sseAccounts().stream().anyMatch(account -> namespace.contains(account.value())))
+                && !target.readOnly() && TargetKeys.custody(keys, target.location()) == KeyCustody.UNCONFIRMED;
     }
 
     /**

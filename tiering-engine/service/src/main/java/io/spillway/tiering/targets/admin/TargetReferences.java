@@ -108,6 +108,10 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
         return uses;
     }
 
+    List<String> policiesProtectingTo(String target) {
+        return policies.policiesUsing(target).stream().filter(policy -> protects(policy, target)).toList();
+    }
+
     private boolean protects(String policy, String target) {
         return policies.newest(policy).flatMap(version -> version.policy().protect().target())
                 .equals(Optional.of(target));
@@ -115,8 +119,7 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
 
     /** @throws TierException if the class would make protecting copies unreadable for hours */
     void requireFitClass(String target, String storageClass) throws TierException {
-        Optional<String> policy = policies.policiesUsing(target).stream().filter(name -> protects(name, target))
-                .findFirst();
+        Optional<String> policy = policiesProtectingTo(target).stream().findFirst();
         if (policy.isPresent() && ObjectStat.isArchive(storageClass)) {
             throw new TierException("policy " + policy.get() + " protects its buckets to target " + target
                     + ", so its class cannot be an archive; add another target for " + storageClass);
