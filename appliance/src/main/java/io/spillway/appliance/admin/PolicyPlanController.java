@@ -1,5 +1,7 @@
 package io.spillway.appliance.admin;
 
+import java.util.stream.Collectors;
+import java.util.Objects;
 import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.admin.AssessmentAnswer;
 import java.io.IOException;
@@ -81,7 +83,7 @@ public class PolicyPlanController {
         }
         return toAnswer(
                 plans.plan(requireValidPolicy(policies.check(RequestNamespace.current(), change.text())), change.text(),
-                        Parameter.parseInstant(change.at())));
+                        Parameter.parseInstant(change.at()), Stream.ofNullable(change.together()).flatMap(List::stream).map(RequestNamespace::qualifyPolicy).collect(Collectors.toSet())));
     }
 
     public static Policy requireValidPolicy(CheckResult checked) throws TierException {
@@ -126,17 +128,38 @@ public class PolicyPlanController {
                     "nothing was changed, because the text was edited after it was planned; wait until it is"
                             + " planned again");
         }
-        Optional<String> cut = plans.historyCut(planned);
-        if (cut.isPresent() && !AccessFilter.authenticatedKey(request).role().includes(Role.OPERATOR)) {
-            throw new HttpStatusException(HttpStatus.FORBIDDEN, "nothing was changed, because this " + cut.get()
-                    + ", which needs the role operator; keep \"protect\" and \"applies\", or ask an operator");
+        return toAnswer(applyAll(request, List.of(planned), seen).getFirst());
+    }
+
+    /**
+     * Applies the {@code plans} of policies that pass buckets to each other, so that each bucket has a policy throughout.
+     * It returns them in the order in which they took effect.
+     */
+    @Post("/hand-overs")
+    @Needs(Role.AUTHOR)
+    List<PlanAnswer> handOver(HttpRequest<?> request, @Body HandOver wanted) throws TierException, ObjectStoreException {
+        if (wanted.plans() == null || wanted.plans().isEmpty() || wanted.plans().stream().anyMatch(Objects::isNull)) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST, "give the IDs of the plans to apply, as \"plans\"");
         }
-        if (planned.change().plan().to().filter(next -> next.policy().retains()).isPresent()) {
-            requireConsent(request, seen);
+        return applyAll(request, wanted.plans().stream().distinct().map(this::find).toList(), new Seen(null, wanted.confirmRetention()))
+                .stream().map(this::toAnswer).toList();
+    }
+
+    private List<Planned> applyAll(HttpRequest<?> request, List<Planned> changes, @Nullable Seen seen)
+            throws TierException, ObjectStoreException {
+        for (Planned planned : changes) {
+            Optional<String> cut = plans.historyCut(planned);
+            if (cut.isPresent() && !AccessFilter.authenticatedKey(request).role().includes(Role.OPERATOR)) {
+                throw new HttpStatusException(HttpStatus.FORBIDDEN, "nothing was changed, because this " + cut.get()
+                        + ", which needs the role operator; keep \"protect\" and \"applies\", or ask an operator");
+            }
+            if (planned.change().plan().to().filter(next -> next.policy().retains()).isPresent()) {
+                requireConsent(request, seen);
+            }
         }
         Optional<SitePair> site = sitePairs.flatMap(all -> all.find(RequestNamespace.current()));
         Set<ContainerRef> replicated = site.map(SitePair::selectedBuckets).orElse(Set.of());
-        plans.apply(planned);
+        List<Planned> applied = plans.apply(changes);
         if (site.isPresent()) {
             try {
                 site.get().reselectBuckets(replicated);
@@ -147,7 +170,7 @@ public class PolicyPlanController {
                         e);
             }
         }
-        return toAnswer(planned);
+        return applied;
     }
 
     private static void requireConsent(HttpRequest<?> request, @Nullable Seen seen) throws TierException {
@@ -177,6 +200,9 @@ public class PolicyPlanController {
      */
     @Serdeable
     record Seen(@Nullable String text, @Nullable Boolean confirmRetention) {}
+
+ @Serdeable
+ record HandOver(@Nullable List<String> plans, @Nullable Boolean confirmRetention) {}
 
     public Planned find(String plan) {
         return plans.find(plan)
@@ -264,7 +290,8 @@ public class PolicyPlanController {
 
     /**
      * Either the {@code text} of a policy, or the name of one to {@code remove}. {@code at} decides; now without it.
-     */
+ * {@code together} names the policies whose plans will be applied with this one, and whose buckets it may take over.
+ */
     @Serdeable
-    record Change(@Nullable String text, @Nullable String remove, @Nullable String at) {}
+    record Change(@Nullable String text, @Nullable String remove, @Nullable String at, @Nullable List<String> together) {}
 }

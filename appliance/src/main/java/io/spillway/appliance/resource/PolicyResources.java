@@ -55,7 +55,7 @@ record PolicyResources(PolicyRecords records, PolicyRegistry policies, PriceCata
             throw new InvalidSetting("", "the file has another name than its policy; call it "
                     + NamespaceName.local(policy.name()) + ".yaml");
         }
-        Optional<String> obstacle = policies.activationProblem(policy);
+        Optional<String> obstacle = policies.activationProblem(policy, pending.names(ResourceType.POLICY));
         if (obstacle.isPresent()) {
             throw new InvalidSetting("", obstacle.get());
         }

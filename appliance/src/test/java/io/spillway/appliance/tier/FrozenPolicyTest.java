@@ -1,5 +1,6 @@
 package io.spillway.appliance.tier;
 
+import java.util.List;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -106,6 +107,6 @@ class FrozenPolicyTest {
             assertThat(System.nanoTime()).as("the plan is made").isLessThan(deadline);
             planned = tier.plans().find(planned.id()).orElseThrow();
         }
-        tier.plans().apply(planned);
+        tier.plans().apply(List.of(planned));
     }
 }

@@ -314,7 +314,7 @@ public final class TierOnDisk implements AutoCloseable {
             Thread.sleep(10);
             planned = plans.find(planned.id()).orElseThrow();
         }
-        plans.apply(planned);
+        plans.apply(List.of(planned));
     }
 
     /** A bucket of the account. */

@@ -1,5 +1,7 @@
 package io.spillway.cli.config;
 
+import io.spillway.policy.scope.Scope;
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -40,6 +42,9 @@ final class ConfigPlan {
     /** The resources that are still to be written. */
     private final Set<String> pending = new HashSet<>();
 
+    /** The policies that the folder describes or prunes. Their present buckets are no obstacle to its other policies. */
+    private final Set<String> describedPolicies = new HashSet<>();
+
     private record Step(ResourceFile file, Map<String, String> secrets) {}
 
     /** Checks every file, and refuses with all their problems. */
@@ -58,6 +63,8 @@ final class ConfigPlan {
                 (prune && resource.removal() == null ? removed : kept).add(resource);
             }
         }
+        Stream.concat(files.stream().map(ResourceFile::id), removed.stream().map(resource -> resource.kind() + "/" + resource.name()))
+                .filter(id -> id.startsWith(ResourceType.POLICY + "/")).forEach(describedPolicies::add);
         List<String> problems = new ArrayList<>(PolicyChanges.findOverlaps(files));
         for (ResourceFile file : files) {
             try {
@@ -71,6 +78,16 @@ final class ConfigPlan {
             throw new RefusedException("nothing was changed, because the folder has "
                     + Plural.count(problems.size(), "error") + ":\n" + String.join("\n", problems));
         }
+        policies.findHandOvers(changedPolicyTexts());
+    }
+
+    private Map<String, SettingChange> changedPolicyTexts() {
+        Map<String, SettingChange> texts = new TreeMap<>();
+        changes.stream().filter(change -> change.kind().equals("policy"))
+                .forEach(change -> texts.put(change.name(), change.settings().getFirst()));
+        removed.stream().filter(resource -> resource.kind().equals("policy")).forEach(resource -> texts.put(resource.name(),
+                new SettingChange(ResourceType.POLICY_TEXT, resource.settings().get(ResourceType.POLICY_TEXT), null)));
+        return texts;
     }
 
     private static List<ResourceFile> read(ResourceFolder folder) throws RefusedException {
@@ -119,7 +136,7 @@ final class ConfigPlan {
     private Map<String, Object> request(Step step) {
         ResourceFile file = step.file;
         // Only access logs refer to other buckets, of which there may be thousands.
-        List<String> related = pending.stream().filter(id -> !id.startsWith("bucket/") || file.settings()
+        List<String> related = Stream.concat(pending.stream(), describedPolicies.stream()).distinct().filter(id -> !id.startsWith("bucket/") || file.settings()
                 .getOrDefault("logging", "").contains(NamespaceName.local(id.substring("bucket/".length())))).toList();
         return Map.of("kind", file.type().toString(), "name", file.name(), "settings", file.settings(), "secrets",
                 step.secrets,
@@ -130,17 +147,8 @@ final class ConfigPlan {
     /** Returns the differences. It plans each changed policy, which scans that policy's buckets. */
     Differences differences() throws UnreachableException, RefusedException, InterruptedException {
         Map<String, String> effects = new TreeMap<>();
-        for (ResourceChange change : changes) {
-            if (change.kind().equals("policy")) {
-                effects.put(change.name(), policies.preview(change.name(), change.settings().getFirst()));
-            }
-        }
-        for (DeclaredResource resource : removed) {
-            if (resource.kind().equals("policy")) {
-                effects.put(resource.name(),
-                        policies.preview(resource.name(), new SettingChange(ResourceType.POLICY_TEXT,
-                                resource.settings().get(ResourceType.POLICY_TEXT), null)));
-            }
+        for (Map.Entry<String, SettingChange> text : changedPolicyTexts().entrySet()) {
+            effects.put(text.getKey(), policies.preview(text.getKey(), text.getValue()));
         }
         return new Differences(changes, removed, kept, effects, unsetVariables);
     }
@@ -148,40 +156,49 @@ final class ConfigPlan {
     /** Applies the changes in order, and stops at the first failure. */
     void apply(Confirmation confirmation, PrintWriter log)
             throws UnreachableException, RefusedException, InterruptedException {
-        int done = 0;
+        Set<String> done = new HashSet<>();
         String subject = "";
         try {
-            for (Step step : steps.keySet().stream().sorted(Comparator.comparing(this::setsExpiration)).toList()) {
+            for (Step step : steps.keySet().stream().sorted(Comparator.comparing(this::inheritsHolds)).toList()) {
+                if (done.contains(step.file.id())) {
+                    continue;
+                }
                 subject = step.file.path().toString();
                 requireUnchangedSincePreview(step);
-                List<String> notes = List.of();
                 if (step.file.type() == ResourceType.POLICY) {
-                    policies.apply(step.file.name(), step.file.settings().get(ResourceType.POLICY_TEXT), confirmation,
-                            log);
+                    for (String name : policies.apply(step.file.name(), step.file.settings().get(ResourceType.POLICY_TEXT), confirmation, log)) {
+                        boolean pruned = removed.stream().anyMatch(resource -> resource.kind().equals("policy") && resource.name().equals(name));
+                        done.add(ResourceType.POLICY + "/" + name);
+                        log.append((pruned ? "removed" : "applied") + " policy " + name + "\n").flush();
+                    }
                 } else {
-                    notes = client.call(ResourceCalls.apply(request(step))).notes();
+                    List<String> notes = client.call(ResourceCalls.apply(request(step))).notes();
+                    done.add(step.file.id());
+                    log.append("applied " + step.file.type() + " " + step.file.name() + "\n" + ConfigText.formatNotes(notes)).flush();
                 }
                 pending.remove(step.file.id());
-                done++;
-                log.append("applied " + step.file.type() + " " + step.file.name() + "\n"
-                        + ConfigText.formatNotes(notes))
-                        .flush();
             }
             for (DeclaredResource resource : removed.reversed()) {
-                subject = resource.kind() + " " + resource.name();
-                remove(resource, confirmation, log);
-                done++;
-                log.append("removed " + subject + "\n").flush();
+                String id = resource.kind() + "/" + resource.name();
+                if (!done.contains(id)) {
+                    subject = resource.kind() + " " + resource.name();
+                    remove(resource, confirmation, log);
+                    done.add(id);
+                    log.append("removed " + subject + "\n").flush();
+                }
             }
         } catch (RefusedException e) {
             throw new RefusedException(
                     "%s: %s%n%d of %d changes are applied; correct the cause, and apply the folder again"
-                            .formatted(subject, e.getMessage(), done, steps.size() + removed.size()));
+                            .formatted(subject, e.getMessage(), done.size(), steps.size() + removed.size()));
         }
     }
 
-    /** Lifecycle rules that delete come last, after the policies whose holds limit them. */
-    private boolean setsExpiration(Step step) {
+    /** Capacity policies and lifecycle rules that delete come last, after the policies whose holds limit them. */
+    private boolean inheritsHolds(Step step) {
+        if (step.file.type() == ResourceType.POLICY) {
+            return PolicyChanges.scopeOf(step.file.settings().get(ResourceType.POLICY_TEXT)).filter(Scope::capacityOverlay).isPresent();
+        }
         return steps.getOrDefault(step, List.of()).stream().anyMatch(
                 change -> change.key().equals("lifecycle") && String.valueOf(change.after()).contains("Expiration>"));
     }

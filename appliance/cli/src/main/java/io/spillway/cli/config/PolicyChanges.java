@@ -1,5 +1,8 @@
 package io.spillway.cli.config;
 
+import io.spillway.policy.scope.Scope;
+import java.util.LinkedHashMap;
+import java.util.Optional;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +38,9 @@ final class PolicyChanges {
     private final PrintWriter err;
     private final Map<String, PlanAnswer> previewedPlans = new HashMap<>();
 
+    /** The new texts of the policies that give or take buckets, by name. A removed policy has none. */
+    private final Map<String, Optional<String>> handOvers = new TreeMap<>();
+
     PolicyChanges(AdminClient appliance, PrintWriter err) {
         this.appliance = appliance;
         this.err = err;
@@ -60,6 +66,31 @@ final class PolicyChanges {
         return problems;
     }
 
+    /** Finds, among all changes of policy texts, those that pass buckets from one policy to another. */
+    void findHandOvers(Map<String, SettingChange> texts) {
+        Map<String, Scope> before = new HashMap<>();
+        texts.forEach((name, text) -> scopeOf(text.before()).ifPresent(scope -> before.put(name, scope)));
+        texts.forEach((taker, text) -> scopeOf(text.after()).ifPresent(after -> before.forEach((giver, scope) -> {
+            if (!giver.equals(taker) && NamespaceName.of(taker).contains(giver) && after.overlapWith(scope).isPresent()) {
+                handOvers.put(taker, Optional.ofNullable(text.after()));
+ handOvers.put(giver, Optional.ofNullable(texts.get(giver)).map(SettingChange::after));
+            }
+        })));
+    }
+
+    static Optional<Scope> scopeOf(@Nullable String text) {
+        return text != null && new PolicyChecker().check(text) instanceof CheckResult.Accepted(Policy policy)
+                ? Optional.of(policy.applies())
+                : Optional.empty();
+    }
+
+    /** Returns the policies that take effect together with this one, itself included. */
+    private List<String> appliedWith(String name) {
+        return handOvers.containsKey(name)
+                ? handOvers.keySet().stream().filter(NamespaceName.of(name)::contains).toList()
+                : List.of(name);
+    }
+
     /** Returns the plan and cost estimate of a policy change. */
     String preview(String name, SettingChange text)
             throws UnreachableException, RefusedException, InterruptedException {
@@ -76,13 +107,34 @@ final class PolicyChanges {
     private static boolean isPlannable(AdminClient client, String text) throws UnreachableException, RefusedException {
         return Stream.of(client.call(NamespaceCalls.list()))
                 .anyMatch(namespace -> namespace.name().equals(client.namespace().value()))
-                && client.call(PolicyCalls.check(text)).accepted();
+                && client.call(PolicyCalls.check(text)).policy() != null;
     }
 
-    /** Applies the policy text, or deletes the policy if the text is null. */
-    void apply(String name, @Nullable String text, Confirmation confirmation, PrintWriter log)
+    /**
+     * Applies the policy text, or deletes the policy if the text is null.
+     *
+     * @return the policies that have changed, in order: several if it is part of a hand-over
+     */
+    List<String> apply(String name, @Nullable String text, Confirmation confirmation, PrintWriter log)
             throws UnreachableException, RefusedException, InterruptedException {
         AdminClient client = appliance.in(NamespaceName.of(name));
+        if (!handOvers.containsKey(name)) {
+            client.execute(PolicyCalls.applyConfirmed(confirm(client, name, text, confirmation, log)));
+            return List.of(name);
+        }
+        Map<String, String> namesByPlan = new LinkedHashMap<>();
+        boolean locks = false;
+        for (String each : appliedWith(name)) {
+            PlanAnswer plan = confirm(client, each, handOvers.getOrDefault(each, Optional.empty()).orElse(null), confirmation, log);
+            namesByPlan.put(plan.plan(), each);
+            locks |= plan.irreversible().isPresent();
+        }
+        return Stream.of(client.call(PolicyCalls.handOver(List.copyOf(namesByPlan.keySet()), locks)))
+                .map(plan -> Objects.requireNonNull(namesByPlan.get(plan.plan()))).toList();
+    }
+
+    private PlanAnswer confirm(AdminClient client, String name, @Nullable String text, Confirmation confirmation, PrintWriter log)
+            throws UnreachableException, RefusedException, InterruptedException {
         PlanAnswer plan = plan(client, name, text);
         PlanAnswer seen = previewedPlans.get(name);
         if (seen == null || !Objects.equals(seen.version(), plan.version()) || !buckets(seen).equals(buckets(plan))) {
@@ -93,7 +145,7 @@ final class PolicyChanges {
         if (plan.irreversible().isPresent()) {
             confirmation.require("Policy " + name + " will take effect. " + plan.irreversible().get());
         }
-        client.execute(PolicyCalls.applyConfirmed(plan));
+        return plan;
     }
 
     private static List<List<String>> buckets(PlanAnswer plan) {
@@ -102,10 +154,10 @@ final class PolicyChanges {
 
     private PlanAnswer plan(AdminClient client, String name, @Nullable String text)
             throws UnreachableException, RefusedException, InterruptedException {
-        return PolicyPlanCommand.planAndWait(client, text == null ? Map.of("remove", name) : Map.of("text", text), err);
-    }
+        return PolicyPlanCommand.planAndWait(client, text == null ? Map.of("remove", name) : Map.of("text", text, "together", appliedWith(name)), err);
+ }
 
-    private String estimateCost(AdminClient client, String when, @Nullable String text)
+ private String estimateCost(AdminClient client, String when, @Nullable String text)
             throws UnreachableException, InterruptedException {
         if (text == null) {
             return "";

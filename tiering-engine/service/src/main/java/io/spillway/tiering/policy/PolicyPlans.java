@@ -102,7 +102,12 @@ public final class PolicyPlans implements AutoCloseable {
      * @param at the instant that decides what moves now
      */
     public Planned plan(Policy policy, String text, Optional<Instant> at) throws TierException, ObjectStoreException {
-        Optional<String> obstacle = policies.activationProblem(policy).or(() -> policy.protect().target()
+        return plan(policy, text, at, Set.of());
+    }
+
+    /** @param together the policies whose plans will be applied with this one, and whose buckets it may take over */
+    public Planned plan(Policy policy, String text, Optional<Instant> at, Set<String> together) throws TierException, ObjectStoreException {
+        Optional<String> obstacle = policies.activationProblem(policy, together).or(() -> policy.protect().target()
                 .filter(_ -> policy.protect().lock()).flatMap(engine.retention().gaps()::whyLockUnavailable));
         if (obstacle.isPresent()) {
             throw new TierException(obstacle.get());
@@ -283,12 +288,25 @@ public final class PolicyPlans implements AutoCloseable {
     }
 
     /**
-     * Applies a planned change.
+     * Applies planned changes of different policies, which may pass buckets to each other.
      *
-     * @throws TierException if the plan is unfinished or stale
+     * @return the changes in the order in which they took effect
+     * @throws TierException if a plan is unfinished or stale
      */
-    public synchronized void apply(Planned planned) throws TierException, ObjectStoreException {
-        if (!(planned.state() instanceof State.Done<PlanResult>(PlanResult found))) {
+    public synchronized List<Planned> apply(List<Planned> changes) throws TierException, ObjectStoreException {
+        List<Planned> ordered = HandOvers.order(changes);
+        Set<String> together = changes.stream().map(planned -> planned.change().policy()).collect(Collectors.toSet());
+        for (Planned planned : ordered) {
+            requireApplicable(planned, together);
+        }
+        for (Planned planned : ordered) {
+            commit(planned, together);
+        }
+        return ordered;
+    }
+
+    private void requireApplicable(Planned planned, Set<String> together) throws TierException, ObjectStoreException {
+        if (!(planned.state() instanceof State.Done<PlanResult>)) {
             throw new TierException("the plan is not complete; wait until it is");
         }
         if (planned.change().plan().to().filter(next -> next.policy().retains()).isPresent()
@@ -301,6 +319,13 @@ public final class PolicyPlans implements AutoCloseable {
             throw new TierException("nothing was changed, because " + difference(planned.change().basis(), now)
                     + " since the plan was made; plan it again and review the new plan");
         }
+        Optional<String> obstacle = planned.change().plan().to().flatMap(next -> policies.activationProblem(next.policy(), together));
+        if (obstacle.isPresent()) {
+            throw new TierException(obstacle.get());
+        }
+    }
+
+    private void commit(Planned planned, Set<String> together) throws TierException, ObjectStoreException {
         if (planned.change().text().isEmpty()) {
             policies.remove(planned.change().policy());
             engine.alarmBook().clear(AlarmKind.POLICY_FROZEN.of(planned.change().policy()));
@@ -316,10 +341,10 @@ public final class PolicyPlans implements AutoCloseable {
         PolicyVersion next = planned.change().plan().to().orElseThrow();
         boolean sameSchedule = planned.change().plan().from().filter(
                 former -> former.policy().run().equals(next.policy().run())).isPresent();
-        policies.register(next.policy(), planned.change().text().get());
+        policies.register(next.policy(), planned.change().text().get(), together);
         BillingTerms terms = planned.change().plan().run().terms();
         // A plan as of another day promises nothing about the days from now on.
-        found.bill().filter(_ -> Duration.between(terms.from(), clock.instant()).toDays() == 0)
+        ((State.Done<PlanResult>) planned.state()).found().bill().filter(_ -> Duration.between(terms.from(), clock.instant()).toDays() == 0)
                 .ifPresent(bill -> promises.saveForecast(policies.newest(next.policy().name()).orElse(next), bill,
                         terms));
         engine.alarmBook().clear(AlarmKind.POLICY_FROZEN.of(planned.change().policy()));

@@ -150,8 +150,13 @@ public final class PolicyRegistry implements PolicyVersions {
      *
      * @throws TierException if {@link #activationProblem} finds a problem
      */
-    public synchronized PolicyVersion register(Policy policy, String text) throws TierException {
-        Optional<String> obstacle = activationProblem(policy);
+    public PolicyVersion register(Policy policy, String text) throws TierException {
+        return register(policy, text, Set.of());
+    }
+
+    /** @param yielding the policies that the caller changes next, so that they no longer overlap this one */
+    synchronized PolicyVersion register(Policy policy, String text, Set<String> yielding) throws TierException {
+        Optional<String> obstacle = activationProblem(policy, yielding);
         if (obstacle.isPresent()) {
             throw new TierException(obstacle.get());
         }
@@ -163,7 +168,7 @@ public final class PolicyRegistry implements PolicyVersions {
         compiled.put(policy.name(), version);
         frozen.remove(policy.name());
         // Only idle policies of the primary can overlap, and this site's own wins.
-        overlapping(policy).forEach(this::remove);
+        overlapping(policy).stream().filter(other -> !yielding.contains(other)).forEach(this::remove);
         return withInheritedHolds(withOffSiteMirrors(version));
     }
 
@@ -221,7 +226,12 @@ public final class PolicyRegistry implements PolicyVersions {
 
     /** Returns why a valid policy cannot be activated now, with the remedy. */
     public Optional<String> activationProblem(Policy policy) {
-        return overlapProblem(policy).or(() -> unknownSiteProblem(policy)).or(() -> protectionProblem(policy))
+        return activationProblem(policy, Set.of());
+    }
+
+    /** @param yielding the policies that change together with this one, and whose present buckets it may take over */
+    public Optional<String> activationProblem(Policy policy, Set<String> yielding) {
+        return overlapProblem(policy, yielding).or(() -> unknownSiteProblem(policy)).or(() -> protectionProblem(policy))
                 .or(() -> siteOnlyPairProblem(policy)).or(() -> formatLevelProblem(policy))
                 .or(() -> limits.activationProblem(policy));
     }
@@ -318,13 +328,13 @@ public final class PolicyRegistry implements PolicyVersions {
     }
 
     /** Which other policy governs a container that this one would, and what to do; a bucket has one policy. */
-    private Optional<String> overlapProblem(Policy policy) {
+    private Optional<String> overlapProblem(Policy policy, Set<String> yielding) {
         if (NamespaceName.local(policy.name()).equals(BucketLifecycles.NAME)) {
             return Optional.of("policy " + BucketLifecycles.NAME
                     + " would have the name of what S3 clients set for their buckets; choose another name");
         }
         for (PolicyRecord other : records.list()) {
-            Optional<Scope.Overlap> meet = other.policy().equals(policy.name())
+            Optional<Scope.Overlap> meet = other.policy().equals(policy.name()) || yielding.contains(other.policy())
                     || syncRecord(other.policy()).isIdle(StateKind.POLICIES, other.policy())
                             ? Optional.empty()
                             : newest(other.policy())
