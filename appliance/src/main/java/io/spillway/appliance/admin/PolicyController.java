@@ -336,7 +336,7 @@ public class PolicyController {
         return new RunAnswer(run.policy(), run.number(), run.version(), lowerCaseName(run.trigger()), run.asked(),
                 run.instant(), run.ended().orElse(null), WorkState.of(run.state()), run.problem().orElse(null),
                 report.containers(), report.objects(), report.passed(), report.staying(), rules, problems, settled,
-                waitsFor, AssessmentAnswer.of(assessment));
+                waitsFor, counts.copiedFirst(), AssessmentAnswer.of(assessment));
     }
 
     private static Stream<String> problems(RunReport report, boolean wait) {

@@ -42,6 +42,6 @@ public record OneOffRunAnswer(String run, String policy, long version, Instant a
     /** Converts this one-off run to a numbered run, for printing. */
     public RunAnswer numbered() {
         return new RunAnswer(policy, dryRun ? 0 : Long.parseLong(run.substring(run.lastIndexOf('.') + 1)), version,
-                "person", at, at, null, state, problem, containers, objects, 0, staying, rules, problems, settled, List.of(), assessment);
+                "person", at, at, null, state, problem, containers, objects, 0, staying, rules, problems, settled, List.of(), null, assessment);
     }
 }

@@ -107,8 +107,17 @@ public final class PolicyRunCommand extends ClientCommand {
 
     /** Runs the policy and waits for its scan. With --wait, also waits for all moves and due releases. */
     private RunAnswer run(AdminClient client) throws UnreachableException, RefusedException, InterruptedException {
-        PrintWriter err = err();
         long end = waiting.deadlineNanos();
+        RunAnswer first = run(client, end);
+        if (!first.needsRepetition()) {
+            return first;
+        }
+        answer.printNotice("Run " + first.run() + " met objects that are copied for protection first, so another run moves them.");
+        return run(client, end);
+    }
+
+    private RunAnswer run(AdminClient client, long end) throws UnreachableException, RefusedException, InterruptedException {
+        PrintWriter err = err();
         AskedAnswer asked = client.call(PolicyCalls.startRun(PolicyCommand.validName(name),
                 at.<Map<String, Object>>map(instant -> Map.of("at", instant.toString())).orElse(Map.of())));
         if (asked.note() != null) {

@@ -21,13 +21,14 @@ import io.spillway.cluster.api.transition.Transitions;
  * @param byRule for each rule that has intents, its counts by state
  * @param givenUp for each rule, the intents of one run that were abandoned; rules without any are left out
  * @param recalled how many of those were abandoned because somebody recalled their objects, or protection came first
+ * @param copiedFirst how many of those gave way to a protection copy
  */
-public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp, long recalled) {
+public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp, long recalled, long copiedFirst) {
     /** The stored reason of a move that a recall has ended. */
     public static final String RECALLED_REASON = TransitionState.Abandoned.RECALLED;
     /** The prefix of the stored reason for a move that a recall's stay has prevented. */
     static final String STAY_REASON_PREFIX = "somebody recalled the object";
-    public static final IntentCounts NONE = new IntentCounts(Map.of(), Map.of(), 0);
+    public static final IntentCounts NONE = new IntentCounts(Map.of(), Map.of(), 0, 0);
     private static final int COHORT_PAGE_SIZE = 2000;
 
     public IntentCounts {
@@ -42,7 +43,7 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
      */
     public static IntentCounts of(RunRequest run, Candidates candidates, Transitions transitions)
             throws ObjectStoreException {
-        var counting = new Counting(run, new LinkedHashMap<>(), new LinkedHashMap<>(), new AtomicLong());
+        var counting = new Counting(run, new LinkedHashMap<>(), new LinkedHashMap<>(), new AtomicLong(), new AtomicLong());
         GovernedContainers.forEach(candidates, container -> GovernedContainers.governs(run.policy(), container),
                 Optional.empty(), container -> {
                     try {
@@ -52,11 +53,11 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
                     }
                     return true;
                 });
-        return new IntentCounts(counting.byRule(), counting.givenUp(), counting.recalled().get());
+        return new IntentCounts(counting.byRule(), counting.givenUp(), counting.recalled().get(), counting.copiedFirst().get());
     }
 
     private record Counting(RunRequest run, Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp,
-            AtomicLong recalled) {
+            AtomicLong recalled, AtomicLong copiedFirst) {
         void countContainer(ContainerEntry container, Transitions transitions) throws ObjectStoreException {
             Optional<TierTotals> totals = transitions.totals(container.ref());
             if (totals.isPresent()) {
@@ -85,6 +86,7 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
                 givenUp.merge(group.rule(), intents, Long::sum);
                 recalled.addAndGet(reason.equals(RECALLED_REASON) || reason.startsWith(STAY_REASON_PREFIX)
                         || reason.equals(TransitionState.Abandoned.COPIED_FIRST) ? intents : 0);
+ copiedFirst.addAndGet(reason.equals(TransitionState.Abandoned.COPIED_FIRST) ? intents : 0);
             }
         }
     }
