@@ -53,7 +53,8 @@ class EncryptionKeysIT {
             } else {
                 site.uploadAll(folder);
             }
-            assertThat(site.head("customer", CUSTOMER).storageClassAsString()).isNotNull();
+            assertThat(site.head("customer", CUSTOMER).storageClassAsString() != null).as("the local copy is released")
+                    .isEqualTo(recoveryKey.isTextual());
             site.ask("master-key", "renew");
             Poll.awaitThat("a backup", Site.SOON, () -> site.run("backup", "--to", "cold").code() == 0);
             site.assertAllReadable();
