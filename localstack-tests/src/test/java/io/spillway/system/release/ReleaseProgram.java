@@ -307,7 +307,19 @@ final class ReleaseProgram {
                 () -> true)).as(what).isPresent();
     }
 
+    private void addEncryptedTarget() throws Exception {
+        JsonNode added = command("target add", "data", ENCRYPTED, "--type", "directory", "--path", HERE + ENCRYPTED,
+                "--encryption", "on");
+        Files.writeString(folder.resolve("recovery-key"), added.get("recoveryKey").asText());
+        command("recovery check", "data", "--recovery-key", "recovery-key");
+    }
+
     private void tier(S3Client s3) throws Exception {
+        // This is the upgrade step for an account with server-side encryption and a plaintext target: see CHANGELOG.md.
+        boolean confirmsKeyFirst = release.format >= 24 && lib.equals(PackagedAppliance.lib());
+        if (confirmsKeyFirst) {
+            addEncryptedTarget();
+        }
         for (String target : targets(release)) {
             Files.writeString(folder.resolve(target + ".yaml"), """
                     apiVersion: spillway/v1
@@ -317,10 +329,9 @@ final class ReleaseProgram {
                       - { name: all, when: object.size > 0, then: { tier: %1$s } }
                     """.formatted(target));
             if (target.equals(ENCRYPTED)) {
-                JsonNode added = command("target add", "data", target, "--type", "directory", "--path", HERE + target,
-                        "--encryption", "on");
-                Files.writeString(folder.resolve("recovery-key"), added.get("recoveryKey").asText());
-                command("recovery check", "data", "--recovery-key", "recovery-key");
+                if (!confirmsKeyFirst) {
+                    addEncryptedTarget();
+                }
             } else if (lib.equals(PackagedAppliance.lib())) {
                 // These are the upgrade steps for a folder that stays plaintext and protects buckets: see CHANGELOG.md.
                 command("target add", "data", target, "--type", "directory", "--path", HERE + target, "--encryption",
