@@ -1,5 +1,6 @@
 package io.spillway.system.pages;
 
+import io.spillway.system.command.SuppliedKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ class FirstDayPagesIT {
             Files.setLastModifiedTime(Files.write(project.resolve("b.mov"), new byte[9 << 20]),
                     FileTime.from(Instant.now().minus(Duration.ofDays(200))));
             cli.done("bucket import --wait --yes", project.getParent(), "films");
-            cli.done("target add cold --type directory --path", folder.resolve("cold"));
+            cli.done("target add cold --recovery-key " + SuppliedKey.FILE + " --type directory --path", folder.resolve("cold"));
             Page page = console.page();
             var ui = new BrowserPages(console);
             console.logIn(appliance);

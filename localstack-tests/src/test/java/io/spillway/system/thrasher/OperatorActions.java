@@ -249,6 +249,12 @@ final class OperatorActions {
             }
             site.run(Site.DEFAULT, "upgrade finish --yes");
         }
+        if (on.build.equals(PackagedAppliance.lib().toAbsolutePath())) {
+            // Without this upgrade step, an evacuation into a folder would be refused for protected buckets.
+            for (Deployment.Target target : on.targets) {
+                on.primary.run(target.namespace(), "target off-site", target.name());
+            }
+        }
         on.secure();
     }
 }
