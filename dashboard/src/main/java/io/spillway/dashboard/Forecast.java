@@ -47,7 +47,8 @@ public record Forecast(BillAnswer bill, Places places) {
                 null);
         return new Forecast(
                 new BillAnswer(null, WorkState.FAILED, why, 0, 0, 0, Instant.now(), "USD", List.of(), nothing,
-                        List.of(), List.of(), List.of(), null, List.of(), null, null, List.of(), List.of(), List.of(), null),
+                        List.of(), List.of(), List.of(), null, List.of(), null, null, List.of(), List.of(), List.of(),
+                        null),
                 places);
     }
 

@@ -102,7 +102,8 @@ class ForecastTest {
                 true, null, null, null, null);
         Forecast forecast = new Forecast(
                 new BillAnswer("id", WorkState.DONE, null, 9, 9, 9, NOW, "USD", List.of(), rule,
-                        List.of(rule), List.of(), List.of(), null, List.of(), null, null, List.of(), List.of(), List.of(), null),
+                        List.of(rule), List.of(), List.of(), null, List.of(), null, null, List.of(), List.of(),
+                        List.of(), null),
                 new Places(List.of()));
 
         assertThat(HostileNamesTest.page(out -> JtebillGenerated.render(out, null, HostileNamesTest.VISIT, forecast)))

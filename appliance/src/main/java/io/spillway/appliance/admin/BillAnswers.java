@@ -1,7 +1,5 @@
 package io.spillway.appliance.admin;
 
-import io.spillway.cluster.api.verdict.CommandClaims;
-import io.spillway.admin.AssessmentAnswer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -12,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.BillAnswer;
 import io.spillway.admin.BillAnswer.Line;
 import io.spillway.admin.BillAnswer.Standing;
@@ -19,6 +18,7 @@ import io.spillway.admin.BillAnswer.Week;
 import io.spillway.admin.Caveat;
 import io.spillway.admin.PromiseAnswer;
 import io.spillway.admin.WorkState;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.Bill.CostSummary;
 import io.spillway.policy.bill.Bill.RuleBill;
@@ -67,7 +67,8 @@ public final class BillAnswers {
                 bill.unread().isEmpty() ? null : new BillAnswer.Unread(unreadRows, bill.unread()), finishTime(bill),
                 bill.prognosis().upkeep().stream().map(BillAnswers::toBillLine).toList(), caveats(bill),
                 bill.prognosis().offers().stream().map(BillAnswers::toOffer).toList(),
- AssessmentAnswer.of(CommandClaims.report(stage.state() == WorkState.DONE && bill.unread().isEmpty(), "the estimate leaves out rows that could not be read")));
+                AssessmentAnswer.of(CommandClaims.report(stage.state() == WorkState.DONE && bill.unread().isEmpty(),
+                        "the estimate leaves out rows that could not be read")));
     }
 
     private static BillAnswer.Offer toOffer(Prognosis.Offer offer) {

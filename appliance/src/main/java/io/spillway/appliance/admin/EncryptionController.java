@@ -73,7 +73,8 @@ public class EncryptionController {
     @Needs(Role.OPERATOR)
     RecoveryAnswer check(@Body Half half) throws IOException, TierException {
         if (keys.recovery().isEmpty()) {
-            throw new TierException("there is no recovery key yet; it comes with the first encrypted target, or with:" + " spillway key recovery rotate");
+            throw new TierException("there is no recovery key yet; it comes with the first encrypted target, or with:"
+                    + " spillway key recovery rotate");
         }
         Changed<RecoveryPublicKey> confirmed = keyRotation.confirm(half.parse())
                 .orElseThrow(() -> new TierException(

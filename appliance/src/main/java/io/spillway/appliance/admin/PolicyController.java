@@ -1,9 +1,5 @@
 package io.spillway.appliance.admin;
 
-import io.spillway.cluster.api.text.Plural;
-import io.spillway.admin.AssessmentAnswer;
-import io.spillway.cluster.api.verdict.JobClaims;
-import io.spillway.cluster.api.verdict.Assessment;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +23,7 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.CheckAnswer;
 import io.spillway.admin.LifecycleAnswer;
 import io.spillway.admin.PolicyAnswer;
@@ -45,8 +42,11 @@ import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
+import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
@@ -309,7 +309,8 @@ public class PolicyController {
                         "there is no run " + run + " of policy " + policy + "; its last 100 are known"));
     }
 
-    private RunAnswer toAnswer(PolicyRunRecord run, IntentCounts counts, @Nullable Boolean settled, List<String> delays, List<String> undone) {
+    private RunAnswer toAnswer(PolicyRunRecord run, IntentCounts counts, @Nullable Boolean settled, List<String> delays,
+            List<String> undone) {
         RunReport report = run.report();
         List<RunAnswer.Rule> rules = run.policy().equals(BucketLifecycles.NAME)
                 ? report.rules().stream().map(count -> toAnswer(count, "", counts)).toList()
@@ -365,7 +366,9 @@ public class PolicyController {
     private PolicyAnswer toAnswer(PolicyRecord record, @Nullable PromiseAnswer promise) {
         Optional<PolicyVersion> version = policies.newest(record.policy());
         Optional<Instant> paused = records.timing(record.policy()).flatMap(PolicyRecords.Timing::paused);
-        PolicyAnswer.State state = policies.isFrozen(record.policy()) ? PolicyAnswer.State.FROZEN : paused.isPresent() ? PolicyAnswer.State.PAUSED : PolicyAnswer.State.IN_FORCE;
+        PolicyAnswer.State state = policies.isFrozen(record.policy())
+                ? PolicyAnswer.State.FROZEN
+                : paused.isPresent() ? PolicyAnswer.State.PAUSED : PolicyAnswer.State.IN_FORCE;
         return new PolicyAnswer(record.policy(), record.number(), record.registered(), state,
                 version.map(known -> known.policy().applies().account()).orElse(""),
                 version.map(known -> known.policy().applies().containers().stream().map(Glob::pattern).toList())

@@ -1,15 +1,13 @@
 package io.spillway.appliance.admin;
 
-import java.util.stream.Collectors;
-import java.util.Objects;
-import io.spillway.cluster.api.verdict.CommandClaims;
-import io.spillway.admin.AssessmentAnswer;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.micronaut.core.annotation.Nullable;
@@ -26,6 +24,7 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.PlanAnswer.ObjectEffect;
 import io.spillway.admin.PlanAnswer.ObjectsAnswer;
@@ -35,6 +34,7 @@ import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
@@ -83,7 +83,10 @@ public class PolicyPlanController {
         }
         return toAnswer(
                 plans.plan(requireValidPolicy(policies.check(RequestNamespace.current(), change.text())), change.text(),
-                        Parameter.parseInstant(change.at()), Stream.ofNullable(change.together()).flatMap(List::stream).map(RequestNamespace::qualifyPolicy).collect(Collectors.toSet())));
+                        Parameter.parseInstant(change.at()),
+                        Objects.requireNonNullElse(change.together(), List.<String>of()).stream()
+                                .filter(Objects::nonNull).map(RequestNamespace::qualifyPolicy)
+                                .collect(Collectors.toSet())));
     }
 
     public static Policy requireValidPolicy(CheckResult checked) throws TierException {
@@ -137,11 +140,13 @@ public class PolicyPlanController {
      */
     @Post("/hand-overs")
     @Needs(Role.AUTHOR)
-    List<PlanAnswer> handOver(HttpRequest<?> request, @Body HandOver wanted) throws TierException, ObjectStoreException {
+    List<PlanAnswer> handOver(HttpRequest<?> request, @Body HandOver wanted)
+            throws TierException, ObjectStoreException {
         if (wanted.plans() == null || wanted.plans().isEmpty() || wanted.plans().stream().anyMatch(Objects::isNull)) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, "give the IDs of the plans to apply, as \"plans\"");
         }
-        return applyAll(request, wanted.plans().stream().distinct().map(this::find).toList(), new Seen(null, wanted.confirmRetention()))
+        return applyAll(request, wanted.plans().stream().distinct().map(this::find).toList(),
+                new Seen(null, wanted.confirmRetention()))
                 .stream().map(this::toAnswer).toList();
     }
 
@@ -201,8 +206,8 @@ public class PolicyPlanController {
     @Serdeable
     record Seen(@Nullable String text, @Nullable Boolean confirmRetention) {}
 
- @Serdeable
- record HandOver(@Nullable List<String> plans, @Nullable Boolean confirmRetention) {}
+    @Serdeable
+    record HandOver(@Nullable List<String> plans, @Nullable Boolean confirmRetention) {}
 
     public Planned find(String plan) {
         return plans.find(plan)
@@ -223,7 +228,7 @@ public class PolicyPlanController {
         WorkState state = found.isPresent() ? WorkState.DONE : problem != null ? WorkState.FAILED : WorkState.RUNNING;
         var buckets = planned.change().basis().buckets();
         List<String> problems = found.stream().flatMap(done -> problems(done, next)).toList();
- return new PlanAnswer(planned.id(), planned.change().policy(),
+        return new PlanAnswer(planned.id(), planned.change().policy(),
                 planned.change().plan().from().map(PolicyVersion::number).orElse(null),
                 next.map(PolicyVersion::number).orElse(null),
                 next.map(version -> version.policy().run()
@@ -241,7 +246,8 @@ public class PolicyPlanController {
                 found.flatMap(PlanResult::bill).map(BillAnswers::finishTime).orElse(null),
                 found.flatMap(PlanResult::bill).map(BillAnswers::caveats).orElse(List.of()).stream()
                         .filter(caveat -> !caveat.figure().equals("cost")).toList(),
- AssessmentAnswer.of(CommandClaims.report(found.isPresent() && problems.isEmpty(), "the plan could not read every bucket")));
+                AssessmentAnswer.of(CommandClaims.report(found.isPresent() && problems.isEmpty(),
+                        "the plan could not read every bucket")));
     }
 
     private Stream<String> problems(PlanResult found, Optional<PolicyVersion> next) {
@@ -290,8 +296,9 @@ public class PolicyPlanController {
 
     /**
      * Either the {@code text} of a policy, or the name of one to {@code remove}. {@code at} decides; now without it.
- * {@code together} names the policies whose plans will be applied with this one, and whose buckets it may take over.
- */
+    * {@code together} names the policies whose plans will be applied with this one, and whose buckets it may take over.
+    */
     @Serdeable
-    record Change(@Nullable String text, @Nullable String remove, @Nullable String at, @Nullable List<String> together) {}
+    record Change(@Nullable String text, @Nullable String remove, @Nullable String at,
+            @Nullable List<String> together) {}
 }

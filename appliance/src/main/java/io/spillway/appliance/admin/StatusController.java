@@ -1,6 +1,5 @@
 package io.spillway.appliance.admin;
 
-import io.spillway.admin.TargetState;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Instant;
@@ -18,6 +17,7 @@ import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.StatusAnswer.Account;
 import io.spillway.admin.StatusAnswer.Target;
 import io.spillway.admin.StatusAnswer.Volume;
+import io.spillway.admin.TargetState;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.AdminServer.NodeDescription;
 import io.spillway.appliance.credentials.AdminKeys.Role;
@@ -136,7 +136,8 @@ public class StatusController {
                 notice.severity().toString(), notice.effect(), notice.remedy(), notice.cause(), notice.link());
     }
 
-    static TargetState stateOf(TargetAdministration.TargetDescription target, boolean alarmed, Optional<Instant> silentSince) {
+    static TargetState stateOf(TargetAdministration.TargetDescription target, boolean alarmed,
+            Optional<Instant> silentSince) {
         if (alarmed) {
             return TargetState.ALARM;
         }
@@ -161,7 +162,8 @@ public class StatusController {
                 there.map(TargetTotals::bytes).orElse(null), there.map(TargetTotals::bytesOnlyThere).orElse(null),
                 moved.moved(), moved.bytes(),
                 moved.givenUp(),
-                there.map(TargetTotals::moving).orElse(null), there.map(TargetTotals::releasing).orElse(null), stateOf(target, alarmed, engine.watch().unresponsiveSince(name)), target.owner(),
+                there.map(TargetTotals::moving).orElse(null), there.map(TargetTotals::releasing).orElse(null),
+                stateOf(target, alarmed, engine.watch().unresponsiveSince(name)), target.owner(),
                 // Ignore backups dated in the future by a wrong clock; the next backup follows soon.
                 backup.last().filter(at -> !at.isAfter(clock.instant()))
                         .or(() -> there.flatMap(TargetTotals::backup).filter(at -> !at.isAfter(clock.instant())))

@@ -1,7 +1,7 @@
 package io.spillway.appliance.admin;
 
-import java.time.temporal.ChronoUnit;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -233,10 +233,11 @@ public class TargetController {
         Optional<String> alarm = engine.alarms().stream().filter(one -> one.about().equals(subject))
                 .map(Alarm::message).findFirst();
         Optional<Instant> silentSince = engine.watch().unresponsiveSince(target.record().name());
- return new TargetAnswer(target.record().name(), target.record().kind(), target.where(), target.shownClass(),
+        return new TargetAnswer(target.record().name(), target.record().kind(), target.where(), target.shownClass(),
                 target.record().fingerprint(), target.record().ownerEpoch(), target.owner(),
                 StatusController.stateOf(target, alarm.isPresent(), silentSince),
-                alarm.or(() -> silentSince.map(since -> "does not answer since " + since.truncatedTo(ChronoUnit.SECONDS)))
+                alarm.or(() -> silentSince
+                        .map(since -> "does not answer since " + since.truncatedTo(ChronoUnit.SECONDS)))
                         .or(target::evacuationText).orElse(null),
                 target.layout(),
                 target.packs().bytes(), target.packs().objects(),

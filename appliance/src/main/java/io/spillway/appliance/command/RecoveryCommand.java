@@ -85,7 +85,7 @@ final class RecoveryCommand extends ConsoleCommand {
     private static RecoveryKey promptForKey() throws RefusedException, IOException {
         Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
         if (terminal.isEmpty()) {
- RecoveryKeyFile.requireStoredApart(Path.of("/dev/stdin"));
+            RecoveryKeyFile.requireStoredApart(Path.of("/dev/stdin"));
             return parse(new String(System.in.readNBytes(RecoveryKeyFile.MAX_BYTES), StandardCharsets.UTF_8));
         }
         char[] typed = terminal.get().readPassword("Recovery key (it is not shown): ");

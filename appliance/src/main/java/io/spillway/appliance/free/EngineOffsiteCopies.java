@@ -1,6 +1,5 @@
 package io.spillway.appliance.free;
 
-import io.spillway.transfer.free.ProvenFile;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,6 +40,7 @@ import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.free.CheckedFile;
 import io.spillway.transfer.free.OffsiteCopies;
 import io.spillway.transfer.free.Outcome;
+import io.spillway.transfer.free.ProvenFile;
 
 /** Judges a bucket's objects by the records of the directory, its policies, and the evidence of its targets. */
 public final class EngineOffsiteCopies implements OffsiteCopies {
@@ -149,9 +149,10 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
     }
 
     @Override
-    public List<ProvenFile> checkTargets(List<CheckedFile> files) throws TransferException.Unreachable, ObjectStoreException {
- if (files.isEmpty()) {
- return List.of();
+    public List<ProvenFile> checkTargets(List<CheckedFile> files)
+            throws TransferException.Unreachable, ObjectStoreException {
+        if (files.isEmpty()) {
+            return List.of();
         }
         ContainerRef bucket = findBucket().ref();
         Map<Held, List<CheckedFile>> byPack = new HashMap<>();
@@ -168,7 +169,7 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
             byPack.keySet().removeAll(found.verified().keySet());
             byPack.forEach((pack, kept) -> kept.forEach(file -> file.keepOnShare(Outcome.DAMAGED,
                     found.damaged().getOrDefault(pack, "its pack was not verified"))));
- return proven;
+            return proven;
         } catch (CopyVerifier.NotTrustedException e) {
             throw new TransferException.Unreachable("no file is removed while " + e.getMessage());
         } catch (IOException e) {

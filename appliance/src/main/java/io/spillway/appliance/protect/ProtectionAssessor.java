@@ -82,7 +82,8 @@ record ProtectionAssessor(Targets targets, PolicyRegistry policies, AccountKeys 
         String name = NamespaceName.local(place);
         String problem = policies.governingPolicy(bucket.account().value(), bucket.name().value())
                 .filter(_ -> !policies.destination(bucket, place).equals(place))
-                .map(version -> "some objects are only in target " + name + ", which is at this site. To copy those that a"
+                .map(version -> "some objects are only in target " + name
+                        + ", which is at this site. To copy those that a"
                         + " rule tiers, run: spillway policy run " + NamespaceName.local(version.policy().name())
                         + " --wait. Bring the others back with: spillway object recall")
                 .orElse("target " + name + " does not count as off-site");

@@ -30,7 +30,8 @@ public record EngineDirectTargets(PolicyRegistry policies, PolicyScheduler runs,
         Clock clock) implements DirectTargets {
     @Override
     public Optional<PackSize> packSize(TransferRequest request, PolicyVersion policy, Tally.Effect move) {
-        return move.target().filter(_ -> isAllowed(request, policy)).flatMap(target -> uploads.packLimits(request.account(), target))
+        return move.target().filter(_ -> isAllowed(request, policy))
+                .flatMap(target -> uploads.packLimits(request.account(), target))
                 .map(limits -> new PackSize(limits.bytes(), limits.objects()));
     }
 

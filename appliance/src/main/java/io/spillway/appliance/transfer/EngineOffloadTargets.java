@@ -146,7 +146,8 @@ public record EngineOffloadTargets(EngineDirectTargets direct, TieringEngine eng
     public Optional<DirectPack> open(TransferRequest request, PolicyVersion policy, Tally.Effect move, long bytes)
             throws TransferException, ObjectStoreException {
         return Optional
-                .of(direct.uploads().openOffloadPack(entryOf(request.bucket()), admit(request, policy.policy(), move), bytes,
+                .of(direct.uploads().openOffloadPack(entryOf(request.bucket()), admit(request, policy.policy(), move),
+                        bytes,
                         direct.causeOf(policy, move), () -> direct.isInForce(request, policy)));
     }
 

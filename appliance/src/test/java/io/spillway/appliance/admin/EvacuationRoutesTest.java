@@ -1,6 +1,5 @@
 package io.spillway.appliance.admin;
 
-import io.spillway.admin.TargetState;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -24,6 +23,7 @@ import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetGarbage;
+import io.spillway.admin.TargetState;
 import io.spillway.admin.WorkState;
 import io.spillway.appliance.command.SpillwayCommand;
 import io.spillway.appliance.configuration.AdminConfiguration;
@@ -140,7 +140,8 @@ class EvacuationRoutesTest {
         client.post("/v1/policy-plans/" + plan.plan() + "/apply", Map.of());
         assertThat(status().alarms()).singleElement().satisfies(alarm -> assertThat(alarm.message())
                 .startsWith(warning));
-        assertThat(status().targets()).extracting(StatusAnswer.Target::state).containsExactly(TargetState.BEING_EMPTIED, TargetState.IN_SERVICE);
+        assertThat(status().targets()).extracting(StatusAnswer.Target::state).containsExactly(TargetState.BEING_EMPTIED,
+                TargetState.IN_SERVICE);
 
         client.delete("/v1/evacuations/cold");
         assertThat(status().alarms()).isEmpty();

@@ -1,11 +1,5 @@
 package io.spillway.appliance.command;
 
-import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import io.spillway.cluster.api.account.CredentialsFile;
-import java.util.List;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,17 +8,23 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.wiring.Appliance;
 import io.spillway.appliance.wiring.SuppliedKey;
+import io.spillway.cluster.api.account.CredentialsFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -207,7 +207,8 @@ class SafeTargetsTest extends DisasterScenario {
         importFilm();
         add("far", "--recovery-key " + SuppliedKey.FILE);
         int hour = Instant.now().atZone(ZoneOffset.UTC).getHour();
-        apply("window: { from: '%02d:00', to: '%02d:00' }\n".formatted((hour + 5) % 24, (hour + 6) % 24) + TIER.formatted("far"));
+        apply("window: { from: '%02d:00', to: '%02d:00' }\n".formatted((hour + 5) % 24, (hour + 6) % 24)
+                + TIER.formatted("far"));
 
         run(0, "policy run safe");
         assertThat(run(4, "policy run safe --wait")).contains("its window");
@@ -313,7 +314,8 @@ class SafeTargetsTest extends DisasterScenario {
         Files.delete(policies.resolve("b.yaml"));
         Files.writeString(policies.resolve("c.yaml"), hold.formatted("c", "films"));
         assertThat(run(1, "config apply --yes " + config)).contains("a bucket has one policy");
-        assertThat(run(0, "config apply --yes --prune " + config)).containsSubsequence("applied policy c", "removed policy b");
+        assertThat(run(0, "config apply --yes --prune " + config)).containsSubsequence("applied policy c",
+                "removed policy b");
 
         Files.writeString(policies.resolve("a.yaml"), hold.formatted("a", "films"));
         Files.writeString(policies.resolve("c.yaml"), hold.formatted("c", "music"));

@@ -1,10 +1,10 @@
 package io.spillway.appliance.tier;
 
-import java.util.List;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 

@@ -29,7 +29,8 @@ public record BillAnswer(@Nullable String simulation, WorkState state, @Nullable
         long bytes,
         Instant from, String currency, List<String> prices, Line total, List<Line> rules, List<Week> weeks,
         List<Standing> targets, @Nullable Room room, List<String> warnings, @Nullable Unread unread,
-        @Nullable Instant finishes, List<Line> upkeep, List<Caveat> caveats, List<Offer> comparison, @Nullable AssessmentAnswer assessment) {
+        @Nullable Instant finishes, List<Line> upkeep, List<Caveat> caveats, List<Offer> comparison,
+        @Nullable AssessmentAnswer assessment) {
     public BillAnswer {
         // Earlier releases send none.
         comparison = comparison == null ? List.of() : comparison;

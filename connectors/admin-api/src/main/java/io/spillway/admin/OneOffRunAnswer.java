@@ -36,12 +36,14 @@ public record OneOffRunAnswer(String run, String policy, long version, Instant a
         return new OneOffRunAnswer(plan.plan() + ".dry", plan.policy(), Objects.requireNonNullElse(plan.next(), 0L), at,
                 true,
                 plan.state(), plan.problem(), plan.gained().size() + plan.kept().size(), plan.looked(),
-                plan.looked() - rules.stream().mapToLong(RunAnswer.Rule::matched).sum(), rules, plan.problems(), null, plan.assessment());
+                plan.looked() - rules.stream().mapToLong(RunAnswer.Rule::matched).sum(), rules, plan.problems(), null,
+                plan.assessment());
     }
 
     /** Converts this one-off run to a numbered run, for printing. */
     public RunAnswer numbered() {
         return new RunAnswer(policy, dryRun ? 0 : Long.parseLong(run.substring(run.lastIndexOf('.') + 1)), version,
-                "person", at, at, null, state, problem, containers, objects, 0, staying, rules, problems, settled, List.of(), null, assessment);
+                "person", at, at, null, state, problem, containers, objects, 0, staying, rules, problems, settled,
+                List.of(), null, assessment);
     }
 }

@@ -63,7 +63,7 @@ public record PlanAnswer(String plan, String policy, @Nullable Long version, @Nu
     public record ObjectsAnswer(List<ObjectEffect> objects, @Nullable String bucket, @Nullable String after) {}
 
     /** Returns whether the plan covers every bucket, as the appliance has assessed it. */
-public Assessment verdict() {
+    public Assessment verdict() {
         return AssessmentAnswer.read(CommandClaims.REPORT_COMPLETE, assessment);
     }
 }

@@ -1,10 +1,10 @@
 package io.spillway.admin;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
-import java.util.Locale;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 

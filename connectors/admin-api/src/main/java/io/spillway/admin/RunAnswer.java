@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 @Serdeable
 public record RunAnswer(String policy, long run, long version, String by, Instant asked, Instant at,
         @Nullable Instant ended, WorkState state, @Nullable String problem, long containers, long objects, long passed,
-        long staying, List<Rule> rules, List<String> problems, @Nullable Boolean settled, List<String> waitsFor, @Nullable Long copiedFirst, @Nullable AssessmentAnswer assessment) {
+        long staying, List<Rule> rules, List<String> problems, @Nullable Boolean settled, List<String> waitsFor,
+        @Nullable Long copiedFirst, @Nullable AssessmentAnswer assessment) {
     /**
      * What one rule decided. {@code givenUp} counts the moves of this run that were abandoned, as explain tells.
      * {@code states} counts all intents that it has brought about, in this run and before, as the journal has them: how

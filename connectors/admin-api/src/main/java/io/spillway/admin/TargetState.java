@@ -9,9 +9,12 @@ import io.micronaut.serde.annotation.Serdeable;
 /** The state of a target. */
 @Serdeable
 public enum TargetState {
-    IN_SERVICE("in service"), READ_ONLY("read only"), BEING_EMPTIED("being emptied"),
+    IN_SERVICE("in service"),
+    READ_ONLY("read only"),
+    BEING_EMPTIED("being emptied"),
     /** It has not answered for less than the time after which that is an alarm. */
-    UNRESPONSIVE("does not answer"), ALARM("alarm");
+    UNRESPONSIVE("does not answer"),
+    ALARM("alarm");
 
     private final String label;
 

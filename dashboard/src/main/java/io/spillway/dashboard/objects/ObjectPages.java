@@ -1,6 +1,5 @@
 package io.spillway.dashboard.objects;
 
-import io.spillway.admin.TargetState;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +37,7 @@ import io.spillway.admin.HistoryAnswer;
 import io.spillway.admin.PlacementAnswer;
 import io.spillway.admin.RecallAnswer;
 import io.spillway.admin.TargetAnswer;
+import io.spillway.admin.TargetState;
 import io.spillway.admin.call.ObjectCalls;
 import io.spillway.admin.call.RecallCalls;
 import io.spillway.admin.call.S3Calls;

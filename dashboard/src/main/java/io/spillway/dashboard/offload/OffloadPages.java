@@ -1,6 +1,5 @@
 package io.spillway.dashboard.offload;
 
-import io.spillway.admin.TargetState;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +27,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.OffloadedShareAnswer;
 import io.spillway.admin.SurveyAnswer.SurveyJobAnswer;
+import io.spillway.admin.TargetState;
 import io.spillway.admin.call.FreeCalls;
 import io.spillway.admin.call.SurveyCalls;
 import io.spillway.admin.call.TargetCalls;

@@ -1,6 +1,5 @@
 package io.spillway.dashboard.policy;
 
-import io.spillway.admin.TargetState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,6 +43,7 @@ import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.SuggestionAnswer;
 import io.spillway.admin.TargetAnswer;
+import io.spillway.admin.TargetState;
 import io.spillway.admin.WorkState;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.admin.call.TargetCalls;
@@ -72,7 +72,8 @@ public class EditorPage {
         List<TargetAnswer> writable = Stream.of(visit.call(TargetCalls.list()))
                 .filter(target -> target.state() != TargetState.READ_ONLY).toList();
         List<String> targets = writable.stream()
-                .sorted(Comparator.comparing(target -> target.state() != TargetState.IN_SERVICE)).map(TargetAnswer::name)
+                .sorted(Comparator.comparing(target -> target.state() != TargetState.IN_SERVICE))
+                .map(TargetAnswer::name)
                 .map(NamespaceName::local)
                 .toList();
         List<String> words = Stream.concat(targets.stream(), Stream.of(visit.call(PolicyCalls.keywords()))).toList();

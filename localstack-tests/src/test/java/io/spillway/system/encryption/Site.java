@@ -219,7 +219,8 @@ final class Site implements AutoCloseable {
 
     /** Without a recovery key, encrypted objects reach the target and keep their local copies. */
     void uploadAll(Path scratch) throws IOException {
-        assertThat(runTieringPolicy(scratch)).matches(run -> run.code() == 4 && run.out().contains("key recovery rotate"));
+        assertThat(runTieringPolicy(scratch))
+                .matches(run -> run.code() == 4 && run.out().contains("key recovery rotate"));
     }
 
     private CommandProcess runTieringPolicy(Path scratch) throws IOException {

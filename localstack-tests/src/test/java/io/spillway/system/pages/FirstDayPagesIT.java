@@ -1,6 +1,5 @@
 package io.spillway.system.pages;
 
-import io.spillway.system.command.SuppliedKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import java.util.zip.ZipFile;
 
 import com.microsoft.playwright.Page;
 import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.command.SuppliedKey;
 import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,8 @@ class FirstDayPagesIT {
             Files.setLastModifiedTime(Files.write(project.resolve("b.mov"), new byte[9 << 20]),
                     FileTime.from(Instant.now().minus(Duration.ofDays(200))));
             cli.done("bucket import --wait --yes", project.getParent(), "films");
-            cli.done("target add cold --recovery-key " + SuppliedKey.FILE + " --type directory --path", folder.resolve("cold"));
+            cli.done("target add cold --recovery-key " + SuppliedKey.FILE + " --type directory --path",
+                    folder.resolve("cold"));
             Page page = console.page();
             var ui = new BrowserPages(console);
             console.logIn(appliance);

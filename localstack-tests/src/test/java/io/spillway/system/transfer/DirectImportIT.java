@@ -1,6 +1,5 @@
 package io.spillway.system.transfer;
 
-import io.spillway.system.command.SuppliedKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +12,7 @@ import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.command.SuppliedKey;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.spillway.cli.cluster;
 
-import io.spillway.admin.TargetState;
 import java.net.URI;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -15,6 +14,7 @@ import io.spillway.admin.StatusAnswer.Account;
 import io.spillway.admin.StatusAnswer.Target;
 import io.spillway.admin.StatusAnswer.Volume;
 import io.spillway.admin.StatusAnswer.Warning;
+import io.spillway.admin.TargetState;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.SiteCalls;
 import io.spillway.cli.common.ActivityWatch;
@@ -162,7 +162,9 @@ public final class StatusCommand extends ClientCommand {
         for (Target target : status.targets()) {
             backups.add(target.target(), target.owner(),
                     target.lastBackup() != null ? TIME_FORMAT.format(target.lastBackup()) : counted ? "none yet" : "?",
-                    target.state() == TargetState.READ_ONLY ? "not from here" : TIME_FORMAT.format(target.nextBackup()));
+                    target.state() == TargetState.READ_ONLY
+                            ? "not from here"
+                            : TIME_FORMAT.format(target.nextBackup()));
         }
         StringBuilder text = new StringBuilder(table.toString());
         text.append('\n').append(backups);

@@ -1,7 +1,5 @@
 package io.spillway.cli.config;
 
-import io.spillway.policy.scope.Scope;
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -12,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
@@ -28,6 +27,7 @@ import io.spillway.admin.call.WebhookCalls;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.policy.scope.Scope;
 
 /** The changes that make an appliance match a folder. */
 final class ConfigPlan {
@@ -63,7 +63,8 @@ final class ConfigPlan {
                 (prune && resource.removal() == null ? removed : kept).add(resource);
             }
         }
-        Stream.concat(files.stream().map(ResourceFile::id), removed.stream().map(resource -> resource.kind() + "/" + resource.name()))
+        Stream.concat(files.stream().map(ResourceFile::id),
+                removed.stream().map(resource -> resource.kind() + "/" + resource.name()))
                 .filter(id -> id.startsWith(ResourceType.POLICY + "/")).forEach(describedPolicies::add);
         List<String> problems = new ArrayList<>(PolicyChanges.findOverlaps(files));
         for (ResourceFile file : files) {
@@ -85,7 +86,8 @@ final class ConfigPlan {
         Map<String, SettingChange> texts = new TreeMap<>();
         changes.stream().filter(change -> change.kind().equals("policy"))
                 .forEach(change -> texts.put(change.name(), change.settings().getFirst()));
-        removed.stream().filter(resource -> resource.kind().equals("policy")).forEach(resource -> texts.put(resource.name(),
+        removed.stream().filter(resource -> resource.kind().equals("policy")).forEach(resource -> texts.put(
+                resource.name(),
                 new SettingChange(ResourceType.POLICY_TEXT, resource.settings().get(ResourceType.POLICY_TEXT), null)));
         return texts;
     }
@@ -136,8 +138,10 @@ final class ConfigPlan {
     private Map<String, Object> request(Step step) {
         ResourceFile file = step.file;
         // Only access logs refer to other buckets, of which there may be thousands.
-        List<String> related = Stream.concat(pending.stream(), describedPolicies.stream()).distinct().filter(id -> !id.startsWith("bucket/") || file.settings()
-                .getOrDefault("logging", "").contains(NamespaceName.local(id.substring("bucket/".length())))).toList();
+        List<String> related = Stream.concat(pending.stream(), describedPolicies.stream()).distinct()
+                .filter(id -> !id.startsWith("bucket/") || file.settings()
+                        .getOrDefault("logging", "").contains(NamespaceName.local(id.substring("bucket/".length()))))
+                .toList();
         return Map.of("kind", file.type().toString(), "name", file.name(), "settings", file.settings(), "secrets",
                 step.secrets,
                 "keptSecrets", file.secrets().keySet().stream().filter(key -> !step.secrets.containsKey(key)).toList(),
@@ -166,15 +170,18 @@ final class ConfigPlan {
                 subject = step.file.path().toString();
                 requireUnchangedSincePreview(step);
                 if (step.file.type() == ResourceType.POLICY) {
-                    for (String name : policies.apply(step.file.name(), step.file.settings().get(ResourceType.POLICY_TEXT), confirmation, log)) {
-                        boolean pruned = removed.stream().anyMatch(resource -> resource.kind().equals("policy") && resource.name().equals(name));
+                    for (String name : policies.apply(step.file.name(),
+                            step.file.settings().get(ResourceType.POLICY_TEXT), confirmation, log)) {
+                        boolean pruned = removed.stream()
+                                .anyMatch(resource -> resource.kind().equals("policy") && resource.name().equals(name));
                         done.add(ResourceType.POLICY + "/" + name);
                         log.append((pruned ? "removed" : "applied") + " policy " + name + "\n").flush();
                     }
                 } else {
                     List<String> notes = client.call(ResourceCalls.apply(request(step))).notes();
                     done.add(step.file.id());
-                    log.append("applied " + step.file.type() + " " + step.file.name() + "\n" + ConfigText.formatNotes(notes)).flush();
+                    log.append("applied " + step.file.type() + " " + step.file.name() + "\n"
+                            + ConfigText.formatNotes(notes)).flush();
                 }
                 pending.remove(step.file.id());
             }
@@ -197,7 +204,8 @@ final class ConfigPlan {
     /** Capacity policies and lifecycle rules that delete come last, after the policies whose holds limit them. */
     private boolean inheritsHolds(Step step) {
         if (step.file.type() == ResourceType.POLICY) {
-            return PolicyChanges.scopeOf(step.file.settings().get(ResourceType.POLICY_TEXT)).filter(Scope::capacityOverlay).isPresent();
+            return PolicyChanges.scopeOf(step.file.settings().get(ResourceType.POLICY_TEXT))
+                    .filter(Scope::capacityOverlay).isPresent();
         }
         return steps.getOrDefault(step, List.of()).stream().anyMatch(
                 change -> change.key().equals("lifecycle") && String.valueOf(change.after()).contains("Expiration>"));

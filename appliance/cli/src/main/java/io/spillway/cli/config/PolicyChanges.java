@@ -1,15 +1,14 @@
 package io.spillway.cli.config;
 
-import io.spillway.policy.scope.Scope;
-import java.util.LinkedHashMap;
-import java.util.Optional;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -30,6 +29,7 @@ import io.spillway.cluster.api.text.DataSize;
 import io.spillway.policy.Policy;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
+import io.spillway.policy.scope.Scope;
 import org.jspecify.annotations.Nullable;
 
 /** Previews and applies the policies of a configuration folder. No policy takes effect before its plan is shown. */
@@ -71,9 +71,10 @@ final class PolicyChanges {
         Map<String, Scope> before = new HashMap<>();
         texts.forEach((name, text) -> scopeOf(text.before()).ifPresent(scope -> before.put(name, scope)));
         texts.forEach((taker, text) -> scopeOf(text.after()).ifPresent(after -> before.forEach((giver, scope) -> {
-            if (!giver.equals(taker) && NamespaceName.of(taker).contains(giver) && after.overlapWith(scope).isPresent()) {
+            if (!giver.equals(taker) && NamespaceName.of(taker).contains(giver)
+                    && after.overlapWith(scope).isPresent()) {
                 handOvers.put(taker, Optional.ofNullable(text.after()));
- handOvers.put(giver, Optional.ofNullable(texts.get(giver)).map(SettingChange::after));
+                handOvers.put(giver, Optional.ofNullable(texts.get(giver)).map(SettingChange::after));
             }
         })));
     }
@@ -125,7 +126,8 @@ final class PolicyChanges {
         Map<String, String> namesByPlan = new LinkedHashMap<>();
         boolean locks = false;
         for (String each : appliedWith(name)) {
-            PlanAnswer plan = confirm(client, each, handOvers.getOrDefault(each, Optional.empty()).orElse(null), confirmation, log);
+            PlanAnswer plan = confirm(client, each, handOvers.getOrDefault(each, Optional.empty()).orElse(null),
+                    confirmation, log);
             namesByPlan.put(plan.plan(), each);
             locks |= plan.irreversible().isPresent();
         }
@@ -133,7 +135,8 @@ final class PolicyChanges {
                 .map(plan -> Objects.requireNonNull(namesByPlan.get(plan.plan()))).toList();
     }
 
-    private PlanAnswer confirm(AdminClient client, String name, @Nullable String text, Confirmation confirmation, PrintWriter log)
+    private PlanAnswer confirm(AdminClient client, String name, @Nullable String text, Confirmation confirmation,
+            PrintWriter log)
             throws UnreachableException, RefusedException, InterruptedException {
         PlanAnswer plan = plan(client, name, text);
         PlanAnswer seen = previewedPlans.get(name);
@@ -154,10 +157,11 @@ final class PolicyChanges {
 
     private PlanAnswer plan(AdminClient client, String name, @Nullable String text)
             throws UnreachableException, RefusedException, InterruptedException {
-        return PolicyPlanCommand.planAndWait(client, text == null ? Map.of("remove", name) : Map.of("text", text, "together", appliedWith(name)), err);
- }
+        return PolicyPlanCommand.planAndWait(client,
+                text == null ? Map.of("remove", name) : Map.of("text", text, "together", appliedWith(name)), err);
+    }
 
- private String estimateCost(AdminClient client, String when, @Nullable String text)
+    private String estimateCost(AdminClient client, String when, @Nullable String text)
             throws UnreachableException, InterruptedException {
         if (text == null) {
             return "";

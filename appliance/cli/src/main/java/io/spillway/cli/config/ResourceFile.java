@@ -1,6 +1,5 @@
 package io.spillway.cli.config;
 
-import io.spillway.cli.tiering.RecoveryKeyFile;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -17,6 +16,7 @@ import io.spillway.admin.ResourceType;
 import io.spillway.admin.ResourcesAnswer.DeclaredResource;
 import io.spillway.admin.ResourcesAnswer.SettingProblem;
 import io.spillway.cli.tiering.PolicyCommand;
+import io.spillway.cli.tiering.RecoveryKeyFile;
 import io.spillway.policy.yaml.LookalikeCharacters;
 import io.spillway.policy.yaml.Yaml;
 import io.spillway.policy.yaml.YamlReader;

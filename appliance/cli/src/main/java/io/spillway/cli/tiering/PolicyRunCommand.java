@@ -1,6 +1,5 @@
 package io.spillway.cli.tiering;
 
-import io.spillway.cluster.api.verdict.CommandClaims;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -29,6 +28,7 @@ import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.cluster.api.verdict.JobClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,7 +51,8 @@ public final class PolicyRunCommand extends ClientCommand {
 
     @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class,
             description = "Evaluate the rules as of this time: "
-                    + InstantConverter.FORMATS_HELP + ". With --wait, also releases the local copies whose grace ends by then.")
+                    + InstantConverter.FORMATS_HELP
+                    + ". With --wait, also releases the local copies whose grace ends by then.")
     private Optional<Instant> at = Optional.empty();
 
     @Option(names = "--dry-run",
@@ -112,11 +113,13 @@ public final class PolicyRunCommand extends ClientCommand {
         if (!first.needsRepetition()) {
             return first;
         }
-        answer.printNotice("Run " + first.run() + " met objects that are copied for protection first, so another run moves them.");
+        answer.printNotice(
+                "Run " + first.run() + " met objects that are copied for protection first, so another run moves them.");
         return run(client, end);
     }
 
-    private RunAnswer run(AdminClient client, long end) throws UnreachableException, RefusedException, InterruptedException {
+    private RunAnswer run(AdminClient client, long end)
+            throws UnreachableException, RefusedException, InterruptedException {
         PrintWriter err = err();
         AskedAnswer asked = client.call(PolicyCalls.startRun(PolicyCommand.validName(name),
                 at.<Map<String, Object>>map(instant -> Map.of("at", instant.toString())).orElse(Map.of())));
@@ -207,6 +210,8 @@ public final class PolicyRunCommand extends ClientCommand {
         }
         return rule.rule() + (rule.action().isEmpty() ? "" : " (" + rule.action() + ")") + ": "
                 + (parts.isEmpty() ? "nothing to do" : String.join(", ", parts))
- + (rule.states().values().stream().mapToLong(Long::longValue).sum() > rule.planned() ? " (with earlier runs; this run planned " + rule.planned() + ")" : "");
+                + (rule.states().values().stream().mapToLong(Long::longValue).sum() > rule.planned()
+                        ? " (with earlier runs; this run planned " + rule.planned() + ")"
+                        : "");
     }
 }

@@ -1,11 +1,11 @@
 package io.spillway.cli.tiering;
 
-import java.util.Optional;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 import io.spillway.admin.AdminClient.RefusedException;
 

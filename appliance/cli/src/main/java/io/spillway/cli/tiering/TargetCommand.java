@@ -113,8 +113,13 @@ public final class TargetCommand extends ConsoleCommand {
                         .of(target.name() + ": local copies stay and offloads wait until you have stored the recovery"
                                 + " key away from this site, and have run:")
                         + "  spillway key recovery check\n"
- + (target.encryption().equals("on") ? "" : Paragraph.of("This concerns the accounts that use server-side encryption. If you have no"
- + " recovery key, first run:") + "  spillway key recovery rotate\n") : "";
+                        + (target.encryption().equals("on")
+                                ? ""
+                                : Paragraph
+                                        .of("This concerns the accounts that use server-side encryption. If you have no"
+                                                + " recovery key, first run:")
+                                        + "  spillway key recovery rotate\n")
+                : "";
     }
 
     @Command(name = "off-site", description = {"Declares that a target would survive the loss of this site.",
@@ -162,7 +167,8 @@ public final class TargetCommand extends ConsoleCommand {
                                             : "%s; encryption %s; compression %s%s".formatted(packs(target),
                                                     target.encryption(), target.compression(),
                                                     formatCompressionSavings(target)),
-                                    target.describeState(), target.pace() == null ? "" : "; at most " + target.pace())));
+                                    target.describeState(),
+                                    target.pace() == null ? "" : "; at most " + target.pace())));
             text.append(details(target)).append(keyNotice(target));
             if (target.line() != null) {
                 text.append(Paragraph.of(target.name() + ": " + target.line()));

@@ -159,7 +159,8 @@ public final class PolicyCalls {
 
     /** Applies the plans of policies that pass buckets to each other. */
     public static Call<PlanAnswer[]> handOver(List<String> plans, boolean confirmRetention) {
-        return Call.post(PlanAnswer[].class, "/v1/policy-plans/hand-overs").with(Map.of("plans", plans, "confirmRetention", confirmRetention));
+        return Call.post(PlanAnswer[].class, "/v1/policy-plans/hand-overs")
+                .with(Map.of("plans", plans, "confirmRetention", confirmRetention));
     }
 
     public static Call<PlanAnswer> applyPlan(String id, Map<String, ?> fields) {

@@ -1,7 +1,5 @@
 package io.spillway.transfer.free;
 
-import java.util.stream.Collectors;
-import java.util.Map;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,8 +8,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.imports.ObjectImports;
@@ -329,7 +329,8 @@ final class FreeRun {
             if (!proven.isEmpty()) {
                 enableVersioning();
             }
-            forEachSafeFolder(files, (folder, _) -> Quarantine.delete(own, folder, proven.getOrDefault(folder, List.of()), share));
+            forEachSafeFolder(files,
+                    (folder, _) -> Quarantine.delete(own, folder, proven.getOrDefault(folder, List.of()), share));
             Amount deleted = FileWindows.sum(CheckedFile.stillSafe(files));
             long holes = CheckedFile.stillSafe(files).stream().mapToLong(CheckedFile::holeBytes).sum();
             save(progressAfter(files, files.stream().filter(file -> !file.isSafe()).toList())

@@ -1,7 +1,5 @@
 package io.spillway.transfer.free;
 
-import java.util.stream.Collectors;
-import java.util.Set;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,6 +8,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.BatchReads;
@@ -56,7 +56,8 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
     }
 
     /** Makes all checks, and returns the files that pass. The caller must still confirm that a file is unused right before it removes the file. */
-    List<ProvenFile> checkAll(List<CheckedFile> files) throws TransferException, ObjectStoreException, InterruptedException {
+    List<ProvenFile> checkAll(List<CheckedFile> files)
+            throws TransferException, ObjectStoreException, InterruptedException {
         checkMetadata(files);
         var contents = new ContentCheck(job.request().bucket(), tree, reads, throttle);
         if (isInQuarantine()) {

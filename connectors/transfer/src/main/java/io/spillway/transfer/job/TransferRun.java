@@ -365,7 +365,7 @@ final class TransferRun {
                     ? "no policy moves objects of bucket " + request.bucket() + "; apply one, or add a volume"
                     : refusal.or(() -> transfers.tiering().targetAlarm().map(alarm -> "there is an alarm on " + alarm))
                             .orElse("the import continues as the bucket's policy moves objects, and their local copies have"
- + " waited out tier.release-grace and the rule's keep time; if none is due, add a volume"));
+                                    + " waited out tier.release-grace and the rule's keep time; if none is due, add a volume"));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.spillway.transfer.free;
 
-import io.spillway.cluster.api.transition.CopyProof;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
@@ -25,6 +24,7 @@ import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.registry.StateStore;
+import io.spillway.cluster.api.transition.CopyProof;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.TransferRequest;
@@ -120,7 +120,8 @@ class QuarantineTest {
                 channel.map(FileChannel.MapMode.READ_WRITE, 0, 3, mapping);
             }
             var again = new CheckedFile("a/file", FileStatus.of(moved));
-            Quarantine.delete(own, "a/", List.of(new ProvenFile(again, new CopyProof() {})), share);
+            Quarantine.delete(own, "a/", List.of(new ProvenFile(again, new CopyProof() {
+            })), share);
             assertThat(again.result().outcome()).isEqualTo(Outcome.IN_USE);
         }
         assertThat(moved).hasContent("old");

@@ -1,9 +1,9 @@
 package io.spillway.tier.encryption;
 
-import java.util.Set;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudRef.ExactRef;

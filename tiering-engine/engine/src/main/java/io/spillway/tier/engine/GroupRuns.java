@@ -1,6 +1,5 @@
 package io.spillway.tier.engine;
 
-import io.spillway.tier.run.OffSiteMirrors;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
@@ -21,6 +20,7 @@ import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.run.Expirer;
 import io.spillway.tier.run.ExpiryBrakeAlarms;
 import io.spillway.tier.run.GovernedContainers;
+import io.spillway.tier.run.OffSiteMirrors;
 import io.spillway.tier.run.PolicyRun;
 import io.spillway.tier.run.PressureRelief;
 import io.spillway.tier.run.RunControl;
@@ -159,7 +159,9 @@ final class GroupRuns {
                 spending.allowance(request.policy().policy()),
                 new Expirer(ports.directory().expiry(), ports.copies(),
                         ports.policies()::newest, ports.directory().time(), braked, request.policy()),
-                course, copies, OffSiteMirrors.of(ports.policies(), ports.directory().objects(), journal, ports.store().chunks())).run();
+                course, copies,
+                OffSiteMirrors.of(ports.policies(), ports.directory().objects(), journal, ports.store().chunks()))
+                .run();
         AlarmSubject goal = PressureRelief.shortfallAlarmSubject(request.policy().policy().name());
         pressed.describeShortfall(report).ifPresentOrElse(why -> alarms.raise(goal, why),
                 () -> alarms.clear(goal));

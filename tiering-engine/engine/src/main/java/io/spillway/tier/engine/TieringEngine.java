@@ -236,7 +236,8 @@ public final class TieringEngine implements AutoCloseable {
                 directory.transitions(),
                 directory.time());
         evacuator = new Evacuator(ledRows, journal, ports.store().chunks(), ports.policies(), ports.targets(), breaker);
-        mirrorEvacuator = new MirrorEvacuator(ledRows, directory.garbage(), ports.policies(), ports.targets(), moves, backups);
+        mirrorEvacuator = new MirrorEvacuator(ledRows, directory.garbage(), ports.policies(), ports.targets(), moves,
+                backups);
         restorePrefetcher = new RestorePrefetcher(rows, directory.metachunks(), ports.targets(), restores);
 
         auditor = new Auditor(new AuditPorts(directory.objects(), directory.candidates(), directory.transitions(),

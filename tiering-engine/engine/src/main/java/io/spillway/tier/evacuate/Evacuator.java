@@ -1,6 +1,5 @@
 package io.spillway.tier.evacuate;
 
-import io.spillway.tier.run.PolicyVersions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -29,6 +28,7 @@ import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.line.pace.Backoff;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
+import io.spillway.tier.run.PolicyVersions;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.TargetCircuitBreaker;
 import io.spillway.tier.targets.Targets;
@@ -47,7 +47,7 @@ public final class Evacuator {
     private final Directory directory;
     private final IntentJournal journal;
     private final LocalChunks chunks;
- private final PolicyVersions policies;
+    private final PolicyVersions policies;
     private final Targets targets;
     private final TargetCircuitBreaker breaker;
     /** One scan for each evacuating target. */
@@ -57,12 +57,13 @@ public final class Evacuator {
     public record Directory(Candidates candidates, RemoteObjects objects, Transitions transitions,
             InstantSource time) {}
 
-    public Evacuator(Directory directory, IntentJournal journal, LocalChunks chunks, PolicyVersions policies, Targets targets,
+    public Evacuator(Directory directory, IntentJournal journal, LocalChunks chunks, PolicyVersions policies,
+            Targets targets,
             TargetCircuitBreaker breaker) {
         this.directory = directory;
         this.journal = journal;
         this.chunks = chunks;
- this.policies = policies;
+        this.policies = policies;
         this.targets = targets;
         this.breaker = breaker;
     }

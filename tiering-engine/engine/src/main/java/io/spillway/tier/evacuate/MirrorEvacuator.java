@@ -1,6 +1,5 @@
 package io.spillway.tier.evacuate;
 
-import io.spillway.tier.run.PolicyVersions;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +35,7 @@ import io.spillway.tier.evacuate.Evacuator.Directory;
 import io.spillway.tier.evidence.KeptVersions;
 import io.spillway.tier.move.MovePipeline;
 import io.spillway.tier.move.PairRoute;
+import io.spillway.tier.run.PolicyVersions;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.Targets;
 import io.spillway.tier.targets.Targets.Evacuation;
@@ -59,18 +59,19 @@ public final class MirrorEvacuator {
     private final Directory directory;
     private final Garbage garbage;
     private final PolicyVersions policies;
- private final Targets targets;
+    private final Targets targets;
     private final MovePipeline pipeline;
     private final BackupMaker backups;
     /** The evacuations in effect during the last idle scan. */
     private Map<String, Evacuation> idleEvacuations = Map.of();
     private Instant pausedUntil = Instant.MIN;
 
-    public MirrorEvacuator(Directory directory, Garbage garbage, PolicyVersions policies, Targets targets, MovePipeline pipeline,
+    public MirrorEvacuator(Directory directory, Garbage garbage, PolicyVersions policies, Targets targets,
+            MovePipeline pipeline,
             BackupMaker backups) {
         this.directory = directory;
         this.garbage = garbage;
- this.policies = policies;
+        this.policies = policies;
         this.targets = targets;
         this.pipeline = pipeline;
         this.backups = backups;
@@ -154,7 +155,8 @@ public final class MirrorEvacuator {
             for (Held copy : copies) {
                 moves.add(threads.submit(() -> {
                     Optional<PairRoute> route = targets.movePause(destination).isEmpty()
-                            ? findRoute(copy.object().target(), source, destination).filter(found -> !policies.dropsOffSiteCopy(container, found.from().name(), found.to().name()))
+                            ? findRoute(copy.object().target(), source, destination).filter(found -> !policies
+                                    .dropsOffSiteCopy(container, found.from().name(), found.to().name()))
                             : Optional.empty();
                     try (var _ = TransferMeters.NODE.of(new TransferId(TransferId.Kind.EVACUATION, source, ""))
                             .begin(Work.Point.UPLOAD, copy.object().length(), 1)) {

@@ -1,6 +1,5 @@
 package io.spillway.tier.move;
 
-import io.spillway.cluster.api.name.AccountName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import java.util.stream.IntStream;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.imports.DirectObject;
 import io.spillway.cluster.api.imports.DirectPack;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -40,7 +40,7 @@ public record DirectUploads(MovePipeline pipeline, CopyVerifier verifier, Import
 
     /** Returns the size of a pack, or nothing if the target takes none from imports now. */
     public Optional<PackLimits> packLimits(AccountName account, String target) {
- return admitImport(account, target, 0).map(_ -> pipeline.admission().packLimits(target))
+        return admitImport(account, target, 0).map(_ -> pipeline.admission().packLimits(target))
                 .filter(limits -> limits.objects() > 1);
     }
 

@@ -1,9 +1,5 @@
 package io.spillway.tier.release;
 
-import io.spillway.cluster.api.transition.CopyProof;
-import io.spillway.cluster.api.transition.Candidates;
-import io.spillway.cluster.api.name.AccountName;
-import java.util.Set;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -14,11 +10,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.CopyProof;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
@@ -52,7 +52,8 @@ public final class CopyVerifier {
     private final BackupCheck check;
     private final Clock clock;
 
-    public CopyVerifier(Candidates candidates, BackupMaker backups, RetentionKeeper retention, ImportBackups imports, BackupCheck check,
+    public CopyVerifier(Candidates candidates, BackupMaker backups, RetentionKeeper retention, ImportBackups imports,
+            BackupCheck check,
             Clock clock) {
         this.candidates = candidates;
         this.backups = backups;
@@ -98,7 +99,7 @@ public final class CopyVerifier {
         private final boolean sentBackup;
 
         private BackedUpTarget(Target target, Optional<AccountName> account, KeyCustody needed, boolean sentBackup) {
- this.account = account;
+            this.account = account;
             this.target = target;
             this.needed = needed;
             this.sentBackup = sentBackup;
@@ -131,7 +132,8 @@ public final class CopyVerifier {
         return findObstacle(target, accountOf(bucket), packs);
     }
 
-    private static Optional<String> findObstacle(Target target, Optional<AccountName> account, Collection<RemoteObject> packs) {
+    private static Optional<String> findObstacle(Target target, Optional<AccountName> account,
+            Collection<RemoteObject> packs) {
         try {
             requireKey(target, account, KeyCustody.SAVED, packs);
             requireSoleWriter(target);
@@ -149,7 +151,7 @@ public final class CopyVerifier {
     Optional<BackedUpTarget> prepareRelease(ContainerRef bucket, Target target, List<Intent> due,
             Map<RemoteObject, List<Intent>> byPack) throws CloudException, IOException, ObjectStoreException {
         Optional<AccountName> account = accountOf(bucket);
- requireTrusted(target, account, KeyCustody.SAVED, byPack.keySet());
+        requireTrusted(target, account, KeyCustody.SAVED, byPack.keySet());
         Optional<Backup> backup = backups.backUp(bucket, target, due, retention.backupWeight(bucket, target));
         if (backup.isPresent()) {
             retention.lockBeforeRelease(bucket, target, byPack);
@@ -165,7 +167,7 @@ public final class CopyVerifier {
     public VerifiedCopy verifyImport(ContainerRef bucket, Target target, RemoteObject remote, Evidence first)
             throws CloudException, NotTrustedException, ObjectStoreException {
         Optional<AccountName> account = accountOf(bucket);
- requireTrusted(target, account, KeyCustody.SAVED, List.of(remote));
+        requireTrusted(target, account, KeyCustody.SAVED, List.of(remote));
         VerifiedCopy copy = new BackedUpTarget(target, account, KeyCustody.SAVED, false).verify(remote, first);
         imports.beginCommit(bucket, target);
         return copy;
@@ -186,7 +188,7 @@ public final class CopyVerifier {
         public BackedUpTarget prepare(ContainerRef bucket, Target target, Collection<RemoteObject> packs,
                 Instant newest) throws CloudException, IOException, ObjectStoreException {
             Optional<AccountName> account = accountOf(bucket);
- requireTrusted(target, account, KeyCustody.CHECKED, packs);
+            requireTrusted(target, account, KeyCustody.CHECKED, packs);
             Instant now = clock.instant();
             Instant last = backedUp.get(target.name());
             if (last == null || Duration.between(last, now).abs().compareTo(BackupCheck.CHECK_INTERVAL) > 0
@@ -219,7 +221,8 @@ public final class CopyVerifier {
         return candidates.container(bucket).map(Candidates.ContainerEntry::account);
     }
 
-    private static void requireTrusted(Target target, Optional<AccountName> account, KeyCustody needed, Collection<RemoteObject> packs)
+    private static void requireTrusted(Target target, Optional<AccountName> account, KeyCustody needed,
+            Collection<RemoteObject> packs)
             throws CloudException, NotTrustedException {
         // The key comes first, because it may stay unconfirmed for days and its check costs no request.
         requireKey(target, account, needed, packs);
@@ -227,7 +230,8 @@ public final class CopyVerifier {
         requireSoleWriter(target);
     }
 
-    private static void requireKey(Target target, Optional<AccountName> account, KeyCustody needed, Collection<RemoteObject> packs)
+    private static void requireKey(Target target, Optional<AccountName> account, KeyCustody needed,
+            Collection<RemoteObject> packs)
             throws NotTrustedException {
         // Encryption may have been turned off since a pack was written.
         boolean encrypted = target.members().stream().anyMatch(member -> member.keys().encrypts())

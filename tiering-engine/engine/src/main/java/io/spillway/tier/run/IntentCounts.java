@@ -23,7 +23,8 @@ import io.spillway.cluster.api.transition.Transitions;
  * @param recalled how many of those were abandoned because somebody recalled their objects, or protection came first
  * @param copiedFirst how many of those gave way to a protection copy
  */
-public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp, long recalled, long copiedFirst) {
+public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp, long recalled,
+        long copiedFirst) {
     /** The stored reason of a move that a recall has ended. */
     public static final String RECALLED_REASON = TransitionState.Abandoned.RECALLED;
     /** The prefix of the stored reason for a move that a recall's stay has prevented. */
@@ -43,7 +44,8 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
      */
     public static IntentCounts of(RunRequest run, Candidates candidates, Transitions transitions)
             throws ObjectStoreException {
-        var counting = new Counting(run, new LinkedHashMap<>(), new LinkedHashMap<>(), new AtomicLong(), new AtomicLong());
+        var counting = new Counting(run, new LinkedHashMap<>(), new LinkedHashMap<>(), new AtomicLong(),
+                new AtomicLong());
         GovernedContainers.forEach(candidates, container -> GovernedContainers.governs(run.policy(), container),
                 Optional.empty(), container -> {
                     try {
@@ -53,7 +55,8 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
                     }
                     return true;
                 });
-        return new IntentCounts(counting.byRule(), counting.givenUp(), counting.recalled().get(), counting.copiedFirst().get());
+        return new IntentCounts(counting.byRule(), counting.givenUp(), counting.recalled().get(),
+                counting.copiedFirst().get());
     }
 
     private record Counting(RunRequest run, Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp,
@@ -86,7 +89,7 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
                 givenUp.merge(group.rule(), intents, Long::sum);
                 recalled.addAndGet(reason.equals(RECALLED_REASON) || reason.startsWith(STAY_REASON_PREFIX)
                         || reason.equals(TransitionState.Abandoned.COPIED_FIRST) ? intents : 0);
- copiedFirst.addAndGet(reason.equals(TransitionState.Abandoned.COPIED_FIRST) ? intents : 0);
+                copiedFirst.addAndGet(reason.equals(TransitionState.Abandoned.COPIED_FIRST) ? intents : 0);
             }
         }
     }

@@ -1,17 +1,18 @@
 package io.spillway.tier.run;
 
-import io.spillway.cluster.api.transition.TransitionState;
+import java.util.Optional;
+
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.LocalChunks;
+import io.spillway.cluster.api.transition.RemoteObjects;
+import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.tier.fault.Step;
-import io.spillway.cluster.api.transition.Intent;
-import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.tier.journal.IntentJournal;
-import io.spillway.cluster.api.transition.RemoteObjects;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.transition.Intent.Generation;
-import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
-import java.util.Optional;
 
 /** Tells a run where the moves of a protected bucket go, so that each of its objects keeps an off-site copy. */
 public interface OffSiteMirrors {
@@ -42,7 +43,8 @@ public interface OffSiteMirrors {
     /** Takes back a committed move, so that it can be planned again. It does so only if the local bytes are intact. */
     boolean revoke(ContainerRef bucket, Generation version) throws ObjectStoreException;
 
-    static OffSiteMirrors of(PolicyVersions policies, RemoteObjects objects, IntentJournal journal, LocalChunks chunks) {
+    static OffSiteMirrors of(PolicyVersions policies, RemoteObjects objects, IntentJournal journal,
+            LocalChunks chunks) {
         return new OffSiteMirrors() {
             @Override
             public String destination(ContainerEntry bucket, String target) {
@@ -53,8 +55,9 @@ public interface OffSiteMirrors {
             public boolean areMissing(ContainerEntry bucket) throws ObjectStoreException {
                 return policies.governingPolicy(bucket.account().value(), bucket.name().value())
                         .flatMap(version -> version.policy().protect().target()).isPresent()
-                        && objects.usageByTarget(bucket.ref()).entrySet().stream().anyMatch(place -> place.getValue().objects() > 0
-                                && !destination(bucket, place.getKey()).equals(place.getKey()));
+                        && objects.usageByTarget(bucket.ref()).entrySet().stream()
+                                .anyMatch(place -> place.getValue().objects() > 0
+                                        && !destination(bucket, place.getKey()).equals(place.getKey()));
             }
 
             @Override
@@ -62,7 +65,8 @@ public interface OffSiteMirrors {
                 Optional<Intent> open = journal.findOpenIntent(bucket, version);
                 return open.isPresent() && open.get().state() instanceof TransitionState.Committed committed
                         && chunks.isIntact(bucket, version) && journal.advance(Step.REVOKE, open.get(),
-                                committed.revoke("its bucket is protected, and it needs an off-site copy")) instanceof Advance.Advanced;
+                                committed.revoke(
+                                        "its bucket is protected, and it needs an off-site copy")) instanceof Advance.Advanced;
             }
         };
     }

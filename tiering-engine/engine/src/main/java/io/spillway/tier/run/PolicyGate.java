@@ -93,7 +93,8 @@ public final class PolicyGate {
     private boolean evacuatesToSite(ContainerEntry container, Intent intent) {
         return intent.cause() instanceof Cause.ByRequest(String request, var _) && Targets.Evacuation.isRequest(request)
                 && intent.movement() instanceof Movement.Tier tier
-                && versions.dropsOffSiteCopy(container, Targets.Evacuation.sourceTargetOfRequest(request), tier.target());
+                && versions.dropsOffSiteCopy(container, Targets.Evacuation.sourceTargetOfRequest(request),
+                        tier.target());
     }
 
     /** Whether the move must free space now, so that its local copy gets no grace period. */

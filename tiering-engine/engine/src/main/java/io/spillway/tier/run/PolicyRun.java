@@ -156,7 +156,8 @@ public final class PolicyRun {
         try {
             Standing standing = candidates.scanState(container.ref());
             // A target's location can change without a change of the policy or of the objects there.
-            Optional<Review> since = mirrors.areMissing(container) ? Optional.empty()
+            Optional<Review> since = mirrors.areMissing(container)
+                    ? Optional.empty()
                     : standing.reviews().stream().filter(this::allowsIncrementalScan).findFirst();
             objects += standing.objects();
             needsRescan = false;
@@ -442,7 +443,9 @@ public final class PolicyRun {
     }
 
     private Optional<PendingMove> toPendingMove(Candidate scanned, Verdict.Apply verdict) {
-        Candidate candidate = verdict.then() instanceof Action.Tier && !isCapacityRule(verdict.rule()) ? revokeMoveWithoutMirror(scanned) : scanned;
+        Candidate candidate = verdict.then() instanceof Action.Tier && !isCapacityRule(verdict.rule())
+                ? revokeMoveWithoutMirror(scanned)
+                : scanned;
         if (verdict.then() instanceof Action.Store then) {
             if (StoragePolicyChanges.isDue(candidate, then, request.instant())) {
                 tally(verdict.rule()).addDue(candidate.generation().length());

@@ -47,8 +47,6 @@ public final class TransitionScheduler {
     /** New work in other buckets waits at most this long behind a large backlog. */
     private static final Duration FAIRNESS_INTERVAL = Duration.ofMinutes(1);
 
-    
-
     private final Transitions transitions;
     private final InstantSource time;
     private final Leadership leadership;

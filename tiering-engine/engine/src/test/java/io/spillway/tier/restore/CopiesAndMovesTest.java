@@ -153,7 +153,7 @@ class CopiesAndMovesTest extends ProtectedScenario {
 
         protect(BOTH, "{ name: held, when: 'object.key == \"held\"', then: { hold: { copy: false } } }", ALL);
         clock.advance(Duration.ofDays(2));
- assertThat(node.engine().awaitRunMoves("safe", now(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.engine().awaitRunMoves("safe", now(), Duration.ofMinutes(2))).isTrue();
 
         assertThat(node.candidate("z").local()).isFalse();
         assertThat(node.candidate("held").local()).isTrue();

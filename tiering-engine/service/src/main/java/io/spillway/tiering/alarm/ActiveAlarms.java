@@ -96,8 +96,8 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
         if (keys.dependsOnMasterKey() && !targets.list().isEmpty()) {
             return Stream.of(new Alarm(AlarmKind.RECOVERY_KEY.of(),
                     "There is none, so restoring objects with server-side encryption needs a copy of master.key."
- + " The local copies stay of each account that has such objects. Create a recovery key, and"
- + " confirm it: spillway key recovery rotate, then spillway key recovery check",
+                            + " The local copies stay of each account that has such objects. Create a recovery key, and"
+                            + " confirm it: spillway key recovery rotate, then spillway key recovery check",
                     clock.instant(), 1));
         }
         List<String> waiting = targets.list().stream().filter(targets::awaitsRecoveryKey)

@@ -1,11 +1,12 @@
 package io.spillway.tiering.policy;
 
-import io.spillway.policy.Policy.PolicyVersion;
-import io.spillway.tiering.TierException;
-import io.spillway.tiering.policy.PolicyPlans.Planned;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.policy.PolicyPlans.Planned;
 
 /** Orders changes of policies that pass buckets to each other, so that no bucket is without a policy in between. */
 final class HandOvers {
@@ -19,8 +20,10 @@ final class HandOvers {
     static List<Planned> order(List<Planned> changes) throws TierException {
         for (Planned one : changes) {
             for (Planned other : changes.subList(changes.indexOf(one) + 1, changes.size())) {
-                if (one.change().policy().equals(other.change().policy()) || overlap(one.change().plan().to(), other.change().plan().to())) {
-                    throw new TierException("nothing was changed, because the plans of policies " + one.change().policy()
+                if (one.change().policy().equals(other.change().policy())
+                        || overlap(one.change().plan().to(), other.change().plan().to())) {
+                    throw new TierException("nothing was changed, because the plans of policies "
+                            + one.change().policy()
                             + " and " + other.change().policy() + " claim the same buckets; a bucket has one policy");
                 }
             }

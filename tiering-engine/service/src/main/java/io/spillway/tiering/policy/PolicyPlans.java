@@ -106,7 +106,8 @@ public final class PolicyPlans implements AutoCloseable {
     }
 
     /** @param together the policies whose plans will be applied with this one, and whose buckets it may take over */
-    public Planned plan(Policy policy, String text, Optional<Instant> at, Set<String> together) throws TierException, ObjectStoreException {
+    public Planned plan(Policy policy, String text, Optional<Instant> at, Set<String> together)
+            throws TierException, ObjectStoreException {
         Optional<String> obstacle = policies.activationProblem(policy, together).or(() -> policy.protect().target()
                 .filter(_ -> policy.protect().lock()).flatMap(engine.retention().gaps()::whyLockUnavailable));
         if (obstacle.isPresent()) {
@@ -319,7 +320,8 @@ public final class PolicyPlans implements AutoCloseable {
             throw new TierException("nothing was changed, because " + difference(planned.change().basis(), now)
                     + " since the plan was made; plan it again and review the new plan");
         }
-        Optional<String> obstacle = planned.change().plan().to().flatMap(next -> policies.activationProblem(next.policy(), together));
+        Optional<String> obstacle = planned.change().plan().to()
+                .flatMap(next -> policies.activationProblem(next.policy(), together));
         if (obstacle.isPresent()) {
             throw new TierException(obstacle.get());
         }
@@ -344,7 +346,8 @@ public final class PolicyPlans implements AutoCloseable {
         policies.register(next.policy(), planned.change().text().get(), together);
         BillingTerms terms = planned.change().plan().run().terms();
         // A plan as of another day promises nothing about the days from now on.
-        ((State.Done<PlanResult>) planned.state()).found().bill().filter(_ -> Duration.between(terms.from(), clock.instant()).toDays() == 0)
+        ((State.Done<PlanResult>) planned.state()).found().bill()
+                .filter(_ -> Duration.between(terms.from(), clock.instant()).toDays() == 0)
                 .ifPresent(bill -> promises.saveForecast(policies.newest(next.policy().name()).orElse(next), bill,
                         terms));
         engine.alarmBook().clear(AlarmKind.POLICY_FROZEN.of(planned.change().policy()));

@@ -1,7 +1,7 @@
 package io.spillway.tiering.policy;
 
-import java.util.List;
 import java.time.Duration;
+import java.util.List;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRunRecord;

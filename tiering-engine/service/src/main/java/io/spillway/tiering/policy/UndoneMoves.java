@@ -1,16 +1,5 @@
 package io.spillway.tiering.policy;
 
-import io.spillway.tier.targets.Target;
-import io.spillway.cluster.api.transition.TransitionState;
-import io.spillway.cluster.api.transition.Intent;
-import io.spillway.cluster.api.transition.Cohort;
-import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.cluster.api.text.Plural;
-import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.transition.Transitions;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.PolicyRunRecord;
-import io.spillway.tier.engine.TieringEngine;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +7,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.PolicyRunRecord;
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.transition.Cohort;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.targets.Target;
 
 /**
  * Finds what a policy's run leaves undone once waiting achieves nothing more. A local copy that only waits out its grace
@@ -40,8 +41,9 @@ final class UndoneMoves {
     static List<String> of(TieringEngine engine, PolicyRunRecord run) throws ObjectStoreException {
         var undone = new UndoneMoves(engine, run);
         Transitions transitions = engine.directory().transitions();
-        for (var buckets = transitions.containersWithOpenIntents(Optional.empty(), PAGE_SIZE); !buckets.isEmpty();
-                buckets = transitions.containersWithOpenIntents(Optional.of(buckets.getLast()), PAGE_SIZE)) {
+        for (var buckets = transitions.containersWithOpenIntents(Optional.empty(), PAGE_SIZE); !buckets
+                .isEmpty(); buckets = transitions.containersWithOpenIntents(Optional.of(buckets.getLast()),
+                        PAGE_SIZE)) {
             for (ContainerRef bucket : buckets) {
                 undone.examine(transitions, bucket);
             }
@@ -58,13 +60,15 @@ final class UndoneMoves {
                 .noneMatch(moves -> isOfRun(moves.group().policy()))).isPresent()) {
             return;
         }
-        for (var page = transitions.cohorts(bucket, 0, PAGE_SIZE); !page.isEmpty();
-                page = transitions.cohorts(bucket, page.getLast().number(), PAGE_SIZE)) {
+        for (var page = transitions.cohorts(bucket, 0, PAGE_SIZE); !page.isEmpty(); page = transitions.cohorts(bucket,
+                page.getLast().number(), PAGE_SIZE)) {
             Map<String, List<RemoteObject>> unreleased = new HashMap<>();
             for (Cohort cohort : page) {
-                if (cohort.intents() > 0 && cohort.course().cause() instanceof Intent.Cause.ByRule rule && isOfRun(rule.policy())) {
+                if (cohort.intents() > 0 && cohort.course().cause() instanceof Intent.Cause.ByRule rule
+                        && isOfRun(rule.policy())) {
                     if (cohort.course().state() instanceof TransitionState.Committed committed) {
-                        unreleased.computeIfAbsent(committed.remote().target(), _ -> new ArrayList<>()).add(committed.remote());
+                        unreleased.computeIfAbsent(committed.remote().target(), _ -> new ArrayList<>())
+                                .add(committed.remote());
                     } else if (cohort.course().state() instanceof TransitionState.Open && !isOfLaterRun(rule)) {
                         unmoved += cohort.intents();
                     }

@@ -1,18 +1,18 @@
 package io.spillway.tiering.targets.admin;
 
-import io.spillway.cluster.api.name.NamespaceName;
-import io.spillway.cluster.api.name.AccountName;
-import java.util.stream.Stream;
-import java.util.HashSet;
-import java.util.TreeSet;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmSubject;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.text.Plural;
@@ -106,8 +106,9 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                 if (members.contains(target)) {
                     left = left.plus(there.getValue());
                     accounts.add(container.account());
-                    if (other.isPresent() && there.getValue().objects() > 0 && policies.dropsOffSiteCopy(container, there.getKey(),
-                            placeAfter(members, target, other.get()))) {
+                    if (other.isPresent() && there.getValue().objects() > 0
+                            && policies.dropsOffSiteCopy(container, there.getKey(),
+                                    placeAfter(members, target, other.get()))) {
                         lastOffSite += there.getValue().objects();
                         exposed.add(container.name().localName());
                     }
@@ -137,7 +138,9 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
         return new EvacuationStatus(target, evacuation, all, restores, other.flatMap(name -> cost(target, name, all)),
                 targets.encrypts(target) && other.filter(name -> !targets.encrypts(name)).isPresent(),
                 policies.policiesUsing(target), evacuation.filter(wanted -> !wanted.paused() && all.objects() > 0)
-                        .map(wanted -> Stream.concat(exposure.map("some objects stay, because "::concat).stream(), delayReasons(target, wanted.to(), accounts, restores, unreadable, frozen).stream()).toList())
+                        .map(wanted -> Stream.concat(exposure.map("some objects stay, because "::concat).stream(),
+                                delayReasons(target, wanted.to(), accounts, restores, unreadable, frozen).stream())
+                                .toList())
                         .orElse(arriving == 0
                                 ? List.of()
                                 : List.of(Plural.count(arriving, "object", "is", "are") + " still being uploaded to "
@@ -170,7 +173,8 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
     }
 
     /** Lists the reasons for delays without contacting a target, which might hang. */
-    private List<String> delayReasons(String from, String to, Set<AccountName> accounts, Optional<Archived> archived, long shredded,
+    private List<String> delayReasons(String from, String to, Set<AccountName> accounts, Optional<Archived> archived,
+            long shredded,
             List<DeletedHistory> frozen) {
         List<String> waits = new ArrayList<>(frozen.stream().limit(MAX_REASONS).map(DeletedHistory::describe).toList());
         if (shredded > 0) {
@@ -192,7 +196,8 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                     .ifPresent(_ -> waits.add("target " + name + " does not answer"));
         }
         engine.directUploads().targets().find(to).flatMap(target -> accounts.stream()
-                .flatMap(account -> CopyVerifier.findObstacle(target, account).stream()).findFirst()).ifPresent(waits::add);
+                .flatMap(account -> CopyVerifier.findObstacle(target, account).stream()).findFirst())
+                .ifPresent(waits::add);
         engine.waitReason(to).ifPresent(budget -> waits
                 .add(budget.reason() + budget.until().map(until -> " until " + until).orElse("")));
         archived.filter(archive -> archive.restoring() > 0)

@@ -208,9 +208,12 @@ public final class TargetAdministration {
         TargetRecord record = records.find(name).orElseThrow();
         Map<String, String> settings = new HashMap<>(record.settings());
         settings.put(TargetRequest.OFF_SITE, offSite ? "on" : "off");
-        return describe(put(record, settings), offSite ? List.of() : use.policiesProtectingTo(name).stream()
-                .map(policy -> "warning: the buckets of policy " + NamespaceName.local(policy)
-                        + " do not pass as protected until its \"protect\" names an off-site target").toList());
+        return describe(put(record, settings), offSite
+                ? List.of()
+                : use.policiesProtectingTo(name).stream()
+                        .map(policy -> "warning: the buckets of policy " + NamespaceName.local(policy)
+                                + " do not pass as protected until its \"protect\" names an off-site target")
+                        .toList());
     }
 
     /** Returns whether local copies stay, because a restore from the target needs a recovery key that is not confirmed. */
