@@ -1,7 +1,7 @@
 """A grant ends with the user, role or account that it names, and a Deny must name somebody who exists."""
 import json
 
-from support import FULL, ROOT, account_key, admin, assume, client, policy, refused, role, user
+from support import DATA, FULL, ROOT, S3, account_key, admin, assume, client, policy, refused, role, user
 
 iam, s3 = client("iam", ROOT), client("s3", ROOT)
 s3.create_bucket(Bucket="namesakes", ObjectOwnership="ObjectWriter")
@@ -75,7 +75,11 @@ iam.update_assume_role_policy(RoleName="trusting", PolicyDocument=policy("sts:As
 s3.put_bucket_acl(Bucket="namesakes", GrantFullControl="id=default,id=guests")
 s3.put_object_acl(**FILE, GrantFullControl="id=default,id=guests")
 client("s3", account_key("guests")).put_object(Bucket="namesakes", Key="gift")
+admin("webhooks", {"name": "of-guests", "account": "guests", "url": S3, "inside": True})
+admin("targets", {"name": "lent", "type": "directory", "settings": {"path": DATA + "-lent", "encryption": "off"}})
+admin("targets/accounts", {"name": "lent", "add": ["guests"]})
 admin("accounts/guests", method="DELETE")
+assert "guests" not in json.dumps([admin("webhooks"), admin("targets")])
 namesake = account_key("guests")
 refused("AccessDenied", assume, key=namesake, arn=trusting)
 refused("AccessDenied", client("s3", namesake).list_objects_v2, Bucket="namesakes")

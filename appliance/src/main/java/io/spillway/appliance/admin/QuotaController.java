@@ -32,10 +32,15 @@ import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.identity.grant.NamedGrants;
+import io.spillway.notifications.WebhookException;
+import io.spillway.notifications.Webhooks;
+import io.spillway.tiering.TierException;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.status.TierStatistics.Count;
+import io.spillway.tiering.targets.admin.TargetAdministration;
 
 /** Reports the usage of accounts and buckets, and manages their quotas. */
 @Controller("/v1")
@@ -45,9 +50,13 @@ public class QuotaController {
     private final AccessKeyRegister keys;
     private final TierStatistics tierStatistics;
     private final Optional<NamedGrants> grants;
+    private final Webhooks webhooks;
+    private final TargetAdministration targets;
 
-    QuotaController(Quotas quotas, AccessKeyRegister keys, TierStatistics tierStatistics,
-            Optional<NamedGrants> grants) {
+    QuotaController(Quotas quotas, AccessKeyRegister keys, TierStatistics tierStatistics, Optional<NamedGrants> grants,
+            Webhooks webhooks, TargetAdministration targets) {
+        this.webhooks = webhooks;
+        this.targets = targets;
         this.grants = grants;
         this.tierStatistics = tierStatistics;
         this.quotas = quotas;
@@ -98,7 +107,7 @@ public class QuotaController {
                 usage.former(), usage.formerBytes(), onlyInTargets.orElse(null));
     }
 
-    /** Removes an account with its keys, its limits and the grants to it; refused while it has buckets. */
+    /** Removes an account with its keys, limits and webhooks, and the grants to it; refused while it has buckets. */
     @Delete("/accounts/{name}")
     @Needs(Role.OPERATOR)
     RemovedAccountAnswer removeAccount(String name) {
@@ -122,12 +131,29 @@ public class QuotaController {
             if (grants.isPresent()) {
                 grants.get().removeAccount(account);
             }
+            for (Webhooks.WebhookStatus status : webhooks.list()) {
+                if (status.webhook().account().equals(Optional.of(account))) {
+                    webhooks.remove(status.webhook().name());
+                }
+            }
+            List<String> local = List.of(NamespaceName.local(account.value()));
+            for (TargetAdministration.TargetDescription target : targets.list()) {
+                if (RequestNamespace.contains(target.record().name()) && target.accounts().containsAll(local)) {
+                    var _ = targets.accounts(target.record().name(), List.of(), local);
+                }
+            }
+        } catch (WebhookException | TierException | ObjectStoreException e) {
+            throw grantsRemain(HttpStatus.CONFLICT, account, String.valueOf(e.getMessage()));
         } catch (IamException e) {
-            throw new HttpStatusException(
+            throw grantsRemain(
                     e.code() == IamException.Code.UNAVAILABLE ? HttpStatus.SERVICE_UNAVAILABLE : HttpStatus.CONFLICT,
-                    "there is no account " + account + " now, but grants to it may remain; delete it again before you"
-                            + " reuse its name. " + e.text());
+                    account, e.text());
         }
+    }
+
+    private static HttpStatusException grantsRemain(HttpStatus status, AccountName account, String cause) {
+        return new HttpStatusException(status, "there is no account " + account
+                + " now, but grants to it may remain; delete it again before you reuse its name. " + cause);
     }
 
     /** Parses quota changes. An empty value removes that quota. */

@@ -11,8 +11,12 @@ import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.tiering.targets.TargetRequest;
+import io.spillway.tiering.targets.admin.TargetAdministration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -56,6 +60,21 @@ class AccessAlarmsTest {
                     "aws s3api put-bucket-policy", "spillway key create --account default");
             storePolicy(appliance, Optional.empty());
             assertThat(check(appliance)).isEmpty();
+        }
+    }
+
+    @Test
+    void theAlarmOfABackupOutlastsARestart(@TempDir Path cold) throws Exception {
+        AlarmSubject subject = AlarmKind.RESTORE_CHECK.of("cold");
+        try (Appliance earlier = start()) {
+            var _ = earlier.bean(TargetAdministration.class).add(new TargetRequest("cold", "directory",
+                    Map.of("path", cold.toString(), "encryption", "off"), Map.of()));
+            earlier.bean(AlarmBook.class).raise(subject, "may be incomplete");
+            TriggerFixture.await(() -> !earlier.bean(ClusterNode.class).directory().stateStore()
+                    .list(StateKind.TARGET_ALARMS.prefix()).isEmpty());
+        }
+        try (Appliance appliance = start()) {
+            TriggerFixture.await(() -> appliance.bean(AlarmBook.class).find(subject).isPresent());
         }
     }
 }
