@@ -1,7 +1,20 @@
 """A grant ends with the user, role or account that it names, and a Deny must name somebody who exists."""
 import json
 
-from support import DATA, FULL, ROOT, S3, account_key, admin, assume, client, policy, refused, role, user
+from support import (
+    DATA,
+    FULL,
+    ROOT,
+    S3,
+    account_key,
+    admin,
+    assume,
+    client,
+    policy,
+    refused,
+    role,
+    user,
+)
 
 iam, s3 = client("iam", ROOT), client("s3", ROOT)
 s3.create_bucket(Bucket="namesakes", ObjectOwnership="ObjectWriter")
