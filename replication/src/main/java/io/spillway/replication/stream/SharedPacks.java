@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
-import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
