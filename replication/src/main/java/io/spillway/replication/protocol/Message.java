@@ -157,7 +157,7 @@ public sealed interface Message {
      * @param identities IAM documents by account and ID; absent below format level 24
      * @param bucketsOnly present if keys, limits and identities are sent as {@link Settings}, and are empty here
      * @param coverage the buckets that are not sent; absent from releases below format level 27
-     * @param rootKey the ID of the sender's root key
+     * @param rootKey the ID and fingerprint of the sender's root key
      */
     record Accounts(AccountsVersion as, List<SharedKey> keys, Map<String, Map<Limit, Long>> limits,
             List<ContainerEntry> containers,
@@ -188,7 +188,7 @@ public sealed interface Message {
      * @param problems the failures, by container name
      * @param kept the names of containers that the primary has deleted and the secondary retains
      * @param copies containers that are no longer replicated and that the secondary retains
-     * @param rootKey the ID of the secondary's root key
+     * @param rootKey the ID and fingerprint of the secondary's root key
      */
     record AccountsApplied(Map<String, String> problems, List<String> kept,
             List<ContainerRef> copies, Optional<String> rootKey) implements Response {
