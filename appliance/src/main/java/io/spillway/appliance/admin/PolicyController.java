@@ -5,8 +5,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.stream.LongStream;
@@ -23,14 +21,12 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
-import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.CheckAnswer;
 import io.spillway.admin.LifecycleAnswer;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.PromiseAnswer;
 import io.spillway.admin.RunAnswer;
 import io.spillway.admin.RunAnswer.AskedAnswer;
-import io.spillway.admin.WorkState;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.alarm.AlarmKind;
@@ -41,12 +37,8 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
-import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
-import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.TransitionState;
-import io.spillway.cluster.api.verdict.Assessment;
-import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
@@ -79,6 +71,7 @@ public class PolicyController {
     private final PolicyRecords records;
     private final PolicyScheduler policyScheduler;
     private final RunProgress runProgress;
+    private final RunAnswers runAnswers;
     private final TieringEngine engine;
     private final Promises promises;
     private final Clock clock;
@@ -91,6 +84,7 @@ public class PolicyController {
         this.records = records;
         this.policyScheduler = policyScheduler;
         this.runProgress = new RunProgress(engine);
+        this.runAnswers = new RunAnswers(policies, clock);
         this.engine = engine;
         this.clock = clock;
     }
@@ -229,7 +223,7 @@ public class PolicyController {
     @Needs(Role.VIEWER)
     List<RunAnswer> history(@PathVariable String policy) {
         return policyScheduler.history(RequestNamespace.qualifyPolicy(policy)).stream()
-                .map(run -> toAnswer(run, IntentCounts.NONE, null, List.of(), List.of())).toList();
+                .map(run -> runAnswers.of(run, IntentCounts.NONE)).toList();
     }
 
     /** Starts a policy run; {@code note} explains any delay. */
@@ -242,14 +236,14 @@ public class PolicyController {
                 + asked.run().number() + " follows it").orElse(asked.joined()
                         ? "run " + asked.run().number() + " was already queued and covers this request"
                         : null);
-        return new AskedAnswer(toAnswer(asked.run(), IntentCounts.NONE, null, List.of(), List.of()), note);
+        return new AskedAnswer(runAnswers.of(asked.run(), IntentCounts.NONE), note);
     }
 
     @Get("/{policy}/runs/{run}")
     @Needs(Role.VIEWER)
     public RunAnswer look(@PathVariable String policy, @PathVariable long run) throws ObjectStoreException {
         PolicyRunRecord found = find(policy, run);
-        return toAnswer(found, countIntents(found), null, List.of(), List.of());
+        return runAnswers.of(found, countIntents(found));
     }
 
     /** Waits up to a timeout for the run's pending and due moves; {@code settled} reports whether they finished. */
@@ -273,7 +267,7 @@ public class PolicyController {
             engine.alarms().stream().filter(alarm -> alarm.kind() == AlarmKind.TARGET)
                     .forEach(alarm -> waitsFor.add(alarm.subject() + ", which " + alarm.message()));
         }
-        return toAnswer(found, counts, settled, waitsFor, settled ? runProgress.describeUndone(found) : List.of());
+        return runAnswers.of(found, counts, settled, waitsFor, settled ? runProgress.describeUndone(found) : List.of());
     }
 
     /**
@@ -309,60 +303,6 @@ public class PolicyController {
                         "there is no run " + run + " of policy " + policy + "; its last 100 are known"));
     }
 
-    private RunAnswer toAnswer(PolicyRunRecord run, IntentCounts counts, @Nullable Boolean settled, List<String> delays,
-            List<String> undone) {
-        RunReport report = run.report();
-        List<RunAnswer.Rule> rules = run.policy().equals(BucketLifecycles.NAME)
-                ? report.rules().stream().map(count -> toAnswer(count, "", counts)).toList()
-                : policies.version(run.policy(), run.version())
-                        .map(version -> version.policy().rules()).orElse(List.of()).stream()
-                        .map(rule -> toAnswer(rule, report, counts)).toList();
-        List<String> problems = problems(report, /* wait= */ false).toList();
-        List<String> waitsFor = Stream.concat(problems(report, /* wait= */ true), delays.stream()).toList();
-        long abandoned = rules.stream().mapToLong(RunAnswer.Rule::givenUp).sum();
-        Assessment assessment = JobClaims.DONE.assess(clock.instant())
-                .require(JobClaims.ENDED, run.problem().isEmpty(), "the run ended early: " + run.problem().orElse(""))
-                .require(JobClaims.ENDED, run.state() == PolicyRunRecord.State.DONE && !Boolean.FALSE.equals(settled),
-                        "the run did not finish in time and is still running"
-                                + (waitsFor.isEmpty() ? "" : "; it waits for " + String.join(", and for ", waitsFor))
-                                + "; check it with: spillway policy history " + run.policy())
-                .require(JobClaims.COMPLETE, problems.isEmpty(),
-                        "the run met " + Plural.count(problems.size(), "problem"))
-                .require(JobClaims.COMPLETE, abandoned == 0, Plural.count(abandoned, "move", "was", "were")
-                        + " abandoned; spillway object explain shows why");
-        if (Boolean.TRUE.equals(settled)) {
-            assessment = assessment.examined(JobClaims.COMPLETE, 1,
-                    Stream.concat(undone.stream(), problems(report, /* wait= */ true)).toList());
-        }
-        return new RunAnswer(run.policy(), run.number(), run.version(), lowerCaseName(run.trigger()), run.asked(),
-                run.instant(), run.ended().orElse(null), WorkState.of(run.state()), run.problem().orElse(null),
-                report.containers(), report.objects(), report.passed(), report.staying(), rules, problems, settled,
-                waitsFor, counts.copiedFirst(), AssessmentAnswer.of(assessment));
-    }
-
-    private static Stream<String> problems(RunReport report, boolean wait) {
-        return report.problems().stream().filter(problem -> wait == (problem.kind() == RunReport.Problem.Kind.WAITS))
-                .map(RunReport.Problem::text);
-    }
-
-    private static String lowerCaseName(Enum<?> value) {
-        return value.name().toLowerCase(Locale.ROOT);
-    }
-
-    private static RunAnswer.Rule toAnswer(Rule rule, RunReport report, IntentCounts counts) {
-        String name = rule.name();
-        RunReport.RuleCount count = report.rules().stream().filter(one -> one.rule().equals(name)).findFirst()
-                .orElse(new RunReport.RuleCount(name, 0, 0, 0, 0, 0, 0));
-        return toAnswer(count, rule.then().toString(), counts);
-    }
-
-    private static RunAnswer.Rule toAnswer(RunReport.RuleCount count, String action, IntentCounts counts) {
-        String name = count.rule();
-        return new RunAnswer.Rule(name, action, count.matched(), count.bytes(), count.due(),
-                count.dueBytes(), count.planned(), count.unknown(), counts.givenUp().getOrDefault(name, 0L),
-                counts.byRule().getOrDefault(name, Map.of()));
-    }
-
     private PolicyAnswer toAnswer(PolicyRecord record, @Nullable PromiseAnswer promise) {
         Optional<PolicyVersion> version = policies.newest(record.policy());
         Optional<Instant> paused = records.timing(record.policy()).flatMap(PolicyRecords.Timing::paused);
@@ -377,7 +317,7 @@ public class PolicyController {
                 version.map(known -> known.policy().window().toString()).orElse(""),
                 policyScheduler.nextRunTime(record.policy()).orElse(null),
                 policyScheduler.history(record.policy()).stream().findFirst()
-                        .map(run -> toAnswer(run, IntentCounts.NONE, null, List.of(), List.of())).orElse(null),
+                        .map(run -> runAnswers.of(run, IntentCounts.NONE)).orElse(null),
                 record.text(), promise);
     }
 
