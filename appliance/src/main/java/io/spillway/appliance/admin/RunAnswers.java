@@ -16,7 +16,6 @@ import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.policy.Rule;
-import io.spillway.policy.yaml.Problem;
 import io.spillway.tier.run.IntentCounts;
 import io.spillway.tiering.policy.BucketLifecycles;
 import io.spillway.tiering.policy.PolicyRegistry;
