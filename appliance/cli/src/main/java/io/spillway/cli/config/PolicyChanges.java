@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Previews and applies the policies of a configuration folder. No policy takes effect before its plan is shown. */
 final class PolicyChanges {
+    /** The appliance keeps no more plans than this. */
+    private static final int MAX_HAND_OVER = 16;
+
     private final AdminClient appliance;
     private final PrintWriter err;
     private final Map<String, PlanAnswer> previewedPlans = new HashMap<>();
@@ -122,6 +125,10 @@ final class PolicyChanges {
         if (!handOvers.containsKey(name)) {
             client.execute(PolicyCalls.applyConfirmed(confirm(client, name, text, confirmation, log)));
             return List.of(name);
+        }
+        if (appliedWith(name).size() > MAX_HAND_OVER) {
+            throw new RefusedException("more than " + MAX_HAND_OVER + " policies pass buckets to each other;"
+                    + " change some of their files first, and the others in a second apply");
         }
         Map<String, String> namesByPlan = new LinkedHashMap<>();
         boolean locks = false;
