@@ -287,6 +287,9 @@ public class PolicyController {
     }
 
     private IntentCounts countIntents(PolicyRunRecord run) throws ObjectStoreException {
+        if (run.policy().equals(BucketLifecycles.NAME)) {
+            return runProgress.counts(run, policies.lifecycles());
+        }
         Optional<PolicyVersion> version = policies.version(run.policy(), run.version());
         return version.isPresent() ? runProgress.counts(run, version.get()) : IntentCounts.NONE;
     }

@@ -38,7 +38,7 @@ record RunAnswers(PolicyRegistry policies, Clock clock) {
                         .map(rule -> toAnswer(rule, report, counts)).toList();
         List<String> problems = problems(report, /* wait= */ false).toList();
         List<String> waitsFor = Stream.concat(problems(report, /* wait= */ true), delays.stream()).toList();
-        long abandoned = rules.stream().mapToLong(RunAnswer.Rule::givenUp).sum();
+        long abandoned = counts.givenUp().values().stream().mapToLong(Long::longValue).sum();
         Assessment assessment = JobClaims.DONE.assess(clock.instant())
                 .require(JobClaims.ENDED, run.problem().isEmpty(), "the run ended early: " + run.problem().orElse(""))
                 .require(JobClaims.ENDED, run.state() == PolicyRunRecord.State.DONE && !Boolean.FALSE.equals(settled),

@@ -25,6 +25,8 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
+import software.amazon.awssdk.services.s3.model.Transition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -104,11 +106,7 @@ class SafeTargetsTest extends DisasterScenario {
     @Test
     void anObjectWithServerSideEncryptionKeepsItsLocalCopyUntilTheKeyIsConfirmed() throws Exception {
         importFilm();
-        Map<String, String> root = CredentialsFile.read(node.data().resolve("credentials"));
-        try (S3Client s3 = S3Client.builder().endpointOverride(node.s3()).region(Region.US_EAST_1).forcePathStyle(true)
-                .credentialsProvider(() -> AwsBasicCredentials.create(root.get("aws_access_key_id"),
-                        root.get("aws_secret_access_key")))
-                .build()) {
+        try (S3Client s3 = s3()) {
             s3.putObject(put -> put.bucket("films").key("film").serverSideEncryption("AES256"),
                     RequestBody.fromBytes(new byte[100_000]));
         }
@@ -321,6 +319,34 @@ class SafeTargetsTest extends DisasterScenario {
         Files.writeString(policies.resolve("c.yaml"), hold.formatted("c", "music"));
         assertThat(run(1, "config apply --yes " + config)).contains("exchange buckets");
         assertThat(run(0, "policy show c")).contains("[films]");
+    }
+
+    @Test
+    void aRunOfTheLifecyclesFailsIfItAbandonsAMove() throws Exception {
+        // A lifecycle leaves objects below 128 KiB in place.
+        Files.write(folder.resolve("share/film"), new byte[200_000]);
+        importFilm();
+        add("far", "--encryption off");
+        try (S3Client s3 = s3()) {
+            s3.putBucketLifecycleConfiguration(put -> put.bucket("films").lifecycleConfiguration(rules -> rules.rules(
+                    LifecycleRule.builder().id("old").status("Enabled").filter(filter -> filter.prefix(""))
+                            .transitions(Transition.builder().days(1).storageClass("far").build()).build())));
+        }
+        for (Path chunk : files("data/volume", "")) {
+            if (Files.size(chunk) >= 100_000) {
+                Files.delete(chunk);
+            }
+        }
+
+        assertThat(run(4, "policy run s3-lifecycle --at +3d --wait --timeout 1m")).contains("1 move was abandoned");
+    }
+
+    private S3Client s3() throws Exception {
+        Map<String, String> root = CredentialsFile.read(node.data().resolve("credentials"));
+        return S3Client.builder().endpointOverride(node.s3()).region(Region.US_EAST_1).forcePathStyle(true)
+                .credentialsProvider(() -> AwsBasicCredentials.create(root.get("aws_access_key_id"),
+                        root.get("aws_secret_access_key")))
+                .build();
     }
 
     private void importFilm() {

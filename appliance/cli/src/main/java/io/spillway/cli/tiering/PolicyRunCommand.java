@@ -181,7 +181,10 @@ public final class PolicyRunCommand extends ClientCommand {
                                 .formatted(run.looked(), Plural.count(run.objects(), "object"),
                                         Plural.count(run.containers(), "bucket"), run.staying()))))
                 .append('\n');
-        text.append(run.rules().isEmpty() ? "It has no rules. Protection works continuously, and needs no run." : rules)
+        String withoutRules = run.version() == 0
+                ? "No lifecycle rule has matched an object."
+                : "It has no rules. Protection works continuously, and needs no run.";
+        text.append(run.rules().isEmpty() ? withoutRules : rules)
                 .append('\n');
         run.rules().forEach(rule -> text.append(Paragraph.of(formatRuleOutcome(rule))));
         if (countAbandoned(run) > 0) {

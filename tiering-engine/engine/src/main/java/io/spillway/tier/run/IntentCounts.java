@@ -44,8 +44,7 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
      */
     public static IntentCounts of(RunRequest run, Candidates candidates, Transitions transitions)
             throws ObjectStoreException {
-        var counting = new Counting(run, new LinkedHashMap<>(), new LinkedHashMap<>(), new AtomicLong(),
-                new AtomicLong());
+        var counting = new Counting(run);
         GovernedContainers.forEach(candidates, container -> GovernedContainers.governs(run.policy(), container),
                 Optional.empty(), container -> {
                     try {
@@ -55,12 +54,27 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
                     }
                     return true;
                 });
-        return new IntentCounts(counting.byRule(), counting.givenUp(), counting.recalled().get(),
-                counting.copiedFirst().get());
+        return counting.result();
+    }
+
+    /** Counts in one container, for a policy that applies to no other. */
+    public static IntentCounts of(RunRequest run, ContainerEntry container, Transitions transitions)
+            throws ObjectStoreException {
+        var counting = new Counting(run);
+        counting.countContainer(container, transitions);
+        return counting.result();
     }
 
     private record Counting(RunRequest run, Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp,
             AtomicLong recalled, AtomicLong copiedFirst) {
+        Counting(RunRequest run) {
+            this(run, new LinkedHashMap<>(), new LinkedHashMap<>(), new AtomicLong(), new AtomicLong());
+        }
+
+        IntentCounts result() {
+            return new IntentCounts(byRule, givenUp, recalled.get(), copiedFirst.get());
+        }
+
         void countContainer(ContainerEntry container, Transitions transitions) throws ObjectStoreException {
             Optional<TierTotals> totals = transitions.totals(container.ref());
             if (totals.isPresent()) {

@@ -1,5 +1,13 @@
 package io.spillway.tiering.policy;
 
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.policy.lifecycle.LifecyclePolicy;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.time.Duration;
 import java.util.List;
 
@@ -8,6 +16,7 @@ import io.spillway.cluster.api.registry.PolicyRunRecord;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.run.IntentCounts;
+import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.RunRequest.Reach;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +59,33 @@ public final class RunProgress {
         long now = System.nanoTime();
         counted = new CachedCounts(run.policy(), run.number(), counts, now + PAUSE_FACTOR * (now - begun));
         return counts;
+    }
+
+    /**
+     * Counts the intents of a run of all lifecycles, by the names that its report gives their rules. All runs of a day
+     * share one instant, so abandoned moves count only for the rules that this run has planned moves for.
+     */
+    public IntentCounts counts(PolicyRunRecord run, BucketLifecycles lifecycles) throws ObjectStoreException {
+        Instant midnight = LifecyclePolicy.midnight(run.instant());
+        Set<String> idle = run.report().rules().stream().filter(rule -> rule.planned() == 0)
+                .map(RunReport.RuleCount::rule).collect(Collectors.toSet());
+        Map<String, Map<String, Long>> byRule = new HashMap<>();
+        Map<String, Long> givenUp = new HashMap<>();
+        for (Candidates.ContainerEntry bucket : lifecycles.buckets()) {
+            try {
+                Optional<PolicyVersion> version = lifecycles.of(bucket, midnight);
+                IntentCounts counts = version.isEmpty()
+                        ? IntentCounts.NONE
+                        : IntentCounts.of(new RunRequest(version.get(), midnight, Reach.EVERYTHING), bucket,
+                                engine.directory().transitions());
+                counts.byRule().forEach((rule, states) -> byRule.put(bucket.name() + "/" + rule, states));
+                counts.givenUp().forEach((rule, moves) -> givenUp.put(bucket.name() + "/" + rule, moves));
+            } catch (ObjectStoreException.Unavailable | ObjectStoreException.Damaged _) {
+                // The run reports the bucket as skipped.
+            }
+        }
+        givenUp.keySet().removeAll(idle);
+        return new IntentCounts(byRule, givenUp, 0, 0);
     }
 
     /** Returns cached counts for polling, because counting reads every row. */
