@@ -168,8 +168,7 @@ public final class TieringEngine implements AutoCloseable {
 
         var versions = new VersionStore(node.cluster(), directory.candidates(), directory.metachunks(),
                 ports.store().objects(), ports.store().chunks());
-        var gate = new PolicyGate(ports.policies(), directory.candidates(), ports.targets(), peers,
-                ports.store().pool(), clock);
+        var gate = new PolicyGate(ports.policies(), directory.candidates(), ports.targets(), peers, clock);
         restores = new ArchiveRestores(ports.targets(), alarms, clock, directory.stateStore());
         var reader = new SourceReader(versions, ports.targets(), breaker, restores, moveThrottle);
         var moves = new MovePipeline(new Admission(ports.targets(), breaker, settings.move().packs(), scratch), reader,

@@ -41,18 +41,16 @@ public final class PolicyGate {
     private final Candidates candidates;
     private final Targets targets;
     private final Peers peers;
-    private final LocalPool pool;
     private final Clock clock;
     /** The IDs of paused requests. */
     private volatile Set<String> pausedRequests = Set.of();
 
-    public PolicyGate(PolicyVersions versions, Candidates candidates, Targets targets, Peers peers, LocalPool pool,
+    public PolicyGate(PolicyVersions versions, Candidates candidates, Targets targets, Peers peers,
             Clock clock) {
         this.peers = peers;
         this.targets = targets;
         this.versions = versions;
         this.candidates = candidates;
-        this.pool = pool;
         this.clock = clock;
     }
 
@@ -97,11 +95,8 @@ public final class PolicyGate {
                         tier.target());
     }
 
-    /** Whether the move must free space now, so that its local copy gets no grace period. */
+    /** Whether a capacity policy has planned the move to free space now, so that its local copy gets no grace period. */
     public boolean isUrgent(Intent intent) {
-        if (intent.cause().isRequest(Cause.ByRequest.HISTORY)) {
-            return pool.isNearlyFull();
-        }
         return intent.cause() instanceof Cause.ByRule rule
                 && versions.newest(rule.policy()).filter(version -> version.policy().applies().capacityOverlay())
                         .isPresent();

@@ -115,6 +115,10 @@ class AttackRecoveryTest extends ProtectedScenario {
         assertThat(history().totals(bucket).local().versions()).isOne();
 
         node.room(1000, 20);
+        round();
+        assertThat(node.settle(clock.instant())).isTrue();
+        assertThat(node.cluster().localChunks().isIntact(bucket, old)).as("during the grace").isTrue();
+        clock.advance(Duration.ofHours(2));
         node.workUntil(() -> {
             round();
             return !node.cluster().localChunks().isIntact(bucket, old);
