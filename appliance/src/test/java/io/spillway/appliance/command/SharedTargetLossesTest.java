@@ -63,6 +63,27 @@ class SharedTargetLossesTest extends SharedTargetScenario {
         assertThat(isKept(bucket, shared)).isTrue();
     }
 
+    @Test
+    void aRestoredPrimaryKeepsItsPacksUntilItIsUnpaired() throws Exception {
+        var _ = leading.verify();
+        leading.close();
+        primary.delete("hot-1", "k");
+        backUp(primary, "cold");
+        primary.close();
+        var restored = start(restore("cold"));
+        ahead = Duration.ofDays(40);
+
+        var _ = restored.routes().engine().collect();
+
+        assertThat(secondary.read("hot-1", "k")).isEqualTo(content("k"));
+        int packs = files("cold", ".pack.object").size();
+        restored.pair(first.cluster()).unpair(List.of());
+        await(() -> {
+            var _ = restored.routes().engine().collect();
+            return files("cold", ".pack.object").size() < packs;
+        });
+    }
+
     private RemoteObject packOf(ContainerRef bucket, String key) throws Exception {
         var version = primary.engine().candidates().current(bucket, new ObjectKey(key)).orElseThrow().generation();
         return primary.routes().engine().readability().packs().objects().findByVersion(bucket, version.version())

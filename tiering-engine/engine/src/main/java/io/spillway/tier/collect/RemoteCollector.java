@@ -173,7 +173,7 @@ public final class RemoteCollector {
 
     private CollectionTotals collectOrWarn(ContainerRef container, Pass pass) throws ObjectStoreException {
         try {
-            return collect(container, pass);
+            return garbage.mayDeleteRemotely(container) ? collect(container, pass) : new CollectionTotals(0, 0);
         } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
             // This container's notes remain, and the pass continues with the others.
             LOG.warn("remote garbage of bucket {} is not collected now: {}", container, e.getMessage());

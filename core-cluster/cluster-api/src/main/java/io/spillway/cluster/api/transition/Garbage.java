@@ -30,6 +30,9 @@ public interface Garbage {
     List<GarbageNote> dueRemoteNotes(ContainerRef container, Instant now, Optional<GarbageNote> after, int limit)
             throws ObjectStoreException;
 
+    /** Returns false while a restored site is still paired: it does not know which packs its peer points to. */
+    boolean mayDeleteRemotely(ContainerRef container);
+
     /**
      * Removes the notes about packs that other versions still use, and returns the rest. The caller deletes their data,
      * and then removes those notes.

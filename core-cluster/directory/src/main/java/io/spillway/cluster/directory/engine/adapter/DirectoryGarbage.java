@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine.adapter;
 
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.directory.SealedSite;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,6 +50,15 @@ public final class DirectoryGarbage implements Garbage {
             throws ObjectStoreException {
         return router.read(container, reads -> reads.remoteGarbage(router.time().nowOrLater(now),
                 router.time().passedOrLater(now), after, limit));
+    }
+
+    @Override
+    public boolean mayDeleteRemotely(ContainerRef container) {
+        Optional<NamespaceName> namespace = router.namespace().byRef(container).map(entry -> entry.account().namespace());
+        // A deleted bucket has no entry, and may belong to any namespace.
+        return router.namespace().sites().entrySet().stream()
+                .noneMatch(site -> site.getValue().role() == SealedSite.Role.RESTORED
+                        && namespace.map(site.getKey()::equals).orElse(true));
     }
 
     @Override
