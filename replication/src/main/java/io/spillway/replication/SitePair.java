@@ -1,5 +1,6 @@
 package io.spillway.replication;
 
+import io.spillway.replication.protocol.DivergenceQuery;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -359,7 +360,9 @@ public final class SitePair implements AutoCloseable {
         }
         var packs = new SharedPacks(siteContext);
         Assessment assessment = SiteClaims.UNPAIRED.assess(siteContext.clock().instant())
-                .examined(SiteClaims.NO_SHARED_OBJECTS, 1, site.flatMap(packs::describeRisk).stream().toList())
+                .examined(SiteClaims.NO_SHARED_OBJECTS, 1, former == null || isPeerDeclaredLost(former)
+                        ? List.of()
+                        : site.flatMap(packs::describeRisk).stream().toList())
                 .accepting(accepted);
         if (assessment.result(SiteClaims.NO_SHARED_OBJECTS) instanceof Result.Failed(String reason)) {
             throw new IOException(
@@ -374,6 +377,13 @@ public final class SitePair implements AutoCloseable {
         if (former != null) {
             sites.remove();
         }
+    }
+
+    /** A restore and a forced promotion have named the loss of the peer already, unless it has returned since. */
+    private static boolean isPeerDeclaredLost(ReplicationSession current) throws IOException {
+        var all = new DivergenceQuery(Optional.empty(), Optional.empty(), "", Optional.empty());
+        return current.roles().site().role() == Role.RESTORED
+                || !current.leftBehind().unreportedBuckets(all).isEmpty();
     }
 
     /**

@@ -24,7 +24,7 @@ class RestoreAfterFailoverTest extends SharedTargetScenario {
     private List<String> failOver() throws Exception {
         primary.close();
         var _ = following.promote(true, List.of());
-        following.unpair(List.of("shared-objects"));
+        following.unpair(List.of());
         return secondary.routes().targets().takeOver("cold").details();
     }
 

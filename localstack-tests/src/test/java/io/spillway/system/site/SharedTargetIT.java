@@ -88,6 +88,10 @@ class SharedTargetIT {
             assertThat(CommandProcess.within("target", "take-over", "cold", "--yes", "--data", second.data()).err())
                     .contains("is the primary and owns target", "spillway site promote");
 
+            CommandProcess refused = CommandProcess.within("site", "remove", "--yes", "--data", first.data());
+            assertThat(refused.code()).as("%s", refused).isOne();
+            assertThat(refused.err()).contains(BUCKET, "--accept shared-objects");
+
             b.kill();
             long before = packs();
             try (Bucket bucket = bucket(a, first)) {
@@ -107,11 +111,8 @@ class SharedTargetIT {
                 there.put("after", new byte[]{1});
             }
 
-            CommandProcess refused = CommandProcess.within("site", "remove", "--yes", "--data", second.data());
-            assertThat(refused.code()).as("%s", refused).isOne();
-            assertThat(refused.err()).contains(BUCKET, "--accept shared-objects");
-            assertThat(CommandProcess.within("site", "remove", "--yes", "--accept", "shared-objects", "--data",
-                    second.data()).code()).isZero();
+            assertThat(CommandProcess.within("site", "remove", "--yes", "--data", second.data()).code())
+                    .as("the promotion has declared the other site lost").isZero();
         } finally {
             a.close();
             b.close();

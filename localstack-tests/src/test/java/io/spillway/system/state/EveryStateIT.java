@@ -96,7 +96,7 @@ class EveryStateIT extends SiteScenario {
                 .isEqualTo("cold");
         assertThat(b.cli.json("object link list")).as("links, which the lost site may have revoked").isEmpty();
         b.cli.done("object link create hot-notes/a");
-        b.cli.done("site remove --yes --accept shared-objects");
+        b.cli.done("site remove --yes");
         b.await("backup --to cold");
         b.kill();
 

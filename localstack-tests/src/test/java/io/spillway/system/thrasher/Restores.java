@@ -210,7 +210,7 @@ final class Restores {
         on.primary.start();
         for (String namespace : on.namespaces) {
             if (!on.primary.json(namespace, "site status").get("role").asText().equals("ALONE")) {
-                on.primary.run(namespace, "site remove --yes --accept shared-objects");
+                on.primary.run(namespace, "site remove --yes");
             }
         }
         if (survivors == Survivors.NOTHING) {

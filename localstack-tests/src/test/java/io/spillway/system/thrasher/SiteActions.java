@@ -163,7 +163,7 @@ final class SiteActions {
 
     static void abandonSecondary(Deployment on) throws Exception {
         for (String namespace : on.namespaces) {
-            on.primary.run(namespace, "site remove --yes --accept shared-objects");
+            on.primary.run(namespace, "site remove --yes");
         }
         on.pairing = Optional.empty();
         on.check(fact -> fact.changedSince(on.model.replicated));
