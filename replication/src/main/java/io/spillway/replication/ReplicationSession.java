@@ -415,7 +415,7 @@ final class ReplicationSession implements AutoCloseable {
             return new Message.Ack(0);
         }
         var report = new Message.KeyReport(siteContext.targets().shred(keys.shredded().get()));
-        shreds.release(keys.shredded().get());
+        shreds.confirmShred(keys.shredded().get());
         return report;
     }
 
@@ -541,7 +541,7 @@ final class ReplicationSession implements AutoCloseable {
             throw new IOException("only the primary can confirm that; shred the account there too");
         }
         try {
-            shreds.release(account);
+            shreds.confirmShred(account);
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -1,6 +1,5 @@
 package io.spillway.replication;
 
-import io.spillway.replication.protocol.DivergenceQuery;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -33,6 +32,7 @@ import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.replication.failover.DivergentWrites;
 import io.spillway.replication.failover.FollowerRoleView;
+import io.spillway.replication.protocol.DivergenceQuery;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.settings.SettingsSync;
 import io.spillway.replication.site.BucketSelector;

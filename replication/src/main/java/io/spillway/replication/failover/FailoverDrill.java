@@ -67,7 +67,7 @@ public final class FailoverDrill {
      */
     public Optional<DrillReport> startOrPoll(Message.BeginDrill request, Instant recoveryPoint) {
         CompletableFuture<DrillReport> report = requested.get(request.number(), _ -> CompletableFuture.supplyAsync(
-                () -> request.knownLosses().isPresent() ? reportKnownLosses(recoveryPoint) : run(recoveryPoint),
+                () -> request.knownLosses().orElse(false) ? reportKnownLosses(recoveryPoint) : run(recoveryPoint),
                 threads));
         return report.isDone() ? Optional.of(report.join()) : Optional.empty();
     }

@@ -506,7 +506,7 @@ public final class SiteRoles {
                     "the other site answers; without --lost, a planned failover waits for its latest writes");
         } else {
             siteContext.targets().supersedeKeys();
-            shreds.spareAll();
+            shreds.reinstateWithheldKeys();
             becomePrimary(next);
         }
     }

@@ -165,7 +165,7 @@ public final class SiteTimeline {
     void resolve() throws ObjectStoreException {
         if (diverged && isActive()) {
             record.setFlag(SyncRecord.DIVERGED_SETTINGS, true);
-            new WithheldShreds(site).expect();
+            new WithheldShreds(site).beginRejoin();
         }
         record.setFlag(DIVERGED, false);
         diverged = false;

@@ -29,7 +29,7 @@ public final class WithheldShreds {
     }
 
     /** Withholds every shred that arrives from now until {@link #endRejoin}. */
-    void expect() throws ObjectStoreException {
+    void beginRejoin() throws ObjectStoreException {
         record.setFlag(EXPECTED_ROW, true);
     }
 
@@ -55,14 +55,14 @@ public final class WithheldShreds {
     }
 
     /** Keeps a forced promotion of this site from completing the withheld shreds. */
-    void spareAll() throws IOException {
+    void reinstateWithheldKeys() throws IOException {
         for (AccountName account : accounts()) {
             site.targets().spareKeys(account);
         }
     }
 
     /** Records that an operator has shredded the account here. */
-    public void release(AccountName account) throws ObjectStoreException {
+    public void confirmShred(AccountName account) throws ObjectStoreException {
         record.setFlag(ACCOUNT_PREFIX + account, false);
     }
 

@@ -28,9 +28,9 @@ import io.spillway.replication.status.Coverage;
  * @param accounts those of which the other site has a bucket, or is about to
  * @param readable whether no bucket is damaged
  */
-record Inventory(List<ContainerEntry> sent, List<ContainerRef> others, Set<AccountName> accounts,
+record AnnouncedBuckets(List<ContainerEntry> sent, List<ContainerRef> others, Set<AccountName> accounts,
         Map<String, Map<Limit, Long>> limits, Coverage coverage, boolean readable) {
-    static Inventory take(SiteContext siteContext, ReplicatedBuckets replicatedBuckets, Site site)
+    static AnnouncedBuckets collect(SiteContext siteContext, ReplicatedBuckets replicatedBuckets, Site site)
             throws ObjectStoreException {
         SiteDirectory directory = siteContext.directory();
         DirectoryStream stream = directory.stream();
@@ -74,7 +74,7 @@ record Inventory(List<ContainerEntry> sent, List<ContainerRef> others, Set<Accou
                 names(damaged.getOrDefault(true, List.of()).stream()),
                 names(sent.stream()
                         .filter(bucket -> siteContext.selector().isGoverned(bucket.account(), bucket.name()))));
-        return new Inventory(sent, others, there, limits, covered, unreadable.isEmpty());
+        return new AnnouncedBuckets(sent, others, there, limits, covered, unreadable.isEmpty());
     }
 
     private static List<String> names(Stream<ContainerEntry> containers) {

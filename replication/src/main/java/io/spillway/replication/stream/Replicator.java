@@ -208,7 +208,8 @@ public final class Replicator implements AutoCloseable {
     /** Forgets what the secondary has acknowledged, because it was reverted. For the thread that runs the rounds. */
     public void resendLost() throws ObjectStoreException {
         for (ContainerEntry container : replicatedBuckets.containers()) {
-            if (!Inventory.isDamaged(stream, container) && stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
+            if (!AnnouncedBuckets.isDamaged(stream, container)
+                    && stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
                 resendUpTo.put(container.ref(), stream.replicationState(container.ref()).position());
                 sender.forget(container.ref());
             }
@@ -458,10 +459,10 @@ public final class Replicator implements AutoCloseable {
     private boolean announceLocked(Site site) throws IOException, ObjectStoreException {
         // Read the position first, so that the announced state is at least as new.
         Message.AccountsVersion as = new Message.AccountsVersion(site.epoch(), directory.registryPosition());
-        Inventory inventory = Inventory.take(siteContext, replicatedBuckets, site);
-        List<ContainerEntry> sent = inventory.sent();
-        List<ContainerRef> others = inventory.others();
-        Set<AccountName> there = inventory.accounts();
+        AnnouncedBuckets listed = AnnouncedBuckets.collect(siteContext, replicatedBuckets, site);
+        List<ContainerEntry> sent = listed.sent();
+        List<ContainerRef> others = listed.others();
+        Set<AccountName> there = listed.accounts();
         var rootKeys = new PeerRootKeys(siteContext);
         Predicate<AccountName> shared = account -> there.contains(account)
                 || (siteContext.namespace().contains(account) && directory.containersOf(account).isEmpty());
@@ -473,10 +474,10 @@ public final class Replicator implements AutoCloseable {
                 ? List.of()
                 : siteContext.keys()
                         .exportKeys(shared),
-                bucketsOnly ? Map.of() : inventory.limits(), sent, others,
+                bucketsOnly ? Map.of() : listed.limits(), sent, others,
                 site.buckets(), site.strict(), targets.keysOf(there),
                 bucketsOnly ? Optional.empty() : siteContext.identities().exportDocuments(shared),
-                Optional.of(true).filter(_ -> bucketsOnly), Optional.of(inventory.coverage()), rootKeys.own()));
+                Optional.of(true).filter(_ -> bucketsOnly), Optional.of(listed.coverage()), rootKeys.own()));
         if (!(answer instanceof Message.AccountsApplied(var troubles, var kept, var copied, var rootKey))) {
             throw new IOException(answer instanceof Message.Failed(String reason)
                     ? reason
@@ -519,7 +520,7 @@ public final class Replicator implements AutoCloseable {
                     .ifPresent(trouble -> notMade.put(container.ref(), trouble));
         }
         refused = notMade;
-        coverage = Optional.of(inventory.coverage());
+        coverage = Optional.of(listed.coverage());
         sender.retainOnly(known);
         problems.keySet().retainAll(known);
         resendUpTo.keySet().retainAll(known);
@@ -528,7 +529,7 @@ public final class Replicator implements AutoCloseable {
                 send(container.ref());
             }
         }
-        return inventory.readable() && troubles.isEmpty();
+        return listed.readable() && troubles.isEmpty();
     }
 
     /** Implements {@link ReplicatedBuckets.ReplicationStopper}. */

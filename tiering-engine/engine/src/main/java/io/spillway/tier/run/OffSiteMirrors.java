@@ -24,12 +24,12 @@ public interface OffSiteMirrors {
         }
 
         @Override
-        public boolean areMissing(ContainerEntry bucket) {
+        public boolean lacksOffSiteCopies(ContainerEntry bucket) {
             return false;
         }
 
         @Override
-        public boolean revoke(ContainerRef bucket, Generation version) {
+        public boolean revokeCommittedMove(ContainerRef bucket, Generation version) {
             return false;
         }
     };
@@ -38,10 +38,10 @@ public interface OffSiteMirrors {
     String destination(ContainerEntry bucket, String target);
 
     /** Returns whether the bucket should have off-site copies of objects that are only in targets at the site. */
-    boolean areMissing(ContainerEntry bucket) throws ObjectStoreException;
+    boolean lacksOffSiteCopies(ContainerEntry bucket) throws ObjectStoreException;
 
     /** Takes back a committed move, so that it can be planned again. It does so only if the local bytes are intact. */
-    boolean revoke(ContainerRef bucket, Generation version) throws ObjectStoreException;
+    boolean revokeCommittedMove(ContainerRef bucket, Generation version) throws ObjectStoreException;
 
     static OffSiteMirrors of(PolicyVersions policies, RemoteObjects objects, IntentJournal journal,
             LocalChunks chunks) {
@@ -52,7 +52,7 @@ public interface OffSiteMirrors {
             }
 
             @Override
-            public boolean areMissing(ContainerEntry bucket) throws ObjectStoreException {
+            public boolean lacksOffSiteCopies(ContainerEntry bucket) throws ObjectStoreException {
                 return policies.governingPolicy(bucket.account().value(), bucket.name().value())
                         .flatMap(version -> version.policy().protect().target()).isPresent()
                         && objects.usageByTarget(bucket.ref()).entrySet().stream()
@@ -61,7 +61,7 @@ public interface OffSiteMirrors {
             }
 
             @Override
-            public boolean revoke(ContainerRef bucket, Generation version) throws ObjectStoreException {
+            public boolean revokeCommittedMove(ContainerRef bucket, Generation version) throws ObjectStoreException {
                 Optional<Intent> open = journal.findOpenIntent(bucket, version);
                 return open.isPresent() && open.get().state() instanceof TransitionState.Committed committed
                         && chunks.isIntact(bucket, version) && journal.advance(Step.REVOKE, open.get(),

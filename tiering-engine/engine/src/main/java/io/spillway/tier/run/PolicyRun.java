@@ -156,7 +156,7 @@ public final class PolicyRun {
         try {
             Standing standing = candidates.scanState(container.ref());
             // A target's location can change without a change of the policy or of the objects there.
-            Optional<Review> since = mirrors.areMissing(container)
+            Optional<Review> since = mirrors.lacksOffSiteCopies(container)
                     ? Optional.empty()
                     : standing.reviews().stream().filter(this::allowsIncrementalScan).findFirst();
             objects += standing.objects();
@@ -428,7 +428,7 @@ public final class PolicyRun {
         }
         try {
             Generation version = candidate.generation();
-            Optional<Candidate> after = mirrors.revoke(protectedContainer.get(), version)
+            Optional<Candidate> after = mirrors.revokeCommittedMove(protectedContainer.get(), version)
                     ? candidates.findVersion(protectedContainer.get(), version.key(), version.version())
                     : Optional.empty();
             if (after.isPresent()) {

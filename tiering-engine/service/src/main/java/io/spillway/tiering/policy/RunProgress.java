@@ -1,22 +1,22 @@
 package io.spillway.tiering.policy;
 
-import io.spillway.cluster.api.transition.Candidates;
-import io.spillway.policy.lifecycle.LifecyclePolicy;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.time.Duration;
-import java.util.List;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
+import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
+import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.lifecycle.LifecyclePolicy;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.run.IntentCounts;
-import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.RunRequest.Reach;
 import org.jspecify.annotations.Nullable;

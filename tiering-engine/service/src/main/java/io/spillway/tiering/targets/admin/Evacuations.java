@@ -128,7 +128,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                     + " the two alone");
         }
         Optional<String> exposure = other.filter(_ -> !exposed.isEmpty()).map(name -> describeExposure(exposed, name));
-        // An order that stands can still be paused, and its other buckets move.
+        // Only a new destination is refused, so that a running evacuation can still be paused.
         if (exposure.isPresent() && !other.equals(evacuation.map(Evacuation::to))) {
             throw new TierException("target " + target + " is not evacuated, because " + exposure.get());
         }

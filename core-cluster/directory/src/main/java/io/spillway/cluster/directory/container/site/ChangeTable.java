@@ -317,8 +317,8 @@ public final class ChangeTable {
     }
 
     /**
-     * Returns the lowest pack ID that no copy at the peer site points to, since it stopped following. A row from
-     * below format level 27 has no such bound, and keeps all packs. A site that follows again is protected as a follower.
+     * Returns the lowest pack ID that may be collected. The secondary may still reference lower ones. A mark written
+     * below format level 27 keeps all packs. The mark is ignored once the secondary follows again.
      */
     public static long firstUnsharedPack(Database file) {
         return file

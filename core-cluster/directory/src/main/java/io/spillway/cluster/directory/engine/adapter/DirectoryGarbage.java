@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.adapter;
 
-import io.spillway.cluster.api.name.NamespaceName;
-import io.spillway.cluster.directory.SealedSite;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,11 +9,13 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.TieringCommand.GiveUpShares;
 import io.spillway.cluster.directory.TieringCommand.RemoveExpired;
 import io.spillway.cluster.directory.UpkeepCommand.DeferGarbage;
@@ -54,7 +54,8 @@ public final class DirectoryGarbage implements Garbage {
 
     @Override
     public boolean mayDeleteRemotely(ContainerRef container) {
-        Optional<NamespaceName> namespace = router.namespace().byRef(container).map(entry -> entry.account().namespace());
+        Optional<NamespaceName> namespace = router.namespace().byRef(container)
+                .map(entry -> entry.account().namespace());
         // A deleted bucket has no entry, and may belong to any namespace.
         return router.namespace().sites().entrySet().stream()
                 .noneMatch(site -> site.getValue().role() == SealedSite.Role.RESTORED
