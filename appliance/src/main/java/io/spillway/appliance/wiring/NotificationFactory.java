@@ -56,7 +56,7 @@ final class NotificationFactory {
             if (directory.isLeader() && directory.levels().current().isAtLeast(FormatLevel.V27)) {
                 stored.synchronise();
             } else {
-                stored.standBy();
+                stored.discardPendingClears();
             }
         }).startNow());
         var alerts = new Alerts(channels, directory.stateStore(),

@@ -251,10 +251,10 @@ public enum AlarmKind {
         return new AlarmSubject(this, Arrays.stream(names).map(String::valueOf).toList(), "");
     }
 
-    /** Whether only a rare job on the root's leader finds it. The one name of such an alarm is a target's. */
+    /** Returns whether alarms of this kind are stored in the directory. Their subject must be exactly one target name. */
     boolean isStored() {
         return this == TARGET_SETTINGS || this == BACKUPS_OUTDATED || this == BACKUPS_REPLACED || this == RESTORE_CHECK
-                || this == OLD_BACKUPS || this == MIRROR_COPIES;
+                || this == MIRROR_COPIES;
     }
 
     String subjectTemplate() {

@@ -49,8 +49,8 @@ public record StoredAlarms(AlarmBook book, StateStore rows, Predicate<String> is
         book.adopt(stored);
     }
 
-    /** Forgets what this node has cleared while it does not lead, since the leader may have raised it since. */
-    public void standBy() {
+    /** Discards a follower's unstored clears, which could later delete an alarm that the leader has raised since. */
+    public void discardPendingClears() {
         book.unstoredChanges().entrySet().stream().filter(change -> change.getValue().isEmpty())
                 .forEach(change -> book.markStored(change.getKey(), change.getValue()));
     }

@@ -50,9 +50,15 @@ class StoredAlarmsTest {
     @Test
     void aFollowerClearsNothing() throws Exception {
         second.book().clear(SETTINGS);
-        second.standBy();
+        second.discardPendingClears();
         second.synchronise();
         assertThat(second.book().find(SETTINGS)).isPresent();
+    }
+
+    @Test
+    void noAlarmIsStoredThatEndsWhenItsNodeLosesAGroup() {
+        assertThat(AlarmKind.values()).filteredOn(AlarmKind::isStored).extracting(AlarmOrigin::of)
+                .doesNotContain(AlarmOrigin.BUCKET_WORK, AlarmOrigin.GROUP_LEADER);
     }
 
     @Test
