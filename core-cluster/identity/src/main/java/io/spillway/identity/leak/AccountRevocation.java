@@ -39,6 +39,8 @@ final class AccountRevocation {
     private final RandomText random;
     private final Map<String, Entity> remaining;
     private final Map<String, EntityAuthors> authors = new HashMap<>();
+    /** The users and roles to delete. They stay, disabled, until no policy grants access to their names. */
+    private final List<Entity> disabled = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
 
     AccountRevocation(Leak leak, AccountEntities account, RandomText random) {
@@ -60,13 +62,20 @@ final class AccountRevocation {
         return store.reduce(account, remaining, authors);
     }
 
-    /** Removes the users and roles that {@link #commit} has deleted from the policies that name them. */
-    void removeGrantsOfDeleted(NamedGrants grants) throws IamException {
-        for (Entity entity : account.entities().values()) {
-            if (!remaining.containsKey(entity.id())) {
-                grants.remove(account, entity);
+    /**
+     * Deletes the users and roles that {@link #commit} has disabled, each after the grants to it, so that a repetition
+     * finds what an interruption has left. Returns false if one of them has changed meanwhile.
+     */
+    boolean deleteDisabled(EntityStore store, NamedGrants grants) throws IamException {
+        for (Entity entity : disabled) {
+            grants.remove(account, entity);
+            store.awaitCurrent();
+            AccountEntities current = store.account(account.name());
+            if (!current.byId(entity.id()).equals(Optional.of(entity)) || !store.remove(current, entity)) {
+                return false;
             }
         }
+        return true;
     }
 
     private String name(Part part) {
@@ -141,12 +150,29 @@ final class AccountRevocation {
             if (leak.wrote(recorded.of(Part.ENTITY)) && !isUsedByOthers()) {
                 found.removeIf(finding -> !finding.isRevocable());
                 found.addFirst(new Finding(State.REVOCABLE, arn, "the whole " + entity.kind().noun()));
-                remaining.remove(entity.id());
+                switch (entity.details()) {
+                    case Entity.User _ -> disable(Entity.User.EMPTY);
+                    case Entity.Role role -> {
+                        // The key stays the trust policy's author, which marks the role for a repetition.
+                        records.put(Part.TRUST, recorded.of(Part.TRUST)
+                                .withEdit(account.byId(entity.id()).orElseThrow().role().trust(), TRUST_NOBODY));
+                        disable(new Entity.Role(TRUST_NOBODY, role.description(), role.maxSessionSeconds(),
+                                random.secret(), role.access()));
+                    }
+                    case Entity.Group _,Entity.Policy _ -> remaining.remove(entity.id());
+                }
             } else {
                 remaining.put(entity.id(), entity);
                 authors.put(entity.id(), new EntityAuthors(records));
             }
             findings.addAll(found);
+        }
+
+        private void disable(Entity.Details withoutCredentials) {
+            entity = entity.with(withoutCredentials).withInline(Map.of()).withAttached(Set.of());
+            remaining.put(entity.id(), entity);
+            authors.put(entity.id(), new EntityAuthors(records));
+            disabled.add(entity);
         }
 
         private boolean isUsedByOthers() {

@@ -91,13 +91,11 @@ public final class LeakedKeys {
                     accounts.add(step.account);
                 }
             }
-            if (!again) {
-                // This comes last, so that an unavailable bucket delays no revocation.
-                for (AccountRevocation revocation : committed) {
-                    revocation.removeGrantsOfDeleted(new NamedGrants(store, directory));
-                }
+            // This comes last, so that an unavailable bucket delays no revocation.
+            if (!again && deleteDisabled(committed)) {
                 return report(steps, accounts, revoked);
             }
+            committed.clear();
             // Credentials that have just been revoked may have enabled it again.
             disable(namespace, key);
             steps = plan(namespace, key, since, committed::add);
@@ -105,6 +103,21 @@ public final class LeakedKeys {
         throw new IamException(Code.UNAVAILABLE,
                 "the key is disabled, but not all its grants are revoked, because the accounts keep"
                         + " changing; try again");
+    }
+
+    private boolean deleteDisabled(List<AccountRevocation> revocations) throws IamException {
+        try {
+            for (AccountRevocation revocation : revocations) {
+                if (!revocation.deleteDisabled(store, new NamedGrants(store, directory))) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IamException e) {
+            throw new IamException(e.code(),
+                    "the key and the users and roles that it created are disabled, but those are not deleted yet. "
+                            + e.text());
+        }
     }
 
     private void disable(NamespaceName namespace, String id) throws IamException {
