@@ -1,5 +1,6 @@
 package io.spillway.appliance.admin;
 
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +13,7 @@ import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Delete;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
@@ -20,6 +22,7 @@ import io.spillway.admin.AccountAnswer.RemovedAccountAnswer;
 import io.spillway.admin.AccountAnswer.Share;
 import io.spillway.admin.BucketAnswer;
 import io.spillway.admin.UsageAnswer;
+import io.spillway.admin.call.AccountCalls;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.account.Quotas;
@@ -41,11 +44,15 @@ import io.spillway.tiering.TierException;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.status.TierStatistics.Count;
 import io.spillway.tiering.targets.admin.TargetAdministration;
+import org.jspecify.annotations.Nullable;
 
 /** Reports the usage of accounts and buckets, and manages their quotas. */
 @Controller("/v1")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class QuotaController {
+    /** Keeps each request of an account's deletion well below the timeouts of clients and proxies. */
+    private static final Duration SWEEP_SLICE = Duration.ofSeconds(20);
+
     private final Quotas quotas;
     private final AccessKeyRegister keys;
     private final TierStatistics tierStatistics;
@@ -107,23 +114,56 @@ public class QuotaController {
                 usage.former(), usage.formerBytes(), onlyInTargets.orElse(null));
     }
 
-    /** Removes an account with its keys, limits and webhooks, and the grants to it; refused while it has buckets. */
+    /**
+     * Removes an account with its keys, limits and webhooks, and the grants to it; refused while it has buckets. With
+     * {@code after}, which is {@code /} at first, a long removal pauses and answers with {@code next}. Repeat the request
+     * with that value until {@code next} is absent.
+     */
     @Delete("/accounts/{name}")
     @Needs(Role.OPERATOR)
-    RemovedAccountAnswer removeAccount(String name) {
+    RemovedAccountAnswer removeAccount(String name, @Nullable @QueryValue String after) {
         AccountName account = RequestNamespace.qualifyAccount(name);
+        if (after != null && !after.equals(AccountCalls.START)) {
+            if (!isDeleted(account)) {
+                throw new HttpStatusException(HttpStatus.CONFLICT, "account " + account
+                        + " was created again before all"
+                        + " grants to its predecessor were removed; delete it again, or review the object ACLs");
+            }
+            return new RemovedAccountAnswer(name, 0, removeFromObjectAcls(account, after));
+        }
         int removedKeys;
         try {
             removedKeys = keys.removeAccount(account);
         } catch (IllegalArgumentException e) {
-            if (grants.filter(named -> !named.hasAccount(account)).isPresent()) {
+            if (isDeleted(account)) {
                 // This completes a removal that was interrupted, or that an earlier release made.
                 removeGrants(account);
+                String next = removeFromObjectAcls(account, after);
+                if (next != null) {
+                    return new RemovedAccountAnswer(name, 0, next);
+                }
             }
             throw new HttpStatusException(HttpStatus.CONFLICT, e.getMessage());
         }
         removeGrants(account);
-        return new RemovedAccountAnswer(name, removedKeys);
+        return new RemovedAccountAnswer(name, removedKeys, removeFromObjectAcls(account, after));
+    }
+
+    private boolean isDeleted(AccountName account) {
+        return grants.filter(named -> !named.hasAccount(account)).isPresent();
+    }
+
+    /** Returns where the next request resumes, or null at the end. It pauses only for a client that can resume. */
+    private @Nullable String removeFromObjectAcls(AccountName account, @Nullable String after) {
+        long start = System.nanoTime();
+        try {
+            return grants.isEmpty()
+                    ? null
+                    : grants.get().removeFromObjectAcls(account, after == null ? AccountCalls.START : after,
+                            () -> after != null && System.nanoTime() - start > SWEEP_SLICE.toNanos()).orElse(null);
+        } catch (IamException e) {
+            throw grantsRemain(account, e);
+        }
     }
 
     private void removeGrants(AccountName account) {
@@ -145,10 +185,14 @@ public class QuotaController {
         } catch (WebhookException | TierException | ObjectStoreException e) {
             throw grantsRemain(HttpStatus.CONFLICT, account, String.valueOf(e.getMessage()));
         } catch (IamException e) {
-            throw grantsRemain(
-                    e.code() == IamException.Code.UNAVAILABLE ? HttpStatus.SERVICE_UNAVAILABLE : HttpStatus.CONFLICT,
-                    account, e.text());
+            throw grantsRemain(account, e);
         }
+    }
+
+    private static HttpStatusException grantsRemain(AccountName account, IamException e) {
+        return grantsRemain(
+                e.code() == IamException.Code.UNAVAILABLE ? HttpStatus.SERVICE_UNAVAILABLE : HttpStatus.CONFLICT,
+                account, e.text());
     }
 
     private static HttpStatusException grantsRemain(HttpStatus status, AccountName account, String cause) {

@@ -55,7 +55,8 @@ record AccountResources(ClusterNode cluster, Quotas quotas) implements ResourceK
             if (isNew) {
                 // The only command that creates an account without a key.
                 Outcome.Applied _ = cluster.registry()
-                        .propose(new NamespaceCommand.ChangeFunctions(account, Map.of(), /* createsAccount= */ true))
+                        .propose(new NamespaceCommand.ChangeFunctions(account, Map.of(), /* createsAccount= */ true,
+                                Optional.empty()))
                         .applied();
             }
             var _ = quotas.setLimits(account, limits);

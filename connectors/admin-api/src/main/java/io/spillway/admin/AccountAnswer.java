@@ -10,7 +10,11 @@ public record AccountAnswer(String account, Share buckets, Share objects, Share 
     @Serdeable
     public record Share(long has, @Nullable Long may) {}
 
-    /** A deleted account, and the number of access keys deleted with it. */
+    /**
+     * A deleted account, and the number of access keys deleted with it.
+     *
+     * @param next if grants to it may remain, the {@code after} of the request that continues their removal
+     */
     @Serdeable
-    public record RemovedAccountAnswer(String account, int keys) {}
+    public record RemovedAccountAnswer(String account, int keys, @Nullable String next) {}
 }

@@ -77,7 +77,8 @@ final class AccountTables {
                 throw new Overridden("the account still has buckets or keys at the other site");
             }
             Outcome.Applied _ = directory.propose(value.isPresent()
-                    ? new NamespaceCommand.ChangeFunctions(account(id), Map.of(), /* createsAccount= */ true)
+                    ? new NamespaceCommand.ChangeFunctions(account(id), Map.of(), /* createsAccount= */ true,
+                            Optional.empty())
                     : new NamespaceCommand.RemoveAccount(account(id))).applied();
         }
     }

@@ -3,6 +3,7 @@ package io.spillway.cli.access;
 import java.util.Map;
 
 import io.spillway.admin.AccountAnswer;
+import io.spillway.admin.AccountAnswer.RemovedAccountAnswer;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.RecoveryAnswer.ShredAnswer;
 import io.spillway.admin.call.AccountCalls;
@@ -70,9 +71,13 @@ public final class AccountCommand extends ConsoleCommand {
             confirmation.require("Account " + account
                     + " will be removed, and its access keys stop working. An account that has buckets is"
                     + " not removed.");
-            answer.print(client, AccountCalls.remove(account),
-                    removed -> "removed account %s; access keys deleted: %d%n"
-                            .formatted(removed.account(), removed.keys()));
+            RemovedAccountAnswer first = client.call(AccountCalls.remove(account, AccountCalls.START));
+            String next = first.next();
+            while (next != null) {
+                next = client.call(AccountCalls.remove(account, next)).next();
+            }
+            answer.print(AdminClient.write(new RemovedAccountAnswer(first.account(), first.keys(), null)),
+                    () -> "removed account %s; access keys deleted: %d%n".formatted(first.account(), first.keys()));
         }
         return ExitCode.DONE;
     }

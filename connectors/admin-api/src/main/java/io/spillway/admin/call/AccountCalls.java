@@ -11,6 +11,9 @@ import io.spillway.admin.UsageAnswer;
 
 /** The calls for accounts, quotas and usage. */
 public final class AccountCalls {
+    /** The {@code after} of the first request of {@link #remove}. It precedes every bucket and key. */
+    public static final String START = "/";
+
     private AccountCalls() {}
 
     public static Call<AccountAnswer[]> list() {
@@ -21,8 +24,8 @@ public final class AccountCalls {
         return Call.post(AccountAnswer.class, "/v1/accounts/%s/quota", account).with(fields);
     }
 
-    public static Call<RemovedAccountAnswer> remove(String account) {
-        return Call.delete(RemovedAccountAnswer.class, "/v1/accounts/%s", account);
+    public static Call<RemovedAccountAnswer> remove(String account, String after) {
+        return Call.delete(RemovedAccountAnswer.class, "/v1/accounts/%s", account).with(Map.of("after", after));
     }
 
     public static Call<ShredAnswer> shred(String account) {

@@ -16,7 +16,6 @@ import io.spillway.cluster.api.state.SecretStore;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand.ChangeFunctions;
-import io.spillway.cluster.directory.NamespaceCommand.SwapSetting;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.SealedSite;
@@ -104,35 +103,37 @@ public final class SealedFunctions implements FunctionRows, SecretStore {
     @Override
     public synchronized void write(AccountName account, Map<String, String> rows) throws ObjectStoreException {
         Outcome.Applied _ = directory
-                .propose(new ChangeFunctions(account, seal(account, rows), /* createsAccount= */ false)).applied();
+                .propose(new ChangeFunctions(account, seal(account, rows), /* createsAccount= */ false,
+                        Optional.empty()))
+                .applied();
     }
 
     /** Stores a row of the primary site; an empty one is removed. */
     public synchronized void applyReplicatedRow(String name, String value) throws ObjectStoreException {
         AccountName account = account(name);
         Outcome.Applied _ = directory
-                .propose(new ChangeFunctions(account, seal(account, Map.of(id(name), value)), !value.isEmpty()))
+                .propose(new ChangeFunctions(account, seal(account, Map.of(id(name), value)), !value.isEmpty(),
+                        Optional.empty()))
                 .applied();
     }
 
-    /** Replaces a row that several nodes change, and creates its account. Returns false if the row has another value. */
+    /**
+     * Replaces a row that several nodes change, and creates its account. Returns false if the row has another value.
+     * Below format level 27, the comparison is atomic only among the requests of this node.
+     */
     public synchronized boolean swap(String name, Optional<String> expected, String value) throws ObjectStoreException {
         String row = ChangeFunctions.PREFIX + name;
         Optional<String> sealed = directory.stateStore().find(row);
         if (!sealed.map(text -> SealedStateStore.open(master, row, text)).equals(expected)) {
             return false;
         }
-        Outcome outcome = directory
-                .propose(new SwapSetting(row, sealed.orElse(""), SealedStateStore.seal(master, row, value)));
+        Outcome outcome = directory.propose(new ChangeFunctions(account(name),
+                seal(account(name), Map.of(id(name), value)), /* createsAccount= */ true,
+                Optional.of(sealed.orElse("")).filter(_ -> directory.levels().current().isAtLeast(FormatLevel.V27))));
         if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
             return false;
         }
         Outcome.Applied _ = outcome.applied();
-        // Only this command tells caches, backups and the second site of a change. The row that it removes never exists.
-        Outcome.Applied _ = directory
-                .propose(new ChangeFunctions(account(name), Map.of(id(name) + "-changed", ""),
-                        /* createsAccount= */ true))
-                .applied();
         return true;
     }
 

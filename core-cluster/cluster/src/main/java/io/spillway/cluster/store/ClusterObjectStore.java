@@ -110,7 +110,7 @@ public final class ClusterObjectStore extends ClusterReads implements ObjectStor
         ContainerEntry container = access.resolveAndAuthorise(context, Action.TAG_OBJECT, version).container();
         node.proposals().apply(
                 context, new ObjectCommand.SetObjectAcl(container.ref(), version.key(),
-                        version.version().orElseThrow(), acl.encode(container.account())),
+                        version.version().orElseThrow(), acl.encode(container.account()), Optional.empty()),
                 CommandSubject.of(version, WriteCondition.ALWAYS));
     }
 

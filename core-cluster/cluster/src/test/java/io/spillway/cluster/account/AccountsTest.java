@@ -1,6 +1,7 @@
 package io.spillway.cluster.account;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,8 +11,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
@@ -31,6 +34,7 @@ import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.FileCommand.SetVersioning;
+import io.spillway.cluster.directory.NamespaceCommand.ChangeFunctions;
 import io.spillway.cluster.directory.NamespaceCommand.Count;
 import io.spillway.cluster.directory.NamespaceCommand.CountUsage;
 import io.spillway.cluster.directory.ObjectCommand.BeginWrite;
@@ -38,11 +42,13 @@ import io.spillway.cluster.directory.ObjectCommand.CommitObject;
 import io.spillway.cluster.directory.ObjectCommand.DeleteObject;
 import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.UpkeepCommand.CorrectUsage;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.DirectorySettings;
 import io.spillway.cluster.directory.engine.Writes;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeySource;
 import org.junit.jupiter.api.AfterEach;
@@ -245,6 +251,28 @@ class AccountsTest {
 
         assertThat(directory.countUsage(10)).isEqualTo(1);
         assertThat(directory.usage(ACCOUNT)).contains(new AccountUsage(ACCOUNT, 1, new Usage(1, 0, 0, 0)));
+    }
+
+    @Test
+    void aSwappedRowIsAnnouncedByTheProposalThatChangesIt() throws Exception {
+        var proposals = new AtomicInteger();
+        var failsAfterOneProposal = (RegistryDirectory) Proxy.newProxyInstance(getClass().getClassLoader(),
+                new Class<?>[]{RegistryDirectory.class},
+                (_, method, arguments) -> method.getName().equals("propose") && proposals.incrementAndGet() > 1
+                        ? new Outcome.Unknown("the leader has changed")
+                        : method.invoke(directory, arguments));
+        MasterKey master = MasterKey.load(folder.resolve("master.key"), true, MasterKeySource.LOCAL, secure);
+        var rows = new SealedFunctions(directory, master);
+        Object stamp = rows.changeStamp();
+
+        assertThat(new SealedFunctions(failsAfterOneProposal, master).swap("default/swift", Optional.empty(), "one"))
+                .isTrue();
+
+        assertThat(rows.changeStamp()).isNotEqualTo(stamp);
+        assertThat(rows.swap("default/swift", Optional.of("one"), "two")).isTrue();
+        assertThat(directory.propose(new ChangeFunctions(ACCOUNT, Map.of("swift", "late"), true, Optional.of(""))))
+                .isEqualTo(new Outcome.Refused(new Refusal.ConditionFailed()));
+        assertThat(rows.find("default/swift")).contains("two");
     }
 
     private void put(ContainerRef ref, String key) {

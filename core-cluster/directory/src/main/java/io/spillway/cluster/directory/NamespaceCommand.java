@@ -82,14 +82,21 @@ public sealed interface NamespaceCommand extends Command {
     *
     * @param rows by ID; an empty one is removed
     * @param createsAccount at a standby, which may not know the account yet
+    * @param expected from format level 27; if one of the rows has another value (empty for none), the refusal is
+    *     {@link Refusal.ConditionFailed}
     */
-    record ChangeFunctions(AccountName account, Map<String, String> rows,
-            boolean createsAccount) implements NamespaceCommand, Level24 {
+    record ChangeFunctions(AccountName account, Map<String, String> rows, boolean createsAccount,
+            Optional<String> expected) implements NamespaceCommand, Level24 {
         /** The function rows in the table {@code setting} have this name prefix. */
         public static final String PREFIX = "deployment/";
 
         public ChangeFunctions {
             rows = Map.copyOf(rows);
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return expected.isPresent() ? FormatLevel.V27 : FormatLevel.V24;
         }
 
         /** A module has no effect until a record names it. */

@@ -95,9 +95,19 @@ public sealed interface ObjectCommand extends ContainerCommand {
     record TagObject(ContainerRef container, ObjectKey key, Optional<VersionId> version,
             Tags tags) implements ObjectCommand {}
 
-    /** Replaces the encoded ACL of a version, and nothing else of it. */
-    record SetObjectAcl(ContainerRef container, ObjectKey key, VersionId version,
-            Optional<String> acl) implements ObjectCommand, Level24 {}
+    /**
+     * Replaces the encoded ACL of a version, and nothing else of it.
+     *
+     * @param expected from format level 27; if the version has another ACL, the refusal is
+     *     {@link Refusal.ConditionFailed}
+     */
+    record SetObjectAcl(ContainerRef container, ObjectKey key, VersionId version, Optional<String> acl,
+            Optional<String> expected) implements ObjectCommand, Level24 {
+        @Override
+        public FormatLevel minimumLevel() {
+            return expected.isPresent() ? FormatLevel.V27 : FormatLevel.V24;
+        }
+    }
 
     /**
      * Renames all of these current versions, or none. Without any, it succeeds only if the token is known. Refused with

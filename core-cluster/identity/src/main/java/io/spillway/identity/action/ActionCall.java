@@ -6,25 +6,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
+import io.spillway.cluster.api.access.PrincipalArn;
 import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
-import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.credential.Caller;
 import io.spillway.identity.credential.RandomText;
 import io.spillway.identity.grant.NamedGrants;
+import io.spillway.identity.grant.UserRename;
 import io.spillway.identity.store.AccountEntities;
 import io.spillway.identity.store.BuiltInPolicies;
 import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
 import io.spillway.identity.store.EntityStore;
-import io.spillway.policy.access.AccessQuery;
 
 /**
  * One attempt at an IAM action, on a snapshot of the caller's account. Looking up the action's resource authorises the
@@ -32,8 +29,6 @@ import io.spillway.policy.access.AccessQuery;
  */
 final class ActionCall {
     static final Map<String, ?> NO_RESULT = Map.of();
-    private static final Pattern PRINCIPAL = Pattern.compile("arn:aws:(?:iam|sts)::(" + NamespaceName.PREFIX
-            + "[a-z0-9][a-z0-9._-]{0,63}):(?:root$|user/|role/|assumed-role/)");
 
     final ActionParameters parameters;
     final ActionAuthoriser authoriser;
@@ -155,17 +150,9 @@ final class ActionCall {
     Map<String, ?> rename(Entity entity, Entity renamed) throws IamException {
         put(renamed);
         Change rename = change;
-        String from = account.arn(entity);
-        String to = account.arn(renamed);
-        if (entity.kind() == EntityKind.USER && !from.equals(to)) {
-            change = (store, grants) -> {
-                grants.beginRename(account.name(), from, to);
-                boolean stored = rename.apply(store, grants);
-                if (stored) {
-                    grants.finishRename(account.name(), from, to);
-                }
-                return stored;
-            };
+        if (entity.kind() == EntityKind.USER) {
+            change = (store, grants) -> new UserRename(grants, account, entity, renamed)
+                    .run(() -> rename.apply(store, grants));
         }
         return NO_RESULT;
     }
@@ -198,8 +185,8 @@ final class ActionCall {
         }
         parameters.requireAllRead();
         for (String principal : deniedPrincipals) {
-            Matcher arn = PRINCIPAL.matcher(principal);
-            if (arn.lookingAt() && !exists(new AccountName(arn.group(1)), principal, store, grants)) {
+            Optional<PrincipalArn> arn = PrincipalArn.parse(principal);
+            if (arn.isPresent() && !exists(arn.get(), principal, store, grants)) {
                 throw new IamException(Code.MALFORMED_POLICY,
                         "Invalid principal in policy: " + principal + " does not exist; create it first.");
             }
@@ -207,11 +194,10 @@ final class ActionCall {
         return change.apply(store, grants);
     }
 
-    private boolean exists(AccountName other, String principal, EntityStore store, NamedGrants grants)
+    private boolean exists(PrincipalArn arn, String principal, EntityStore store, NamedGrants grants)
             throws IamException {
-        return account.name().namespace().contains(other) && grants.hasAccount(other)
-                && (principal.equals(AccessQuery.rootArn(other.value()))
-                        || store.account(other).hasPrincipal(principal));
+        return account.name().namespace().contains(arn.account()) && grants.hasAccount(arn.account())
+                && (!arn.namesEntity() || store.account(arn.account()).hasPrincipal(principal));
     }
 
     static IamException missing(String what) {

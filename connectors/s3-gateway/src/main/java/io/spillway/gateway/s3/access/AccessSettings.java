@@ -11,18 +11,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.access.BucketAccess.Block;
 import io.spillway.cluster.api.access.BucketAccess.Ownership;
+import io.spillway.cluster.api.access.PrincipalArn;
 import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.ContainerDocuments;
@@ -38,9 +36,6 @@ import io.spillway.policy.access.MalformedPolicyException;
 /** A bucket's policy, public access block and object ownership. */
 public final class AccessSettings {
     static final String OWNERSHIP = "x-amz-object-ownership";
-    private static final Pattern PRINCIPAL = Pattern
-            .compile("arn:aws:(?:iam|sts)::(" + NamespaceName.PREFIX
-                    + "[a-z0-9][a-z0-9._-]{0,63}):(user/|role/|assumed-role/)?");
 
     private final Containers containers;
     private final IamApi iam;
@@ -134,18 +129,18 @@ public final class AccessSettings {
      */
     private void requirePrincipals(AccessPolicy policy, AccountName owner) throws S3Exception {
         for (String principal : policy.principals()) {
-            Matcher arn = PRINCIPAL.matcher(principal);
-            if (!arn.lookingAt()) {
+            PrincipalArn arn = PrincipalArn.parse(principal).orElse(null);
+            if (arn == null) {
                 continue;
             }
-            AccountName account = new AccountName(arn.group(1));
+            AccountName account = arn.account();
             if (!owner.namespace().contains(account)) {
                 throw new S3Exception(S3ErrorCode.MALFORMED_POLICY, "Invalid principal in policy: " + principal
                         + " is outside this namespace; write account IDs like " + owner);
             }
             try {
-                boolean mustExist = arn.group(2) != null && (policy.deniedPrincipals().contains(principal)
-                        || (account.equals(owner) && !arn.group(2).equals("assumed-role/")));
+                boolean mustExist = arn.namesEntity() && (policy.deniedPrincipals().contains(principal)
+                        || (account.equals(owner) && !arn.isSession()));
                 if (!containers.hasAccount(account) || (mustExist && !iam.hasPrincipal(account, principal))) {
                     throw new S3Exception(S3ErrorCode.MALFORMED_POLICY,
                             "Invalid principal in policy: " + principal + " does not exist; create it first");

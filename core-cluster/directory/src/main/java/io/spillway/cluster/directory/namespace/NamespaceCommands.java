@@ -294,6 +294,12 @@ final class NamespaceCommands {
     }
 
     private static Outcome changeFunctions(Database file, NamespaceCommand.ChangeFunctions change) {
+        String prefix = NamespaceCommand.ChangeFunctions.PREFIX + change.account() + "/";
+        if (change.expected().isPresent() && !change.rows().keySet().stream()
+                .allMatch(
+                        id -> RegistryRows.findSetting(file, prefix + id).orElse("").equals(change.expected().get()))) {
+            return new Outcome.Refused(new Refusal.ConditionFailed());
+        }
         if (change.createsAccount()) {
             addAccount(file, change.account());
         } else if (file.queryFirst("SELECT 1 FROM account WHERE name=?", _ -> true, change.account().value())
@@ -301,7 +307,7 @@ final class NamespaceCommands {
             return new Outcome.Refused(new Refusal.NoSuchAccount());
         }
         new TreeMap<>(change.rows()).forEach((id, value) -> RegistryCommands.putSetting(file,
-                NamespaceCommand.ChangeFunctions.PREFIX + change.account() + "/" + id,
+                prefix + id,
                 Optional.of(value).filter(text -> !text.isEmpty())));
         return new Outcome.Done();
     }

@@ -49,7 +49,7 @@ public final class DivergentReplay {
             }
             case ACL -> ObjectCommands.setAcl(tx,
                     new ObjectCommand.SetObjectAcl(command.container(), change.key().orElseThrow(), change.version(),
-                            change.head().orElseThrow().attributes().system(Acl.NAME)));
+                            change.head().orElseThrow().attributes().system(Acl.NAME), Optional.empty()));
             case DELETE -> delete(tx, command, version);
             case MARKER -> replayDeleteMarker(tx, command);
         };

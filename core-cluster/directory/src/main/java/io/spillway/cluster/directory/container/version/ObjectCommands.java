@@ -283,6 +283,10 @@ public final class ObjectCommands {
             VersionTable.verifyAbsent(tx.file(), command.key().utf8());
             return new Outcome.Refused(new Refusal.NoSuchVersion());
         }
+        if (command.expected().isPresent() && !command.expected()
+                .equals(VersionTable.loadVersion(tx.file(), row.get()).head().attributes().system(Acl.NAME))) {
+            return new Outcome.Refused(new Refusal.ConditionFailed());
+        }
         VersionTable.editAttributes(tx, row.get(), attributes -> attributes.withSystem(Acl.NAME, command.acl()));
         tx.recordChange(Change.Kind.ACL, row.get());
         return new Outcome.Done();
