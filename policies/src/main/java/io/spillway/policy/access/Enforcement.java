@@ -25,7 +25,6 @@ final class Enforcement {
             + "|sts:(SourceIdentity|TransitiveTagKeys|AWSServiceName)");
     /** Other products use these in place of a provider's name. */
     private static final Set<String> NO_PROVIDERS = Set.of("iam", "sts", "ldap", "jwt", "oidc", "saml");
-    private static final Pattern S3_ARN_WITHOUT_COLON = Pattern.compile("arn:aws:s3::?[^:*?$][^:]*");
     private static final Element<Template> NOTHING = new Element<>(List.of(), false);
 
     private final Kind kind;
@@ -102,11 +101,10 @@ final class Enforcement {
         List<Template> meant = new ArrayList<>();
         for (Template resource : written.values()) {
             resource.variables().filter(key -> !isRead(key, statement)).forEach(key -> reportKey(statement, key));
-            if (S3_ARN_WITHOUT_COLON.matcher(resource.toString()).matches()) {
-                report(statement, "the resource " + resource + " must begin with arn:aws:s3:::");
+            if (!ResourceArns.correct(resource.toString()).equals(resource.toString())) {
+                report(statement, "nothing can have the ARN " + resource + "; that of a bucket begins with arn:aws:s3:::");
             }
-            meant.add(resource.widened(key -> !isRead(key, statement),
-                    text -> text.replaceFirst("^arn:aws:s3::?(?=[^:*?$][^:]*$)", "arn:aws:s3:::")));
+            meant.add(resource.widened(key -> !isRead(key, statement), ResourceArns::correct));
         }
         return faults.size() == before ? written : new Element<>(meant, written.negated());
     }

@@ -96,6 +96,11 @@ final class KnownActions {
         return ALL.stream().anyMatch(action::matches);
     }
 
+    /** Whether AWS has a service with this prefix. */
+    static boolean isService(String prefix) {
+        return SERVICES.contains(prefix) || OtherServices.contains(prefix);
+    }
+
     /** If the action is misspelt, returns a pattern for all actions that its author may have meant. */
     static Optional<Template> possiblyMeant(Template action) {
         if (coversAny(action)) {

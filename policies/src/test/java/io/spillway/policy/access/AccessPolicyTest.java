@@ -138,6 +138,12 @@ class AccessPolicyTest {
     @ParameterizedTest
     @ValueSource(strings = {"'Action':'s4:PutObject','Resource':'*'",
             "'Action':'s3:DeleteObject','Resource':'arn:aws:s3::a/*'",
+            "'Action':'s3:DeleteObject','Resource':'arn:aws:s3::::a/*'",
+            "'Action':'s3:DeleteObject','Resource':'arn:aws:s33:::a/*'",
+            "'Action':'s3:DeleteObject','Resource':'arn:aws:S3:::a/*'",
+            "'Action':'s3:DeleteObject','Resource':'arn:aws:::a/*'",
+            "'Action':'s3:DeleteObject','Resource':'arn:asw:s3:::a/*'",
+            "'Action':'s3:DeleteObject','Resource':'arn:aws:s3:us-east-1:123456789012:a/*'",
             "'Action':'s3:DeleteObject','Resource':'arn:aws:s3:::a/${jwt:sub}/*'"})
     void aFaultyDenyReachesOnlyWhatItMayHaveMeant(String elements) throws Exception {
         AccessPolicy policy = identity("{'Effect':'Deny'," + elements + "}");
@@ -153,6 +159,8 @@ class AccessPolicyTest {
                 {'Effect':'Allow','Action':['s3:GetObjects','admin:*'],'Resource':'*'},
                 {'Effect':'Deny','Action':['iam:PassRole','s3:PutAccountPublicAccessBlock','sns:*'],'Resource':'*'},
                 {'Effect':'Deny','Action':['s3express:*','ec2:*','aws-portal:*','admin:*'],'Resource':'*'},
+                {'Effect':'Deny','Action':'*','Resource':['arn:*:s3:*:*:a','arn:aws:kms:*:1:key/a','arn:aws:iam::a:user/b']},
+                {'Effect':'Deny','Action':'s3:*','Resource':['arn:aws:s3:us-east-1:1:accesspoint/a','arn:aws:s3:::a/b:c']},
                 {'Effect':'Deny','Action':'kms:*','Resource':'*','Condition':{'Null':{'kms:ViaService':'true'}}},
                 {'Effect':'Deny','Action':'s3:*','Resource':'*','Condition':{'StringEquals':{'id.example:sub':'a'}}}
                 """).faults()).isEmpty();
