@@ -52,6 +52,17 @@ class RestoreCheckTest extends DisasterScenario {
     }
 
     @Test
+    void theKeysThatARestoredNodeWrapsAgainRaiseNoAlarm() throws Exception {
+        node.close();
+        node = start(restore("cold"));
+
+        var _ = node.routes().engine().auditor().requestAudit("cold");
+        node.routes().engine().auditor().runDueAudits();
+
+        assertThat(node.routes().engine().alarms()).isEmpty();
+    }
+
+    @Test
     void aMissingPackRaisesAnAlarmAndLeavesTheLastSuccessUntilItIsBack() throws Exception {
         Instant passed = node.routes().backups().lastCheck("cold").orElseThrow();
         Path pack = files("cold", ".pack").getFirst();

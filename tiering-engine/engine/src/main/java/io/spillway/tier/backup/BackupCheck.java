@@ -332,8 +332,9 @@ public final class BackupCheck implements AutoCloseable {
                 saveVerdict(target, before.followedBy(begun, damaged, fault + ", and are being replaced", skipped));
             }
             List<Listing.Item> listedKeys = listKeys(target);
-            Set<CloudKey> knownKeys = Stream.concat(listedKeys.stream(), keys.stream().flatMap(List::stream))
-                    .map(Listing.Item::key).collect(Collectors.toSet());
+            // A restored node wraps its keys again, so only those count that this process has verified.
+            Set<CloudKey> knownKeys = keys.stream().flatMap(List::stream).map(Listing.Item::key)
+                    .collect(Collectors.toSet());
             if (deep.test(KEYS_FOLDER) || !keys.equals(Optional.of(listedKeys))) {
                 damaged.add(KEYS_FOLDER);
             }
